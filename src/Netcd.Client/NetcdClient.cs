@@ -50,7 +50,7 @@ public sealed class NetcdClient : IDisposable
     }
 
     /// <summary>Goes on with the client URLs that the members advertise, so that the client survives their replacement.</summary>
-    /// <returns>Those URLs.</returns>
+    /// <returns>The client URLs that the members advertise.</returns>
     /// <exception cref="NetcdException">No member answers, or none advertises a URL; nothing changed.</exception>
     public async Task<IReadOnlyList<Uri>> SyncEndpointsAsync(CancellationToken cancellationToken = default)
     {

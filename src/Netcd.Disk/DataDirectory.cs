@@ -183,7 +183,7 @@ public sealed class DataDirectory : IDisposable
     /// Replaces the log by a snapshot that was received: the next start begins with it. On the log's thread; durable on
     /// return. A crash before leaves what there was before.
     /// </summary>
-    /// <param name="snapshot">Finished.</param>
+    /// <param name="snapshot">The received file, which must be finished.</param>
     /// <param name="backend">What came behind it, finished; null if the v3 API is not served.</param>
     /// <param name="cluster">The cluster as it is in the snapshot.</param>
     /// <param name="state">The hard state with it, which alone makes it count.</param>
@@ -233,7 +233,7 @@ public sealed class DataDirectory : IDisposable
     public long SaveSnapshot(SnapshotMetadata metadata, BackendCluster cluster, Action<IBufferWriter<byte>> writeData) =>
         SaveSnapshot(metadata, cluster, revisions: null, writeData);
 
-    /// <summary>The same with the keys of the v3 API, for which the backend is written anew.</summary>
+    /// <summary>Saves a snapshot together with the keys of the v3 API, for which the backend is written anew.</summary>
     /// <param name="metadata">Its place in the log.</param>
     /// <param name="cluster">The cluster as it is in the snapshot.</param>
     /// <param name="revisions">The buckets of the v3 API; null if it is not served.</param>

@@ -9,7 +9,7 @@ internal static class JsonSettings
 {
     private static readonly JsonDocumentOptions Options = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
-    /// <exception cref="JsonException">It is no JSON.</exception>
+    /// <exception cref="JsonException">The text is not JSON.</exception>
     public static Dictionary<string, string?> Read(string path, string json)
     {
         using var document = JsonDocument.Parse(json, Options);

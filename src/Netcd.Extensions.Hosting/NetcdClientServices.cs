@@ -30,7 +30,7 @@ public static class NetcdClientServices
         return builder;
     }
 
-    /// <summary>The same for one of several clusters: the client and its health check are asked for by the name.</summary>
+    /// <summary>Adds a client and a health check for one of several clusters; both are asked for by the name.</summary>
     /// <param name="builder">The program.</param>
     /// <param name="connectionName">The name below <c>ConnectionStrings</c>, and the key: <c>[FromKeyedServices("orders")] NetcdClient</c>.</param>
     /// <exception cref="InvalidOperationException">The configuration has no such connection string.</exception>

@@ -44,7 +44,7 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     /// <summary>A string in quotes. Each byte that is not valid UTF-8 becomes <c>\ufffd</c>.</summary>
     public void Text(scoped ReadOnlySpan<byte> text) => CutText(text, long.MaxValue);
 
-    /// <summary>The same, but what stands in the quotes has at most so many bytes; no character and no escape is split.</summary>
+    /// <summary>A string in quotes, cut to <paramref name="bytesMax"/> between them; no character or escape is split.</summary>
     /// <returns>Whether something was left out.</returns>
     public bool CutText(scoped ReadOnlySpan<byte> text, long bytesMax)
     {

@@ -98,7 +98,7 @@ public class RevisionReader
     }
 
     /// <summary>Reads the changes of some keys.</summary>
-    /// <param name="keys">Which.</param>
+    /// <param name="keys">The range whose changes are read.</param>
     /// <param name="from">The first revision.</param>
     /// <param name="revisionsMax">How many revisions with changes to give at most.</param>
     /// <param name="withPrevious">Whether to tell what was there before.</param>

@@ -59,13 +59,13 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The keys, to read and to watch. They are written by what the log says, and by nothing else.</summary>
     public KeyReader Store => _parts.State.Keys;
 
-    /// <summary>What it has for the v3 API.</summary>
+    /// <summary>The keys, leases and counts of the v3 API.</summary>
     public V3Part V3 { get; }
 
     /// <summary>Users and roles, which the store holds.</summary>
     public AuthRecords AuthRecords { get; }
 
-    /// <summary>Whose password one is. Made for the first one: it needs OpenSSL, which takes time and memory.</summary>
+    /// <summary>Verifies passwords. Made at the first log-in, because loading OpenSSL takes time and memory.</summary>
     public PasswordCheck Passwords => _passwords.Value;
 
     public RaftProgress Progress => _parts.Progress;
@@ -95,8 +95,8 @@ public sealed class Member : IAsyncDisposable
     public Task Published { get; private set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Ends if an attempt at that fails for want of a leader, at a member that had published itself before: clients are to
-    /// be served all the same, for they can read what it holds and how the cluster is doing.
+    /// Ends if publishing fails because there is no leader, at a member that has published itself in an earlier run. Clients
+    /// are then served anyway: they can still read its keys and the status of the cluster.
     /// </summary>
     public Task LeftAlone { get; private set; } = Task.CompletedTask;
 
@@ -162,7 +162,7 @@ public sealed class Member : IAsyncDisposable
     /// <summary>How all members are doing, as far as this one knows; a leader knows most.</summary>
     public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
 
-    /// <summary>The same as JSON from the leader; null if this member leads, or if no leader answers.</summary>
+    /// <summary>The leader's status of the cluster, as JSON; null if this member leads, or if no leader answers.</summary>
     public Task<byte[]?> AskLeaderForStatusAsync(CancellationToken cancellationToken) =>
         _status.AskLeaderAsync(Progress.Leader, cancellationToken);
 

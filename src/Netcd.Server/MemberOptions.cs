@@ -119,6 +119,6 @@ public sealed record MemberOptions
     /// <summary>An election's length in ticks.</summary>
     public int ElectionTicks => (int)(ElectionTimeout / HeartbeatInterval);
 
-    /// <summary>The same for a member of a cluster that speaks a dialect: etcd 2.3 has no v3 API.</summary>
+    /// <summary>These options, fitted to the cluster's dialect: etcd 2.3 has no v3 API.</summary>
     internal MemberOptions For(Dialect dialect) => dialect == Disk.Dialect.Etcd23 ? this with { ServesV3 = false } : this;
 }

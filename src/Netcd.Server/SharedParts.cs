@@ -77,7 +77,7 @@ internal sealed class SharedParts
     /// <summary>The system's time, or a test's.</summary>
     public TimeProvider Time { get; }
 
-    /// <summary>The cluster's, by which keys expire.</summary>
+    /// <summary>The cluster's time, by which keys expire.</summary>
     public SteadyClock Clock { get; }
 
     public DateTimeOffset StartTime { get; }
@@ -95,7 +95,7 @@ internal sealed class SharedParts
 
     public IPeerTransport Peers { get; }
 
-    /// <summary>Takes what they send.</summary>
+    /// <summary>Takes the messages that other members send.</summary>
     public PeerReceiver Receiver { get; }
 
     public IClusterInquiry Inquiry { get; }
@@ -103,7 +103,7 @@ internal sealed class SharedParts
     /// <summary>Consensus. Driver thread only.</summary>
     public RaftNode Node { get; }
 
-    /// <summary>How far it is, for any thread.</summary>
+    /// <summary>The leader, term and indexes of consensus, published for any thread.</summary>
     public RaftProgress Progress { get; } = new();
 
     public LeaderObserver Leaders { get; }

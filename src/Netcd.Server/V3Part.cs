@@ -53,7 +53,7 @@ public sealed class V3Part
     /// <summary>Wakes up watches when <see cref="Revisions"/> has more.</summary>
     public RevisionPulse RevisionPulse { get; }
 
-    /// <summary>What clients called.</summary>
+    /// <summary>Counts the calls of clients, by method.</summary>
     public CallCounts CallCounts { get; } = new();
 
     /// <summary>What was done with the keys.</summary>
@@ -62,7 +62,7 @@ public sealed class V3Part
     /// <summary>How long leases have to live, if this member leads.</summary>
     public LeaseClocks LeaseClocks { get; }
 
-    /// <summary>The same at any member.</summary>
+    /// <summary>How long leases have to live, at any member: a follower asks the leader.</summary>
     public LeaseTimes LeaseTimes { get; }
 
     /// <summary>Carries out what the log has for the keys; null if the API is not served, as with the next two.</summary>

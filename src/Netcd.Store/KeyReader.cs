@@ -62,7 +62,7 @@ public abstract class KeyReader
     }
 
     /// <summary>The value of a file, found without making its path; null when there is none. Counts as a get.</summary>
-    /// <param name="directory">Where it lies.</param>
+    /// <param name="directory">The directory that holds the file.</param>
     /// <param name="name">One segment of a normal path.</param>
     public byte[]? FindValue(KeyPath directory, ReadOnlySpan<byte> name)
     {

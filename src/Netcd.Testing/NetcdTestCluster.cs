@@ -125,7 +125,7 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     /// Lets time pass for the members and their clients, and waits until keys are gone whose time to live is over. A request that
     /// is under way at that moment may time out.
     /// </summary>
-    /// <param name="time">How much.</param>
+    /// <param name="time">How far the clock moves ahead.</param>
     /// <param name="cancellationToken">Ends the wait; without a majority of the members it would take for ever.</param>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {

@@ -19,7 +19,7 @@ public sealed class RefusedLogins(TimeProvider time, ILogger logger)
 
     /// <param name="client">Where the request came from.</param>
     /// <param name="name">The user that it claimed to be from; empty if its header could not be read.</param>
-    /// <param name="status">Why.</param>
+    /// <param name="status">Why the log-in was refused.</param>
     public void Tell(EndPoint? client, ReadOnlySpan<byte> name, LoginStatus status)
     {
         long held;

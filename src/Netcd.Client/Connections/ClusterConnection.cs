@@ -151,7 +151,7 @@ internal sealed class ClusterConnection : IDisposable
     public CancellationTokenSource LinkToEnd(CancellationToken cancellationToken) =>
         CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposed.Token);
 
-    /// <exception cref="ObjectDisposedException">It was.</exception>
+    /// <exception cref="ObjectDisposedException">The client was disposed of.</exception>
     public void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdClient));
 
     public void Dispose()

@@ -6,7 +6,7 @@ internal static class TimeToLive
     /// <summary>The cluster counts in seconds.</summary>
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="ArgumentOutOfRangeException">It is too short.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The time to live is too short.</exception>
     public static TimeSpan Checked(TimeSpan timeToLive) => timeToLive >= Shortest
         ? timeToLive
         : throw new ArgumentOutOfRangeException(

@@ -5,7 +5,7 @@ namespace Netcd.Client.Keys;
 /// <summary>Reads events and nodes from a member's JSON, in one pass.</summary>
 internal static class EventJson
 {
-    /// <exception cref="NetcdException">It is no event.</exception>
+    /// <exception cref="NetcdException">The JSON is not an event.</exception>
     public static KeyEvent Read(ReadOnlySpan<byte> json)
     {
         try

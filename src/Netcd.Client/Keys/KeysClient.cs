@@ -67,7 +67,7 @@ public sealed class KeysClient
         PutAsync(key, new FormText().AddIfTrue("dir", value: true), options, cancellationToken);
 
     /// <summary>Gives a key more time to live, keeps its value, and wakes no watch.</summary>
-    /// <param name="key">It must exist.</param>
+    /// <param name="key">The key, which must exist.</param>
     /// <param name="timeToLive">From now on, rounded up to seconds.</param>
     /// <param name="options">Conditions; <see cref="WriteOptions.TimeToLive"/> is not looked at.</param>
     /// <param name="cancellationToken">Ends the wait; the change may still be done.</param>
@@ -84,7 +84,7 @@ public sealed class KeysClient
         string directory, string value, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
         CreateInOrderAsync(directory, Encoding.UTF8.GetBytes(value), timeToLive, cancellationToken);
 
-    /// <summary>The same for a value of any bytes.</summary>
+    /// <summary>Creates the next key in order in a directory, with a value of any bytes.</summary>
     public Task<KeyAnswer> CreateInOrderAsync(
         string directory, ReadOnlyMemory<byte> value, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
         AskAsync(

@@ -31,7 +31,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
     /// <summary>The whole path of the key.</summary>
     public string Key { get; }
 
-    /// <summary>What it tells.</summary>
+    /// <summary>The address that the instance has registered.</summary>
     public string Address { get; }
 
     /// <summary>Registers this process. Dispose of the result when it no longer serves.</summary>

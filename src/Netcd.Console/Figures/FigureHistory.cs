@@ -30,7 +30,7 @@ public sealed class FigureHistory : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Writes the names of the figures and their values, oldest first, as JSON.</summary>
-    /// <param name="output">Where to.</param>
+    /// <param name="output">Takes the JSON.</param>
     /// <param name="after">Leaves out what is not later than this, in seconds since 1970.</param>
     internal void Write(IBufferWriter<byte> output, long after)
     {

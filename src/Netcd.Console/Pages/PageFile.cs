@@ -20,7 +20,7 @@ internal sealed class PageFile
 
     public byte[] Plain { get; }
 
-    /// <summary>With gzip.</summary>
+    /// <summary>The content, compressed with gzip.</summary>
     public byte[] Compressed { get; }
 
     /// <summary>The ETag: weak, for it stands for both forms.</summary>

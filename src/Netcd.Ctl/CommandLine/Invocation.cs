@@ -25,7 +25,7 @@ internal sealed record Invocation(
     public string Variable(string name) => Variables.GetValueOrDefault(name, "");
 
     /// <summary>The argument at a place.</summary>
-    /// <exception cref="CommandException">There is none.</exception>
+    /// <exception cref="CommandException">The argument is missing.</exception>
     public string Argument(int place, string problem) =>
         place < Arguments.Count ? Arguments[place] : throw new CommandException(ExitCode.BadArguments, $"Error:  {problem}");
 }

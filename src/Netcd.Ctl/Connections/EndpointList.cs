@@ -13,7 +13,7 @@ internal static partial class EndpointList
         ("peers", "ETCDCTL_PEERS"),
     ];
 
-    /// <exception cref="CommandException">One is no URL.</exception>
+    /// <exception cref="CommandException">An endpoint is not a URL.</exception>
     public static Uri[] Of(Invocation call) =>
         ServiceRecords.Find(call, ServiceRecords.Resolver) is { Length: > 0 } found
             ? found
@@ -28,7 +28,7 @@ internal static partial class EndpointList
         : GivenIn(call) ?? GlobalFlags.DefaultEndpoints;
 
     /// <summary>Client URLs with commas between them, and perhaps one behind them.</summary>
-    /// <exception cref="CommandException">One is no URL.</exception>
+    /// <exception cref="CommandException">An endpoint is not a URL.</exception>
     public static Uri[] Parse(string urls) => [.. urls.TrimEnd(' ', ',').Split(',').Select(ParseOne)];
 
     private static string? GivenIn(Invocation call) => Sources

@@ -10,7 +10,7 @@ internal sealed class EnvironmentProxy(IReadOnlyDictionary<string, Uri> proxies,
     public ICredentials? Credentials { get; set; }
 
     /// <summary>Null if the environment names none.</summary>
-    /// <exception cref="CommandException">It is no URL.</exception>
+    /// <exception cref="CommandException">The proxy's address is not a URL.</exception>
     public static EnvironmentProxy? Find(Invocation call)
     {
         var proxies = new Dictionary<string, Uri>();

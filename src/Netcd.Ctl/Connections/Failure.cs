@@ -28,7 +28,7 @@ internal static class Failure
         _ => $"Error:  {InWords(call, problem)}",
     };
 
-    /// <summary>The same in one piece, without what stands around it.</summary>
+    /// <summary>The problem alone, without the rest of a command's message.</summary>
     public static string InWords(Invocation call, Exception problem) => problem switch
     {
         ClusterUnavailableException none => Summary(none),

@@ -5,7 +5,7 @@ using Netcd.Client.Members;
 namespace Netcd.Ctl.Diagnosis;
 
 /// <summary>What a member does between two moments, as <c>top</c> shows it.</summary>
-/// <param name="Member">Which one.</param>
+/// <param name="Member">The member that is shown.</param>
 /// <param name="Before">What it had done at the first; null if it is new here.</param>
 /// <param name="Now">What it has done at the second; null if it does not answer.</param>
 internal sealed record MemberState(ClusterMember Member, MemberLoad? Before, MemberLoad? Now)

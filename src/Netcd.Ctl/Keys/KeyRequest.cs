@@ -42,7 +42,7 @@ internal static class KeyRequest
     public static ulong IndexOf(Invocation call, string flag) => unchecked((ulong)call.Flags.Number(flag));
 
     /// <summary>Makes one request and gives its answer.</summary>
-    /// <exception cref="CommandException">It failed.</exception>
+    /// <exception cref="CommandException">The request failed.</exception>
     public static async Task<KeyAnswer> AskAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> ask)
     {
         using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);

@@ -66,9 +66,9 @@ internal static class Verifying
         return faults;
     }
 
-    /// <param name="call">For the answer.</param>
-    /// <param name="reader">Of the directory.</param>
-    /// <param name="options">Where it is.</param>
+    /// <param name="call">The command, whose output takes the result.</param>
+    /// <param name="reader">Reads the data directory.</param>
+    /// <param name="options">The paths of the data directory.</param>
     /// <param name="start">The snapshot that a start would begin with.</param>
     private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out EntryId start)
     {

@@ -6,7 +6,7 @@ internal static class SubtreeFile
     public static bool IsYaml(string name) => Path.GetExtension(name).ToUpperInvariant() is ".YAML" or ".YML";
 
     /// <summary>Reads either; what begins as JSON is read as that, unless the name says otherwise.</summary>
-    /// <exception cref="FormatException">It is neither.</exception>
+    /// <exception cref="FormatException">The text is not a subtree in JSON or YAML.</exception>
     public static IReadOnlyList<SubtreeEntry> Read(string name, string text)
     {
         var entries = !IsYaml(name) && text.AsSpan().TrimStart() is ['{' or '[', ..] or ['/', '/' or '*', ..]

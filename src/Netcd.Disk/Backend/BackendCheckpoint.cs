@@ -12,7 +12,7 @@ public static class BackendCheckpoint
     private static readonly byte[] MarkKey = Encoding.ASCII.GetBytes(BoltLayout.CheckpointKey);
 
     /// <summary>Puts a file in place of what is there; whole and durable on return, or not at all.</summary>
-    /// <param name="fileSystem">Where.</param>
+    /// <param name="fileSystem">The file system to write to.</param>
     /// <param name="path">The file.</param>
     /// <param name="buckets">What is in it, besides the consistent index and the buckets that etcd wants to be there.</param>
     /// <param name="consistentIndex">The index in the log of the last entry that the data has.</param>
@@ -57,7 +57,7 @@ public static class BackendCheckpoint
     }
 
     /// <summary>Reads buckets one after the other.</summary>
-    /// <param name="fileSystem">Where.</param>
+    /// <param name="fileSystem">The file system to read from.</param>
     /// <param name="path">The file.</param>
     /// <param name="buckets">Their names.</param>
     /// <param name="take">Gets the name of a bucket, a key and its value, which are valid during the call.</param>

@@ -78,7 +78,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     /// <summary>
     /// Puts a file with the v3 keys of a snapshot in the place of what is there, unless that is of a later one; durable when it returns.
     /// </summary>
-    /// <param name="index">Of the snapshot.</param>
+    /// <param name="index">The index of the snapshot.</param>
     /// <param name="cluster">As it is in the snapshot.</param>
     /// <param name="revisions">The v3 keys, leases and alarms.</param>
     public void WriteCheckpoint(ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
@@ -154,7 +154,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     }
 
     /// <summary>Makes the file fit for a snapshot at this index, unless it is for a later one; durable when it returns.</summary>
-    /// <param name="index">Of the snapshot.</param>
+    /// <param name="index">The index of the snapshot.</param>
     /// <param name="cluster">As it is in the snapshot.</param>
     public void PrepareFor(ulong index, BackendCluster cluster)
     {

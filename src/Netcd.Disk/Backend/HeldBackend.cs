@@ -22,7 +22,7 @@ public sealed class HeldBackend : IDisposable
     }
 
     /// <summary>Null while a server has it.</summary>
-    /// <exception cref="DataDirectoryException">It is not whole.</exception>
+    /// <exception cref="DataDirectoryException">The file is cut short or damaged.</exception>
     public static HeldBackend? TryHold(IFileSystem fileSystem, string path)
     {
         var file = fileSystem.Open(path, FileUse.Edit);

@@ -10,7 +10,7 @@ public static class SnapshotBackend
     private static readonly byte[] ConsistentIndex = Encoding.ASCII.GetBytes(BoltLayout.ConsistentIndexKey);
 
     /// <summary>Writes one whose consistent index is the snapshot's: with a lower one, etcd 3.4 could not restart from it.</summary>
-    /// <param name="snapshotIndex">Of the snapshot.</param>
+    /// <param name="snapshotIndex">The index of the snapshot.</param>
     /// <param name="cluster">As it is in the snapshot.</param>
     /// <param name="revisions">The buckets of the v3 API; null if it is not served.</param>
     /// <param name="output">Takes it.</param>

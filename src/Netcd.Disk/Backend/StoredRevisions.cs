@@ -26,7 +26,7 @@ public sealed class StoredRevisions : IDisposable
 
     /// <summary>Opens a file if netcd would serve what is in it.</summary>
     /// <returns>Null if it has v3 keys of an etcd, which may be writing to it.</returns>
-    /// <exception cref="DataDirectoryException">It is damaged.</exception>
+    /// <exception cref="DataDirectoryException">The file is damaged.</exception>
     public static StoredRevisions? TryOpen(IFileSystem fileSystem, string path)
     {
         var file = fileSystem.Open(path, FileUse.Observe);

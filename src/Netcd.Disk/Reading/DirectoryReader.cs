@@ -60,7 +60,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
-    /// <summary>The same with what there is of the v3 API besides the log, which is open until it is disposed of.</summary>
+    /// <summary>As <see cref="Read()"/>, and opens the stored v3 keys. The caller disposes of them.</summary>
     /// <returns>No revisions if an etcd wrote them, or if the file with them is lost.</returns>
     /// <exception cref="DataDirectoryException">There is no log, or the file is damaged.</exception>
     public (StoredMember Member, StoredRevisions? Revisions) ReadWithRevisions()
@@ -96,7 +96,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     }
 
     /// <summary>A snapshot file whose checksum was verified.</summary>
-    /// <exception cref="SnapshotCorruptException">It is damaged.</exception>
+    /// <exception cref="SnapshotCorruptException">The file is damaged.</exception>
     public StoredSnapshot ReadSnapshot(string file)
     {
         var snapshot = SnapshotFile.Open(fileSystem, file);
@@ -125,7 +125,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
 
     /// <summary>Reads all of etcd 3's backend, if there is one, a page at a time.</summary>
     /// <returns>The index of the last entry that it has; null if netcd did not write v3 keys to it.</returns>
-    /// <exception cref="DataDirectoryException">It is not whole.</exception>
+    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
     public ulong? CheckBackend() => ReadBackend<ulong?>((file, reader) =>
     {
         PageSums.Check(file, reader);
@@ -138,11 +138,11 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     });
 
     /// <summary>Whether etcd 3's backend has keys of the v3 API.</summary>
-    /// <exception cref="DataDirectoryException">It is not whole.</exception>
+    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
     public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket)) == true;
 
     /// <summary>Whether netcd wrote the backend, with all v3 keys that there were, and no etcd has gone on with it.</summary>
-    /// <exception cref="DataDirectoryException">It is not whole.</exception>
+    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
     public bool HasCheckpoint() => ReadBackend(BackendFile.IsCheckpoint);
 
     /// <summary>The default where there is no backend.</summary>

@@ -26,7 +26,7 @@ internal static class RevisionKey
         return BytesMax;
     }
 
-    /// <exception cref="StoredFormatException">It is none.</exception>
+    /// <exception cref="StoredFormatException">The bytes are not the key of a change.</exception>
     public static Revision Read(ReadOnlySpan<byte> key, out bool isDeletion)
     {
         isDeletion = key.Length == BytesMax && key[Bytes] == DeletionMark;

@@ -28,7 +28,7 @@ internal static class StoredNumbers
         return at;
     }
 
-    /// <exception cref="StoredFormatException">It is none.</exception>
+    /// <exception cref="StoredFormatException">The bytes are not a message of numbers.</exception>
     public static void Read(ReadOnlySpan<byte> source, Span<long> numbers)
     {
         for (var at = 0; at < source.Length;)

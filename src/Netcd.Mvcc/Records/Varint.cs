@@ -10,7 +10,7 @@ internal static class Varint
 
     public static void Write(Span<byte> target, ref int at, long number) => at += ProtoWriter.PutVarint(target[at..], (ulong)number);
 
-    /// <exception cref="StoredFormatException">There is none.</exception>
+    /// <exception cref="StoredFormatException">No whole number begins at that place.</exception>
     public static long Read(ReadOnlySpan<byte> source, ref int at) => ProtoReader.TryReadVarint(source, ref at, out var number)
         ? (long)number
         : throw new StoredFormatException("a number passes its end");

@@ -31,7 +31,7 @@ public sealed record PutRequest : KeyRequest
 }
 
 /// <summary>Deletes all keys of a range.</summary>
-/// <param name="Keys">Which.</param>
+/// <param name="Keys">The range to delete.</param>
 /// <param name="WithPrevious">Whether the answer has what was there.</param>
 public sealed record DeleteRangeRequest(KeyRange Keys, bool WithPrevious) : KeyRequest;
 

@@ -19,7 +19,7 @@ public sealed class AuthRecords(KeyReader store)
     /// <summary>Whether authentication is on. Counts as a get in the statistics, as do all reads here: etcd's do.</summary>
     public bool IsEnabled => IsOn(store.Find(AuthKeys.Enabled));
 
-    /// <summary>The same for the member itself, without statistics.</summary>
+    /// <summary>Whether authentication is on. The member asks for itself, so the statistics count no get.</summary>
     public static bool IsEnabledIn(KeyReader store) => IsOn(store.Peek(AuthKeys.Enabled));
 
     /// <summary>Names of users in byte order; empty if nothing was ever stored. Hidden ones (<c>_x</c>) are left out.</summary>

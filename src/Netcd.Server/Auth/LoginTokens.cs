@@ -10,7 +10,7 @@ namespace Netcd.Server.Auth;
 /// Tokens for clients that show their password once: a token is the password itself, sealed with the hash that is stored of it. So every
 /// member can open it, nobody else can, and it ends with that password and with its user. Thread-safe.
 /// </summary>
-/// <remarks>Who opens one has the password verified like any other: a stolen hash alone lets nobody in.</remarks>
+/// <remarks>The password in a token is verified like any other, so a stolen hash alone lets nobody in.</remarks>
 public sealed class LoginTokens(AuthRecords records, TimeProvider time)
 {
     /// <summary>How long one counts. Clients of etcd get another one by themselves.</summary>

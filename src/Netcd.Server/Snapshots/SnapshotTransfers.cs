@@ -63,7 +63,7 @@ internal sealed class SnapshotTransfers(
     }
 
     /// <param name="To">The follower.</param>
-    /// <param name="Index">Of the snapshot.</param>
+    /// <param name="Index">The index of the snapshot.</param>
     /// <param name="KeptUntil">When the log after it may be compacted at the latest.</param>
     private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil);
 }

@@ -8,7 +8,7 @@ internal sealed class BootstrappedBefore(IClusterInquiry inquiry)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="MemberStartException">It has.</exception>
+    /// <exception cref="MemberStartException">Another founder knows that this member has run before.</exception>
     public async Task CheckAsync(FoundingCluster founding, MemberOptions options, CancellationToken cancellationToken)
     {
         var self = founding.Identity.Member;

@@ -10,8 +10,8 @@ using Netcd.Store;
 namespace Netcd.Server.Startup;
 
 /// <summary>The members of the cluster at the commit index, before the log is applied.</summary>
-/// <param name="View">For the store.</param>
-/// <param name="Configuration">For consensus.</param>
+/// <param name="View">The members as the store records them.</param>
+/// <param name="Configuration">The voters and learners of consensus.</param>
 internal sealed record RecoveredMembership(ClusterView View, Configuration Configuration)
 {
     /// <summary>Judges the changes in the log as applying them will: one that does not fit changes nothing.</summary>

@@ -13,7 +13,7 @@ internal static class V3Writes
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Looks at all entries: what is not committed yet most likely will be.</summary>
-    /// <exception cref="MemberStartException">There is one.</exception>
+    /// <exception cref="MemberStartException">The log has a write of the v3 API.</exception>
     public static void CheckLog(IEnumerable<Entry> entries)
     {
         foreach (var entry in entries)

@@ -9,8 +9,8 @@ namespace Netcd.Server.State;
 /// </summary>
 /// <remarks>Driver thread only, but for reading <see cref="Keys"/> and <see cref="Revisions"/>.</remarks>
 /// <param name="keys">The keys of the v2 API.</param>
-/// <param name="revisions">Those of the v3 API.</param>
-/// <param name="revisionsIndex">The last entry that the latter have; they may be ahead of the former.</param>
+/// <param name="revisions">The keys of the v3 API.</param>
+/// <param name="revisionsIndex">The last entry that the v3 keys include; they may be ahead of the v2 keys.</param>
 internal sealed class AppliedState(KeyStore keys, RevisionStore revisions, ulong revisionsIndex)
 {
     private ulong _revisionsIndex = revisionsIndex;
@@ -31,7 +31,7 @@ internal sealed class AppliedState(KeyStore keys, RevisionStore revisions, ulong
     public ulong RevisionsIndex => _revisionsIndex;
 
     /// <summary>Reads the data of a snapshot without keys of the v3 API. Any thread.</summary>
-    /// <exception cref="Store.Persistence.StoreFormatException">It is none.</exception>
+    /// <exception cref="Store.Persistence.StoreFormatException">The data is not a v2 store.</exception>
     public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>> data) =>
         new(KeyStore.Load(data), new RevisionStore(), revisionsIndex: 0);
 

@@ -59,7 +59,7 @@ public sealed class KeyCounts
     public RevisionTimes Times { get; } = new();
 
     /// <summary>Takes in what the log has changed.</summary>
-    /// <param name="request">What it said.</param>
+    /// <param name="request">The request that was applied.</param>
     /// <param name="result">What became of that.</param>
     public void Count(KeyRequest request, KeyResult result)
     {

@@ -198,7 +198,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
         }
     }
 
-    /// <summary>The same when the removed nodes are not known any more: as a watch from the past sees it.</summary>
+    /// <summary>Tells watchers below a removed directory whose nodes are no longer known, as a watch from the past sees it.</summary>
     private void NotifyBelowRemoved(StoreEvent published)
     {
         if (published is not { Action: StoreAction.Delete or StoreAction.Expire, PrevNode.Directory: true })

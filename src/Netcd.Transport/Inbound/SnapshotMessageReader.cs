@@ -22,7 +22,7 @@ internal sealed class SnapshotMessageReader
     /// <param name="input">Stands at the start of the message.</param>
     /// <param name="messageBytes">How long the message is.</param>
     /// <exception cref="WireFormatException">It is no such message.</exception>
-    /// <exception cref="EndOfStreamException">It ends early.</exception>
+    /// <exception cref="EndOfStreamException">The input ends before the snapshot's data.</exception>
     public static async Task<SnapshotMessageReader> BeginAsync(FrameInput input, long messageBytes)
     {
         var seenBytes = 0;

@@ -45,7 +45,7 @@ public sealed class PeerHttp : IDisposable
     }
 
     /// <summary>Sends the request and reads the head of the response.</summary>
-    /// <exception cref="HttpRequestException">There was none.</exception>
+    /// <exception cref="HttpRequestException">No response came.</exception>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         request.Version = HttpVersion.Version11;

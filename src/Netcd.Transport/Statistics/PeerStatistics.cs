@@ -17,7 +17,7 @@ public sealed class PeerStatistics(TimeProvider time)
     public IReadOnlyList<FollowerStatistics> Followers() =>
         [.. _followers.OrderBy(pair => pair.Key).Select(pair => pair.Value.Read(pair.Key))];
 
-    /// <summary>The same, and strangers that were answered, by ID.</summary>
+    /// <summary>The traffic with each member, and with strangers that were answered, by ID.</summary>
     public IReadOnlyList<PeerTraffic> Traffic() => [.. _traffic.Values.OrderBy(traffic => traffic.Member)];
 
     internal FollowerLatency Follower(MemberId member) =>

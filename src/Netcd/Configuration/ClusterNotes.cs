@@ -8,7 +8,7 @@ namespace Netcd.Configuration;
 internal static class ClusterNotes
 {
     /// <param name="flags">All flags.</param>
-    /// <param name="settings">The same, as settings.</param>
+    /// <param name="settings">The settings that were made of the flags.</param>
     /// <param name="memberExists">Whether this is a restart, which ignores what says how the cluster began.</param>
     public static IEnumerable<StartupNote> All(FlagValues flags, NetcdSettings settings, bool memberExists) =>
     [

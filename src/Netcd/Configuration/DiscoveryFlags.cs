@@ -24,7 +24,7 @@ internal static class DiscoveryFlags
         "discovery-service", "false", FlagReaders.Boolean,
         "Be a discovery service: GET /new?size=3 gives the URL of a directory for a new cluster of three.");
 
-    /// <summary>Those of etcd.</summary>
+    /// <summary>The flags for discovery that etcd has.</summary>
     public static IReadOnlyList<Flag> All { get; } = [Url, Proxy, Fallback, Domain, ServiceName];
 
     /// <summary>What is wrong with them together.</summary>

@@ -8,7 +8,7 @@ namespace Netcd.Configuration;
 /// <param name="Flags">Their values.</param>
 /// <param name="Problems">What of variables or the file cannot be used.</param>
 /// <param name="Oddities">What etcd would ignore silently in the file; a hint on the cause where there are problems.</param>
-/// <param name="Notes">For the log.</param>
+/// <param name="Notes">Remarks on the flags, for the log.</param>
 /// <param name="AreWhole">False if a part of the file could not be read.</param>
 internal sealed record GivenFlags(
     FlagValues Flags,

@@ -6,7 +6,7 @@ namespace Netcd.Configuration;
 /// <param name="SendsMetrics">Whether it gets what /metrics shows.</param>
 /// <param name="SendsTraces">Whether it gets traces.</param>
 /// <param name="SampledShare">The share of requests that are traced although their client does not ask for it, from 0 to 1.</param>
-/// <param name="Collector">Where it is.</param>
+/// <param name="Collector">The address of the collector.</param>
 /// <param name="ServiceName">The name of the service there.</param>
 /// <param name="InstanceId">What tells this server from others there.</param>
 internal sealed record TelemetrySettings(

@@ -9,7 +9,7 @@ namespace Netcd.Hosting;
 /// <summary>One listening port: the URLs that lead to it, its socket, and the certificates that it shows.</summary>
 /// <param name="Urls">One, or several that mean the same place; they tell whether it speaks http, https or both.</param>
 /// <param name="Socket">Listens already; owned by the server that accepts on it.</param>
-/// <param name="Tls">For https.</param>
+/// <param name="Tls">The certificates for https.</param>
 internal sealed record ListenPort(IReadOnlyList<HostUrl> Urls, Socket Socket, TlsFiles Tls)
 {
     public bool SpeaksHttp => Urls.Any(url => !url.IsSecure);

@@ -18,7 +18,7 @@ internal sealed class PortHandlers(IRefusedConnections refusals, ILoggerFactory 
     public Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<ListenPort> ports, IHttpHandler api) =>
         ServeAsync(limit, ports.Select(port => (port, api, (ConnectionHandler?)null)));
 
-    /// <summary>The same for ports that share a limit and have an API each, and what speaks HTTP/2 there, if anything does.</summary>
+    /// <summary>Serves ports that share a limit, each with its own API, until the result is disposed.</summary>
     public async Task<HttpListeners> ServeAsync(
         ConnectionLimit limit, IEnumerable<(ListenPort Port, IHttpHandler Api, ConnectionHandler? Http2)> ports)
     {

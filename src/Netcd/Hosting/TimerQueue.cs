@@ -15,7 +15,7 @@ internal sealed class TimerQueue
     public long NextMs => _places.TryPeek(out _, out var placeMs) ? placeMs : Never;
 
     /// <summary>Has an entry fire at a time, and from then on after each period, instead of whenever it would have.</summary>
-    /// <param name="entry">Which.</param>
+    /// <param name="entry">The timer to set.</param>
     /// <param name="dueMs">When, or <see cref="Never"/>.</param>
     /// <param name="periodMs">How long after each other; <see cref="Never"/> for once.</param>
     public void Set(Entry entry, long dueMs, long periodMs)

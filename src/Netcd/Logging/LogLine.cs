@@ -17,7 +17,7 @@ internal static class LogLine
         ? string.Create(CultureInfo.InvariantCulture, $"\\x{(int)character:x2}")
         : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}"));
 
-    /// <summary>The same for JSON, whose strings have escapes of their own.</summary>
+    /// <summary>Escapes unsafe characters in JSON, whose strings have escapes of their own.</summary>
     public static string SafeJson(string json) => Escape(
         json, static character => string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}"));
 

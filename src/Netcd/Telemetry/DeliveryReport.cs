@@ -6,7 +6,7 @@ namespace Netcd.Telemetry;
 
 /// <summary>Tells the log where data goes, when it begins not to get there, and when it does again. One call at a time.</summary>
 /// <param name="what">"metrics" or "traces".</param>
-/// <param name="collector">Where they go.</param>
+/// <param name="collector">The address of the collector.</param>
 /// <param name="logger">The log.</param>
 internal sealed class DeliveryReport(string what, Uri collector, ILogger logger)
 {

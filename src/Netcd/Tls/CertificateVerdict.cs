@@ -20,7 +20,7 @@ internal sealed class CertificateVerdict(CertificateRules rules, TlsMaterial mat
     /// <summary>Why the certificate is refused; null if it is not.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>The same and more, for the server's end.</summary>
+    /// <summary>The verdict on a client's certificate, for the server's end.</summary>
     public ClientVerdict OnClient { get; private set; } = new(Refusal: null);
 
     /// <summary>How its chain is built.</summary>

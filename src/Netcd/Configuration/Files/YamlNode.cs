@@ -19,5 +19,5 @@ internal abstract record YamlNode
 /// <summary>A key with its value.</summary>
 /// <param name="Line">Where the key stands, from 1.</param>
 /// <param name="Key">The key as it is written.</param>
-/// <param name="Value">What follows it.</param>
+/// <param name="Value">The value of the key.</param>
 internal sealed record YamlEntry(long Line, string Key, YamlNode Value);

@@ -42,14 +42,12 @@ internal sealed class IncomingSnapshots(
             var place = message.Snapshot ?? throw new IOException("the message has no snapshot");
             Log.ReceivesSnapshot(logger, place.Id.Index, message.From);
             file.Finish(place);
-            var state = Load(file);
             if (backend is not null)
             {
                 await CopyAsync(readBackend, backend.Data);
-                state = AddRevisions(state, backend, place.Id.Index);
             }
 
-            received = new ReceivedSnapshot(message, file, backend, state);
+            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, place.Id.Index));
         }
         catch
         {
@@ -76,31 +74,23 @@ internal sealed class IncomingSnapshots(
         }
     }
 
-    private static AppliedState Load(IncomingSnapshot file)
+    private static AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, ulong snapshotIndex)
     {
         try
         {
-            return AppliedState.Load(file.ReadData());
+            var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish);
+            if (backend is not null && state.RevisionsIndex != snapshotIndex)
+            {
+                throw new IOException(
+                    $"the v3 keys behind the snapshot are those of index {state.RevisionsIndex}, not {snapshotIndex}");
+            }
+
+            backend?.TakeOver(ClusterViewReader.Read(state.Keys).ToBackend());
+            return state;
         }
         catch (StoreFormatException malformed)
         {
             throw new IOException($"the snapshot's data is not a store: {malformed.Message}", malformed);
-        }
-    }
-
-    private static AppliedState AddRevisions(AppliedState state, IncomingBackend backend, ulong snapshotIndex)
-    {
-        try
-        {
-            var loader = new RevisionLoader();
-            var index = backend.Finish(RevisionLoader.Buckets, loader.Add);
-            if (index != snapshotIndex)
-            {
-                throw new IOException($"the v3 keys behind the snapshot are those of index {index}, not {snapshotIndex}");
-            }
-
-            backend.TakeOver(ClusterViewReader.Read(state.Keys).ToBackend());
-            return new AppliedState(state.Keys, loader.Finish(), index);
         }
         catch (StoredFormatException malformed)
         {

@@ -18,12 +18,7 @@ internal static class Restart
     {
         var recovery = directory.Recover(ClusterVersionEntry.IsOfEtcd3);
         var snapshot = recovery.Snapshot;
-        var applied = Load(recovery);
-        if (servesV3 && directory.Dialect == Dialect.Etcd34)
-        {
-            applied = LoadRevisions(directory, applied);
-        }
-
+        var applied = Load(directory, recovery, keepsV3: servesV3 && directory.Dialect == Dialect.Etcd34);
         ClusterMembership.CountRecovery(applied.Keys);
         var state = new RaftState
         {
@@ -39,27 +34,17 @@ internal static class Restart
         return (recovery.Metadata, state, applied);
     }
 
-    private static AppliedState Load(Recovery recovery)
+    private static AppliedState Load(DataDirectory directory, Recovery recovery, bool keepsV3)
     {
         try
         {
-            return recovery.OpenSnapshotData is { } open ? AppliedState.Load(open()) : new AppliedState();
+            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), keepsV3 ? directory.ReadRevisions : null);
         }
         catch (StoreFormatException malformed)
         {
             throw new MemberStartException(
                 $"the snapshot at index {recovery.Snapshot?.Id.Index} in the data directory is undamaged, but it is not "
                 + $"one of a store: {malformed.Message}. Restore the data directory from a backup.");
-        }
-    }
-
-    private static AppliedState LoadRevisions(DataDirectory directory, AppliedState applied)
-    {
-        try
-        {
-            var loader = new RevisionLoader();
-            var index = directory.ReadRevisions(RevisionLoader.Buckets, loader.Add);
-            return new AppliedState(applied.Keys, loader.Finish(), index);
         }
         catch (StoredFormatException malformed)
         {

@@ -1,4 +1,5 @@
 using Netcd.Mvcc;
+using Netcd.Mvcc.Persistence;
 using Netcd.Store;
 
 namespace Netcd.Server.State;
@@ -30,10 +31,23 @@ internal sealed class AppliedState(KeyStore keys, RevisionStore revisions, ulong
     /// <summary>The entry up to which <see cref="Revisions"/> had everything when it was read.</summary>
     public ulong RevisionsIndex => _revisionsIndex;
 
-    /// <summary>Reads the data of a snapshot without keys of the v3 API. Any thread.</summary>
-    /// <exception cref="Store.Persistence.StoreFormatException">The data is not a v2 store.</exception>
-    public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>> data) =>
-        new(KeyStore.Load(data), new RevisionStore(), revisionsIndex: 0);
+    /// <summary>Reads both stores, at a restart or from a leader's snapshot. Any thread.</summary>
+    /// <param name="snapshotData">The v2 keys; null if there is no snapshot yet.</param>
+    /// <param name="readBackend">Reads the v3 keys; null at a member that does not keep them.</param>
+    /// <exception cref="Store.Persistence.StoreFormatException">The snapshot's data is not a v2 store.</exception>
+    /// <exception cref="StoredFormatException">The v3 keys in the backend are malformed.</exception>
+    public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend)
+    {
+        var keys = snapshotData is null ? new KeyStore() : KeyStore.Load(snapshotData);
+        if (readBackend is null)
+        {
+            return new AppliedState(keys, new RevisionStore(), revisionsIndex: 0);
+        }
+
+        var loader = new RevisionLoader();
+        var index = readBackend(RevisionLoader.Buckets, loader.Add);
+        return new AppliedState(keys, loader.Finish(), index);
+    }
 
     /// <summary>The state of this moment, which can be written while the log goes on.</summary>
     public FrozenState Freeze() => new(keys.Freeze(), revisions.Freeze());

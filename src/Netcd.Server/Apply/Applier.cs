@@ -52,13 +52,22 @@ internal sealed class Applier(
             return null; // A leader opened its term.
         }
 
-        var command = Decode(entry);
-        if (command is not null)
+        if (Understood(entry, static e => KeyCommandCodec.Decode(e.Data.Span)) is { } v2)
         {
-            pending.Complete(command.RequestId, Apply(command, entry.Index, nowNs));
+            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Index, nowNs));
+            return v2;
         }
 
-        return command;
+        if (revisions is not null && Understood(entry, static e => LogCommandCodec.Decode(e.Data.Span)) is { } v3)
+        {
+            ApplyV3(revisions, v3, entry.Index);
+        }
+        else if (Understood(entry, static e => V3Request.FindWrite(e.Data.Span)) is { } written)
+        {
+            PassOverWrite(entry.Id, written);
+        }
+
+        return null;
     }
 
     /// <summary>The configuration change of an entry, or null if it changes nothing any more.</summary>
@@ -79,38 +88,19 @@ internal sealed class Applier(
         return null;
     }
 
-    private ProposalResult Apply(KeyCommand command, ulong index, long nowNs)
+    private ProposalResult ApplyV2(KeyCommand command, ulong index, long nowNs)
     {
         using var step = steps.Apply(index, command.RequestId);
         return keys.Apply(command, nowNs);
     }
 
-    private KeyCommand? Decode(Entry entry)
+    private void ApplyV3(RevisionsApplier applier, LogCommand command, ulong index)
     {
-        var command = Understood(entry, static e => KeyCommandCodec.Decode(e.Data.Span));
-        if (command is null && !TryRevise(entry) && Understood(entry, static e => V3Request.FindWrite(e.Data.Span)) is { } written)
+        if (!applier.HasApplied(index)) // After a restart the backend may be ahead of the snapshot.
         {
-            PassOverWrite(entry.Id, written);
+            using var step = steps.Apply(index, command.RequestId);
+            pending.Complete(command.RequestId, applier.Apply(command));
         }
-
-        return command;
-    }
-
-    /// <summary>Carries out a request of the v3 API. False if it is none, or none that this member serves.</summary>
-    private bool TryRevise(Entry entry)
-    {
-        if (revisions is null || Understood(entry, static e => LogCommandCodec.Decode(e.Data.Span)) is not { } command)
-        {
-            return false;
-        }
-
-        if (!revisions.HasApplied(entry.Index))
-        {
-            using var step = steps.Apply(entry.Index, command.RequestId);
-            pending.Complete(command.RequestId, revisions.Apply(command));
-        }
-
-        return true;
     }
 
     private void PassOverWrite(EntryId entry, string written)

@@ -16,12 +16,10 @@ namespace Netcd.Store;
 /// Each write publishes a new immutable tree. A <c>nowNs</c> argument only decides what remaining time an event shows; no
 /// stored state depends on it.
 /// </remarks>
-public sealed class KeyStore : KeyReader
+public sealed class KeyStore : ExpiryReader
 {
     /// <summary>2000-01-01: a node created with an earlier expiration is permanent, as in etcd.</summary>
     private const long CreateExpirationNsMin = 946_684_800L * 1_000_000_000;
-
-    private ExpiryIndex _expiries;
 
     /// <summary>A fresh store at index 0, with the read-only directories <c>/</c>, <c>/0</c> and <c>/1</c>.</summary>
     public KeyStore()
@@ -30,16 +28,15 @@ public sealed class KeyStore : KeyReader
     }
 
     private KeyStore(StoreState state, ExpiryIndex expiries, EventHistory history, StoreCounters counters)
-        : base(state, new WatcherHub(history), counters) => _expiries = expiries;
+        : base(state, new WatcherHub(history), counters, expiries)
+    {
+    }
 
     /// <summary>
     /// Has so many events remembered for watches that begin far back, but at least the 1000 of etcd. To be called before the
     /// first write.
     /// </summary>
     public void RememberEvents(int countMin) => Hub.Older.CountMax = Math.Max(0, countMin - EventHistory.CapacityDefault);
-
-    /// <summary>When the next node expires; null when all are permanent. Driver thread.</summary>
-    public long? NextExpirationNs => _expiries.First?.ExpirationNs;
 
     /// <summary>Reads back what <see cref="StoreSnapshot.WriteTo"/>, or etcd, wrote.</summary>
     /// <exception cref="StoreFormatException">The text is not a store.</exception>
@@ -258,7 +255,7 @@ public sealed class KeyStore : KeyReader
     public int DeleteExpired(long untilNs, long nowNs)
     {
         var count = 0;
-        for (; _expiries.First is { } next && next.ExpirationNs <= untilNs; count++)
+        for (; Expiries.First is { } next && next.ExpirationNs <= untilNs; count++)
         {
             // The index of expirations holds only nodes that are in the tree.
             var node = Descent.To(next.Key.Span, State.Root).Node!;
@@ -268,13 +265,6 @@ public sealed class KeyStore : KeyReader
 
         return count;
     }
-
-    /// <summary>
-    /// The greatest time up to <paramref name="nowNs"/> at which about <paramref name="keysMax"/> keys have expired,
-    /// so that a flood of expirations can be spread over several calls of <see cref="DeleteExpired"/>. More only if
-    /// they expire at the very same nanosecond. Driver thread.
-    /// </summary>
-    public long DueUntil(long nowNs, int keysMax) => _expiries.DueUntil(nowNs, keysMax);
 
     /// <summary>The store as it is now, to be written out by any thread. Driver thread; takes microseconds.</summary>
     public StoreSnapshot Freeze() => new(State.Root, State.Index, Hub.CopyHistory(), Statistics);
@@ -297,7 +287,7 @@ public sealed class KeyStore : KeyReader
                 $"a store at index {after.Index} cannot replace one at {before.Index}", nameof(newer));
         }
 
-        _expiries = newer._expiries;
+        Expiries = newer.Expiries;
         Counters = newer.Counters;
         State = after;
         Hub.Restore(newer.Hub.CopyHistory(), before.Index, after.Index);
@@ -337,7 +327,7 @@ public sealed class KeyStore : KeyReader
             PrevNode = before is null ? null : NodeView.Of(path, before, nowNs),
             Refresh = expiration.Refresh,
         };
-        _expiries.Change(path, fromNs: before?.ExpirationNs ?? 0, toNs: after.ExpirationNs);
+        Expiries.Change(path, fromNs: before?.ExpirationNs ?? 0, toNs: after.ExpirationNs);
         State = new StoreState(TreeEdit.Put(State.Root, path, after, index), index);
         Hub.Publish(change, removed: null);
         return new StoreResult.Done(change);
@@ -358,7 +348,7 @@ public sealed class KeyStore : KeyReader
             },
             PrevNode = NodeView.Of(path, node, nowNs),
         };
-        _expiries.RemoveSubtree(path, node);
+        Expiries.RemoveSubtree(path, node);
         State = new StoreState(TreeEdit.Remove(State.Root, path), index);
         Hub.Publish(removal, removed: node as DirectoryNode);
         return new StoreResult.Done(removal);

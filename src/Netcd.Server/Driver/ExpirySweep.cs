@@ -14,7 +14,7 @@ namespace Netcd.Server.Driver;
 /// <param name="store">The keys.</param>
 /// <param name="grace">How long a new leader waits.</param>
 /// <param name="isSteady">Whether the clock goes into the log when nothing is due, too.</param>
-internal sealed class ExpirySweep(KeyStore store, TimeSpan grace, Func<bool> isSteady)
+internal sealed class ExpirySweep(ExpiryReader store, TimeSpan grace, Func<bool> isSteady)
 {
     private const int KeysPerCommandMax = 1000;
     private const long IntervalNs = 500_000_000;

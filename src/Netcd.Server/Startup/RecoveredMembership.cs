@@ -16,7 +16,7 @@ internal sealed record RecoveredMembership(ClusterView View, Configuration Confi
 {
     /// <summary>Judges the changes in the log as applying them will: one that does not fit changes nothing.</summary>
     /// <exception cref="EntryNotUnderstoodException">One of them is malformed.</exception>
-    public static RecoveredMembership Of(RaftState state, KeyStore store)
+    public static RecoveredMembership Of(RaftState state, KeyReader store)
     {
         var (view, configuration) = (ClusterViewReader.Read(store), state.Configuration);
         foreach (var entry in state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit)

@@ -21,7 +21,7 @@ internal static class Program
     private static readonly Command[] Commands =
     [
         RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
-        MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthCommands.Group,
+        MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthSwitchCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, Doctor.Command, Top.Command, Bench.Command, HealthCommand.OfEndpoints,
     ];
 

@@ -25,7 +25,7 @@ public sealed record KeyAnswer
 
     internal static KeyAnswer Of(Answer answer) => new()
     {
-        Event = EventJson.Read(answer.Body),
+        Event = KeyEventReader.Read(answer.Body),
         StoreIndex = answer.StoreIndex,
         RaftIndex = answer.RaftIndex,
         RaftTerm = answer.RaftTerm,

@@ -127,7 +127,7 @@ internal sealed class KeyWatch(ClusterConnection cluster, NetcdClientOptions opt
             }
 
             Refusal.ThrowIfRefused(answer, question);
-            return new KeyResync(answer.StoreIndex, EventJson.Read(answer.Body).Node, loss);
+            return new KeyResync(answer.StoreIndex, KeyEventReader.Read(answer.Body).Node, loss);
         }
         catch (ClusterUnavailableException failure)
         {

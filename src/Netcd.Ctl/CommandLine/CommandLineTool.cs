@@ -26,7 +26,7 @@ internal sealed class CommandLineTool(
     public async Task<int> RunAsync(
         IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
-        var global = new FlagValues(_globalFlags);
+        var global = new ParsedFlags(_globalFlags);
         if (FlagParser.Parse(arguments, global) is { } problem)
         {
             return Refuse(console, $"Incorrect Usage. {problem}\n\n{ProgramPage()}", problem);
@@ -47,7 +47,7 @@ internal sealed class CommandLineTool(
             return Show(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
-        var call = new Invocation(new FlagValues([]), global, console, variables) { IsEtcdctl = IsEtcdctl };
+        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl };
         return await RunOneOfAsync(commands, name, ProgramPage, global.Arguments, call).ConfigureAwait(false);
     }
 
@@ -84,7 +84,7 @@ internal sealed class CommandLineTool(
     private async Task<int> RunGroupAsync(Command group, string path, string[] words, Invocation call)
     {
         var page = HelpPages.OfGroup(path, group, [Help]);
-        var values = new FlagValues([Help]);
+        var values = new ParsedFlags([Help]);
         if (Read(words, values) is { } problem)
         {
             return Refuse(call.Console, $"Incorrect Usage. {problem}\n\n{page}", problem);
@@ -105,7 +105,7 @@ internal sealed class CommandLineTool(
 
     private async Task<int> RunCommandAsync(Command command, string path, string[] words, Invocation call)
     {
-        var values = new FlagValues([.. command.Flags, .. command.MoreFlags, Help]) { Global = command.IsOfEtcdctl ? null : call.Global };
+        var values = new ParsedFlags([.. command.Flags, .. command.MoreFlags, Help]) { Global = command.IsOfEtcdctl ? null : call.Global };
         if (Read(FlagParser.FlagsFirst(words, values, command.IsOfEtcdctl), values) is { } problem)
         {
             var page = HelpPages.OfCommand(path, AsListed(command));
@@ -133,7 +133,7 @@ internal sealed class CommandLineTool(
     }
 
     /// <summary>Names flags that etcdctl passes over in silence: a change may go to another cluster than was meant.</summary>
-    private async Task WarnOfLateFlagsAsync(Command command, FlagValues values, Invocation call)
+    private async Task WarnOfLateFlagsAsync(Command command, ParsedFlags values, Invocation call)
     {
         foreach (var word in values.Arguments)
         {
@@ -153,7 +153,7 @@ internal sealed class CommandLineTool(
 
     private string PlaceOf(CommandFlag flag, Command command) => $"Write it before the command: {name} --{flag.Name} ... {command.Name} ...";
 
-    private static string? Read(IReadOnlyList<string> words, FlagValues values) =>
+    private static string? Read(IReadOnlyList<string> words, ParsedFlags values) =>
         FlagParser.Parse(words, values) ?? values.TwoFormsOfOneFlag();
 
     /// <summary>What to do with a flag of the program that stands behind a command, where etcdctl does not know it.</summary>

@@ -10,7 +10,7 @@ internal static class FlagParser
 
     /// <summary>Fills in the values.</summary>
     /// <returns>The first mistake in Go's words; null if there is none.</returns>
-    public static string? Parse(IReadOnlyList<string> arguments, FlagValues values)
+    public static string? Parse(IReadOnlyList<string> arguments, ParsedFlags values)
     {
         var next = 0;
         while (next < arguments.Count && arguments[next] is { Length: > 1 } argument && argument[0] == '-')
@@ -64,7 +64,7 @@ internal static class FlagParser
     /// Its odd side is kept for the commands of etcdctl, since scripts are written around it: the word behind a flag moves with it
     /// even if the flag is a switch, which takes none.
     /// </remarks>
-    public static IReadOnlyList<string> FlagsFirst(IReadOnlyList<string> arguments, FlagValues values, bool isOfEtcdctl)
+    public static IReadOnlyList<string> FlagsFirst(IReadOnlyList<string> arguments, ParsedFlags values, bool isOfEtcdctl)
     {
         var (flags, others) = (new List<string>(), new List<string>());
         var mayBeValue = false;
@@ -99,7 +99,7 @@ internal static class FlagParser
     }
 
     /// <summary>The flag that a word names; null if it is something else.</summary>
-    public static CommandFlag? FindFlag(string argument, FlagValues values)
+    public static CommandFlag? FindFlag(string argument, ParsedFlags values)
     {
         if (argument is "-" or "--" || !argument.StartsWith('-'))
         {

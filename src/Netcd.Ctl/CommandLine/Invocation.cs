@@ -8,7 +8,7 @@ namespace Netcd.Ctl.CommandLine;
 /// <param name="Console">Standard input, output and errors.</param>
 /// <param name="Variables">The environment.</param>
 internal sealed record Invocation(
-    FlagValues Flags, FlagValues Global, Terminal Console, IReadOnlyDictionary<string, string> Variables)
+    ParsedFlags Flags, ParsedFlags Global, Terminal Console, IReadOnlyDictionary<string, string> Variables)
 {
     public IReadOnlyList<string> Arguments => Flags.Arguments;
 

@@ -60,7 +60,7 @@ internal sealed class Cluster : IDisposable
             Proxy = EnvironmentProxy.Find(call),
             Wrap = call.Global.Switch("debug") ? sockets => new CurlPrinter(sockets, call.Console.Errors) : null,
         };
-        options = TlsFiles.AddTo(options, call);
+        options = CertificateFlags.AddTo(options, call);
         return Credentials.OfCommand(call) is (var name, var password) ? options with { UserName = name, Password = password } : options;
     }
 

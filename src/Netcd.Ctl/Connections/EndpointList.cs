@@ -15,15 +15,15 @@ internal static partial class EndpointList
 
     /// <exception cref="CommandException">An endpoint is not a URL.</exception>
     public static Uri[] Of(Invocation call) =>
-        ServiceRecords.Find(call, ServiceRecords.Resolver) is { Length: > 0 } found
+        SrvEndpoints.Find(call, SrvEndpoints.Resolver) is { Length: > 0 } found
             ? found
             : Parse(GivenIn(call) ?? GlobalFlags.DefaultEndpoints);
 
     /// <summary>Whether the user named any.</summary>
-    public static bool IsGiven(Invocation call) => GivenIn(call) is not null || ServiceRecords.DomainOf(call).Length > 0;
+    public static bool IsGiven(Invocation call) => GivenIn(call) is not null || SrvEndpoints.DomainOf(call).Length > 0;
 
     /// <summary>The endpoints as the user gave them, for a message.</summary>
-    public static string Describe(Invocation call) => ServiceRecords.DomainOf(call) is { Length: > 0 } domain
+    public static string Describe(Invocation call) => SrvEndpoints.DomainOf(call) is { Length: > 0 } domain
         ? $"those of the domain {domain}"
         : GivenIn(call) ?? GlobalFlags.DefaultEndpoints;
 

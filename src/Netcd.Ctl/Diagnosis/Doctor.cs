@@ -21,7 +21,7 @@ internal static class Doctor
 
     private static async Task<int> RunAsync(Invocation call)
     {
-        var key = call.Arguments.Count > 0 ? KeyRequest.KeyOf(call) : null;
+        var key = call.Arguments.Count > 0 ? KeyInvocation.KeyOf(call) : null;
         var findings = new List<Finding>();
         var options = Cluster.OptionsOf(call);
         var (entrances, silent) = await EnterAsync(options).ConfigureAwait(false);

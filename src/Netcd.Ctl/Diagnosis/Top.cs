@@ -35,7 +35,7 @@ internal static class Top
         {
             members = await ListAsync(call, cluster, members).ConfigureAwait(false);
             var states = await Task.WhenAll(members.Select(async member =>
-                new MemberState(member, before.GetValueOrDefault(member.Id), await MemberLoad.ReadAsync(options, member).ConfigureAwait(false)))).ConfigureAwait(false);
+                new MemberActivity(member, before.GetValueOrDefault(member.Id), await MemberLoad.ReadAsync(options, member).ConfigureAwait(false)))).ConfigureAwait(false);
             Print(call, states);
             before = states.Where(state => state.Now is not null).ToDictionary(state => state.Member.Id, state => state.Now!);
             await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
@@ -72,7 +72,7 @@ internal static class Top
         }
     }
 
-    private static void Print(Invocation call, MemberState[] states)
+    private static void Print(Invocation call, MemberActivity[] states)
     {
         if (call.WantsJson)
         {
@@ -81,7 +81,7 @@ internal static class Top
         }
 
         call.Console.Output.Write(call.Console.IsScreen ? ClearScreen : "");
-        call.Console.Output.WriteLine(MemberState.Heading);
+        call.Console.Output.WriteLine(MemberActivity.Heading);
         foreach (var state in states)
         {
             call.Console.Output.WriteLine(state.ToString());

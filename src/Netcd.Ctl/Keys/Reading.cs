@@ -9,7 +9,7 @@ internal static class Reading
 {
     public static async Task<int> GetAsync(Invocation call)
     {
-        var key = KeyRequest.KeyOf(call);
+        var key = KeyInvocation.KeyOf(call);
         var answer = await ReadAsync(call, key, recursive: false, call.Flags.Switch("sort")).ConfigureAwait(false);
         if (answer.Node.IsDirectory)
         {
@@ -22,7 +22,7 @@ internal static class Reading
 
     public static async Task<int> ListAsync(Invocation call)
     {
-        var key = call.Arguments.Count > 0 ? KeyRequest.KeyOf(call) : "/";
+        var key = call.Arguments.Count > 0 ? KeyInvocation.KeyOf(call) : "/";
         var isTree = call.Flags.Switch("tree");
         var answer = await ReadAsync(
             call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort")).ConfigureAwait(false);
@@ -67,7 +67,7 @@ internal static class Reading
             Sorted = isSorted,
             Quorum = call.Flags.Switch("quorum"),
         };
-        return KeyRequest.AskAsync(call, (keys, patience) => keys.GetAsync(key, options, patience));
+        return KeyInvocation.AskAsync(call, (keys, patience) => keys.GetAsync(key, options, patience));
     }
 
     private static void PrintAll(Invocation call, IReadOnlyList<KeyNode> nodes)

@@ -12,15 +12,15 @@ internal static class Removing
         Directory = call.Flags.Switch("dir"),
         Recursive = call.Flags.Switch("recursive"),
         PreviousValue = call.Flags.Text("with-value") is { Length: > 0 } value ? value : null,
-        PreviousIndex = KeyRequest.IndexOf(call, "with-index"),
+        PreviousIndex = KeyInvocation.IndexOf(call, "with-index"),
     });
 
     public static Task<int> RemoveDirectoryAsync(Invocation call) => DeleteAsync(call, new DeleteOptions { Directory = true });
 
     private static async Task<int> DeleteAsync(Invocation call, DeleteOptions options)
     {
-        var key = KeyRequest.KeyOf(call);
-        var answer = await KeyRequest.AskAsync(
+        var key = KeyInvocation.KeyOf(call);
+        var answer = await KeyInvocation.AskAsync(
             call, (keys, patience) => keys.DeleteAsync(key, options, patience)).ConfigureAwait(false);
         if (!answer.Node.IsDirectory || call.Format != "simple")
         {

@@ -9,25 +9,25 @@ internal static class Writing
 {
     public static Task<int> SetAsync(Invocation call) => WriteAsync(call, new WriteOptions
     {
-        TimeToLive = KeyRequest.TimeToLiveOf(call),
+        TimeToLive = KeyInvocation.TimeToLiveOf(call),
         PreviousValue = call.Flags.Text("swap-with-value") is { Length: > 0 } value ? value : null,
-        PreviousIndex = KeyRequest.IndexOf(call, "swap-with-index"),
+        PreviousIndex = KeyInvocation.IndexOf(call, "swap-with-index"),
     });
 
     public static Task<int> UpdateAsync(Invocation call) =>
-        WriteAsync(call, new WriteOptions { TimeToLive = KeyRequest.TimeToLiveOf(call), PreviousExists = true });
+        WriteAsync(call, new WriteOptions { TimeToLive = KeyInvocation.TimeToLiveOf(call), PreviousExists = true });
 
     public static async Task<int> MakeAsync(Invocation call)
     {
-        var timeToLive = KeyRequest.TimeToLiveOf(call);
+        var timeToLive = KeyInvocation.TimeToLiveOf(call);
         if (!call.Flags.Switch("in-order"))
         {
             return await WriteAsync(call, new WriteOptions { TimeToLive = timeToLive, PreviousExists = false }).ConfigureAwait(false);
         }
 
-        var directory = KeyRequest.KeyOf(call);
-        var value = await KeyRequest.ValueOfAsync(call).ConfigureAwait(false);
-        EventPrinter.Print(call, await KeyRequest.AskAsync(
+        var directory = KeyInvocation.KeyOf(call);
+        var value = await KeyInvocation.ValueOfAsync(call).ConfigureAwait(false);
+        EventPrinter.Print(call, await KeyInvocation.AskAsync(
             call, (keys, patience) => keys.CreateInOrderAsync(directory, value, timeToLive, patience)).ConfigureAwait(false));
         return ExitCode.Done;
     }
@@ -35,9 +35,9 @@ internal static class Writing
     /// <summary>Creates a directory, or gives it another time to live.</summary>
     public static async Task<int> WriteDirectoryAsync(Invocation call, bool? mustExist)
     {
-        var key = KeyRequest.KeyOf(call);
-        var options = new WriteOptions { TimeToLive = KeyRequest.TimeToLiveOf(call), PreviousExists = mustExist };
-        var answer = await KeyRequest.AskAsync(
+        var key = KeyInvocation.KeyOf(call);
+        var options = new WriteOptions { TimeToLive = KeyInvocation.TimeToLiveOf(call), PreviousExists = mustExist };
+        var answer = await KeyInvocation.AskAsync(
             call, (keys, patience) => keys.SetDirectoryAsync(key, options, patience)).ConfigureAwait(false);
         if (call.Format != "simple")
         {
@@ -49,9 +49,9 @@ internal static class Writing
 
     private static async Task<int> WriteAsync(Invocation call, WriteOptions options)
     {
-        var key = KeyRequest.KeyOf(call);
-        var value = await KeyRequest.ValueOfAsync(call).ConfigureAwait(false);
-        EventPrinter.Print(call, await KeyRequest.AskAsync(
+        var key = KeyInvocation.KeyOf(call);
+        var value = await KeyInvocation.ValueOfAsync(call).ConfigureAwait(false);
+        EventPrinter.Print(call, await KeyInvocation.AskAsync(
             call, (keys, patience) => keys.SetAsync(key, value, options, patience)).ConfigureAwait(false));
         return ExitCode.Done;
     }

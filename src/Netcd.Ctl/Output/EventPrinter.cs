@@ -20,7 +20,7 @@ internal static class EventPrinter
                 PrintExtended(output, answer);
                 break;
             case "json":
-                output.WriteLine(EventJson.Write(answer.Json));
+                output.WriteLine(EtcdctlEventJson.Write(answer.Json));
                 break;
             default:
                 call.Console.Errors.WriteLine($"Unsupported output format: {call.Format}");

@@ -24,5 +24,5 @@ internal static class Description
     /// <summary>A key with its value.</summary>
     public static string Of(ReadOnlySpan<byte> key, byte[]? value, long expirationNs) =>
         GoQuote.Quote(key) + (value is null ? " is a directory" : $" = {GoQuote.Quote(value)}")
-        + (expirationNs == 0 ? "" : $" expires={Moment.Of(expirationNs)}");
+        + (expirationNs == 0 ? "" : $" expires={StoredTime.Of(expirationNs)}");
 }

@@ -113,9 +113,9 @@ internal sealed record LoggedRequest(string Method, string Path)
             {
                 5 => "dir=true",
                 7 => $"prevIndex={value}",
-                9 => $"expires={Moment.Of((long)value)}",
+                9 => $"expires={StoredTime.Of((long)value)}",
                 12 => "recursive=true",
-                15 => $"time={Moment.Of((long)value)}",
+                15 => $"time={StoredTime.Of((long)value)}",
                 _ => "refresh=true",
             });
         }

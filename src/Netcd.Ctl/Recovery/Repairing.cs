@@ -30,7 +30,7 @@ internal static class Repairing
             throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}");
         }
 
-        void Tell(string line, bool isRepaired) => Answer.Tell(call, line, json =>
+        void Tell(string line, bool isRepaired) => ResultPrinter.Tell(call, line, json =>
         {
             json.WriteString("directory", options.Path);
             json.WriteBoolean("repaired", isRepaired);

@@ -52,7 +52,7 @@ internal static class Restoring
             foreach (var (founder, place) in founders.Zip(places))
             {
                 (member with { Identity = new WalMetadata(founder.Id, cluster) }).WriteTo(place, call.Console);
-                Answer.Tell(call, $"{place.Path}: member {founder.Id} of cluster {cluster}", json =>
+                ResultPrinter.Tell(call, $"{place.Path}: member {founder.Id} of cluster {cluster}", json =>
                 {
                     json.WriteString("directory", place.Path);
                     json.WriteString("name", founder.Name);

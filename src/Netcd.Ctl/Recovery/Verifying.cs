@@ -23,7 +23,7 @@ internal static class Verifying
         var result = faults == 0
             ? $"{options.Path} is whole."
             : $"{options.Path} has {(faults == 1 ? "a fault" : $"{faults} faults")}. Nothing was changed.";
-        Answer.Tell(call, result, json =>
+        ResultPrinter.Tell(call, result, json =>
         {
             json.WriteString("directory", options.Path);
             json.WriteNumber("faults", faults);
@@ -42,7 +42,7 @@ internal static class Verifying
             {
                 var snapshot = reader.ReadSnapshot(file);
                 var store = KeyStore.Load(snapshot.OpenData());
-                Answer.Tell(call, $"{file}: whole, snapshot {snapshot.Metadata.Id} of the store at index {store.CurrentIndex}", json =>
+                ResultPrinter.Tell(call, $"{file}: whole, snapshot {snapshot.Metadata.Id} of the store at index {store.CurrentIndex}", json =>
                 {
                     json.WriteString("file", file);
                     json.WriteString("snapshot", $"{snapshot.Metadata.Id}");
@@ -94,7 +94,7 @@ internal static class Verifying
 
             var summary = $"{reader.Wal}: member {content.Metadata.Member} of cluster {content.Metadata.Cluster}, {content.Entries.Count} entries after "
                 + $"snapshot {start}, committed up to {content.State.Commit}";
-            Answer.Tell(call, summary, json =>
+            ResultPrinter.Tell(call, summary, json =>
             {
                 json.WriteString("file", reader.Wal);
                 json.WriteString("member", $"{content.Metadata.Member}");
@@ -141,7 +141,7 @@ internal static class Verifying
                     RestoreOrRejoin);
             }
 
-            Answer.Tell(call, $"{reader.Backend}: whole, v3 keys up to entry {index}", json =>
+            ResultPrinter.Tell(call, $"{reader.Backend}: whole, v3 keys up to entry {index}", json =>
             {
                 json.WriteString("file", reader.Backend);
                 json.WriteNumber("index", index);
@@ -164,7 +164,7 @@ internal static class Verifying
 
     private static int Report(Invocation call, string file, long? offset, string problem, string advice)
     {
-        Answer.Tell(call, $"{file}{(offset is null ? "" : $", byte {offset}")}: {problem}.\n  {advice}", json =>
+        ResultPrinter.Tell(call, $"{file}{(offset is null ? "" : $", byte {offset}")}: {problem}.\n  {advice}", json =>
         {
             json.WriteString("file", file);
             if (offset is { } place)

@@ -15,8 +15,8 @@ internal static class Copying
 
     public static async Task<int> RunAsync(Invocation call)
     {
-        var top = KeyRequest.KeyOf(call);
-        var targetTop = call.Flags.Text("to-key") is { Length: > 0 } other ? KeyRequest.Clean(other) : top;
+        var top = KeyInvocation.KeyOf(call);
+        var targetTop = call.Flags.Text("to-key") is { Length: > 0 } other ? KeyInvocation.Clean(other) : top;
         using var interrupted = new Interruption();
         using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
         using var there = new NetcdClient(TargetOf(call));
@@ -153,7 +153,7 @@ internal static class Copying
         }
 
         var timeout = Cluster.TimeoutOf(call);
-        var options = TlsFiles.AddTo(
+        var options = CertificateFlags.AddTo(
             new NetcdClientOptions
             {
                 Endpoints = EndpointList.Parse(urls),

@@ -15,7 +15,7 @@ internal static class Editing
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var key = KeyRequest.KeyOf(call);
+        var key = KeyInvocation.KeyOf(call);
         using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
         var before = await FindAsync(call, cluster, key).ConfigureAwait(false);
         if (before is { IsDirectory: true })

@@ -11,7 +11,7 @@ internal static class Exporting
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var top = KeyRequest.KeyOf(call);
+        var top = KeyInvocation.KeyOf(call);
         using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
         var entries = await ReadAsync(call, new Subtree(cluster.Client, top), cluster.Patience).ConfigureAwait(false);
         if (entries.Count == 0)

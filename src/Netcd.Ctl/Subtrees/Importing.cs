@@ -20,7 +20,7 @@ internal static class Importing
 
         var clients = ClientsOf(call);
         var wanted = await ReadFileAsync(call, call.Argument(place: 0, "file required")).ConfigureAwait(false);
-        var top = KeyRequest.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
+        var top = KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
         using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
         var subtree = new Subtree(cluster.Client, top);
         var existing = await Exporting.ReadAsync(call, subtree, cluster.Patience).ConfigureAwait(false);

@@ -25,7 +25,7 @@ internal static class ExecWatch
             throw new CommandException(ExitCode.BadArguments, "Error:  key and command to exec required");
         }
 
-        var key = KeyRequest.KeyOf(call);
+        var key = KeyInvocation.KeyOf(call);
         var program = call.Arguments.Skip(1).SkipWhile(word => word == "--").ToArray();
         var isRestarted = call.Flags.Switch("restart");
         using var terminated = new CancellationTokenSource();

@@ -18,7 +18,7 @@ internal static class WatchCommands
                 AfterIndex,
                 new(FlagKind.Switch, "recursive, r", "returns all values for key and child keys"),
             ],
-            Run = Watch.RunAsync,
+            Run = PrintingWatch.RunAsync,
         },
         new("exec-watch", "watch a key for changes and exec an executable")
         {

@@ -33,8 +33,8 @@ public sealed class EnvironmentProxyTests
     public void Without_a_variable_there_is_none() => Assert.Null(EnvironmentProxy.Find(CallWith(("no_proxy", "*"))));
 
     private static Invocation CallWith(params (string Name, string Value)[] variables) => new(
-        new FlagValues([]),
-        new FlagValues([]),
+        new ParsedFlags([]),
+        new ParsedFlags([]),
         new Terminal(Stream.Null, TextWriter.Null, TextWriter.Null),
         variables.ToDictionary(variable => variable.Name, variable => variable.Value));
 }

@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Connections;
 /// them, or by their variables.
 /// </summary>
 /// <remarks>Each file is read once: it may be a pipe.</remarks>
-internal static class TlsFiles
+internal static class CertificateFlags
 {
     /// <exception cref="CommandException">A file can't be used.</exception>
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)

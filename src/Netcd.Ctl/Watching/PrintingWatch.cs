@@ -5,11 +5,11 @@ using Netcd.Ctl.Output;
 namespace Netcd.Ctl.Watching;
 
 /// <summary><c>watch</c>: shows the next change of a key, or all.</summary>
-internal static class Watch
+internal static class PrintingWatch
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var key = KeyRequest.KeyOf(call);
+        var key = KeyInvocation.KeyOf(call);
         await foreach (var answer in EventSource.OfAsync(call, key).ConfigureAwait(false))
         {
             if (answer.Node.IsDirectory)

@@ -5,7 +5,7 @@ using Netcd.Ctl.Output;
 namespace Netcd.Ctl.Recovery;
 
 /// <summary>What the commands for data directories print: a line for people, or a document of JSON for programs.</summary>
-internal static class Answer
+internal static class ResultPrinter
 {
     /// <summary>Prints one at once, for the next file may take long.</summary>
     public static void Tell(Invocation call, string line, Action<Utf8JsonWriter> writeFields)

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Connections;
 
 [Trait("Takes", "Long")]
-public sealed class TlsFilesTests
+public sealed class CertificateFlagsTests
 {
     [Fact]
     public async Task Who_names_authorities_does_not_wait_for_those_of_the_machine()
@@ -17,7 +17,7 @@ public sealed class TlsFilesTests
             SecureClientPort = FreePorts.Take(),
             Extra = ["--cert-file", certificates.Good.CertFile, "--key-file", certificates.Good.KeyFile],
         };
-        using var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(TlsFilesTests).Assembly), options);
+        using var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(CertificateFlagsTests).Assembly), options);
 
         // Who reads this pipe waits for ever.
         var run = await NetcdctlProcess.ShellAsync(

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Netcd.Ctl.Recovery;
 
 /// <summary>Times as the store and the log have them: nanoseconds since 1970.</summary>
-internal static class Moment
+internal static class StoredTime
 {
     private const long NanosecondsPerTick = 100;
 

@@ -8,7 +8,7 @@ namespace Netcd.Ctl.Diagnosis;
 /// <param name="Member">The member that is shown.</param>
 /// <param name="Before">What it had done at the first; null if it is new here.</param>
 /// <param name="Now">What it has done at the second; null if it does not answer.</param>
-internal sealed record MemberState(ClusterMember Member, MemberLoad? Before, MemberLoad? Now)
+internal sealed record MemberActivity(ClusterMember Member, MemberLoad? Before, MemberLoad? Now)
 {
     public static string Heading { get; } =
         $"{"MEMBER",-16} {"STATE",-9} {"WRITES/S",9} {"READS/S",9} {"WATCHERS",9} {"ANSWERS IN",11}";

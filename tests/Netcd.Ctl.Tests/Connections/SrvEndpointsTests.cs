@@ -5,7 +5,7 @@ using Netcd.Ctl.Output;
 namespace Netcd.Ctl.Tests.Connections;
 
 /// <summary><c>--discovery-srv</c> finds client URLs as etcdctl does.</summary>
-public sealed class ServiceRecordsTests : IDisposable
+public sealed class SrvEndpointsTests : IDisposable
 {
     private readonly NameServer _names = new(new()
     {
@@ -50,10 +50,10 @@ public sealed class ServiceRecordsTests : IDisposable
 
     private string Find(string domain, string flag, Dictionary<string, string> variables)
     {
-        var flags = new FlagValues([.. GlobalFlags.All, .. GlobalFlags.More]);
+        var flags = new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.More]);
         Assert.Null(FlagParser.Parse(["--discovery-srv", domain, .. flag.Length > 0 ? [flag] : Array.Empty<string>()], flags));
         using var console = new Terminal(new MemoryStream(), TextWriter.Null, _errors);
-        var call = new Invocation(new FlagValues([]), flags, console, variables);
-        return string.Join(' ', ServiceRecords.Find(call, _names.Resolver).Select(url => url.OriginalString));
+        var call = new Invocation(new ParsedFlags([]), flags, console, variables);
+        return string.Join(' ', SrvEndpoints.Find(call, _names.Resolver).Select(url => url.OriginalString));
     }
 }

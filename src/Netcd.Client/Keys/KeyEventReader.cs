@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Netcd.Client.Keys;
 
 /// <summary>Reads events and nodes from a member's JSON, in one pass.</summary>
-internal static class EventJson
+internal static class KeyEventReader
 {
     /// <exception cref="NetcdException">The JSON is not an event.</exception>
     public static KeyEvent Read(ReadOnlySpan<byte> json)

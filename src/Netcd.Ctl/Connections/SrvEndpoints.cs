@@ -5,7 +5,7 @@ using Netcd.Ctl.CommandLine;
 namespace Netcd.Ctl.Connections;
 
 /// <summary>Client URLs that the SRV records of a domain name (RFC 2782): <c>--discovery-srv</c>.</summary>
-internal static class ServiceRecords
+internal static class SrvEndpoints
 {
     private const string NameVariable = "ETCDCTL_DISCOVERY_SRV_NAME";
 

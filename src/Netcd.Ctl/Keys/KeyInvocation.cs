@@ -8,7 +8,7 @@ using Netcd.GoText;
 namespace Netcd.Ctl.Keys;
 
 /// <summary>What all commands about keys have in common.</summary>
-internal static class KeyRequest
+internal static class KeyInvocation
 {
     private static readonly long LongestTimeToLive = (long)TimeSpan.MaxValue.TotalSeconds;
 

@@ -4,7 +4,7 @@ using Netcd.Ctl.Connections;
 namespace Netcd.Ctl.Users;
 
 /// <summary><c>auth</c>: whether passwords are wanted at all.</summary>
-internal static class AuthCommands
+internal static class AuthSwitchCommands
 {
     public static Command Group { get; } = new("auth", "overall auth controls")
     {

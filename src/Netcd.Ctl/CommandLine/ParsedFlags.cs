@@ -5,7 +5,7 @@ using Netcd.GoText;
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>What the flags of one command were given, and the arguments behind them.</summary>
-internal sealed class FlagValues(IReadOnlyList<CommandFlag> flags)
+internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
 {
     private readonly Dictionary<CommandFlag, List<string>> _given = [];
     private readonly HashSet<string> _names = [];
@@ -13,7 +13,7 @@ internal sealed class FlagValues(IReadOnlyList<CommandFlag> flags)
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
     /// <summary>Flags that may stand among these and belong to the program; null for none.</summary>
-    public FlagValues? Global { get; init; }
+    public ParsedFlags? Global { get; init; }
 
     public CommandFlag? Find(string name) => FindOwn(name) ?? Global?.Find(name);
 

@@ -6,7 +6,7 @@ using Netcd.GoText;
 namespace Netcd.Ctl.Output;
 
 /// <summary>Events as the JSON that etcdctl prints: other fields than the API's, in another order.</summary>
-internal static class EventJson
+internal static class EtcdctlEventJson
 {
     private const int DepthMax = 4096;
 

@@ -38,8 +38,11 @@ internal sealed class ClientHandlers : IDisposable
     public ConnectionHandler? Http2 { get; init; }
 
     /// <summary>Each port with what answers there.</summary>
-    public IEnumerable<(ListenPort Port, IHttpHandler Api, ConnectionHandler? Http2)> On(ListenPorts ports) =>
-        [.. ports.Clients.Select(port => (port, _clients, Http2)), .. ports.Console.Select(port => (port, _console, (ConnectionHandler?)null))];
+    public IEnumerable<ServedPort> On(ListenPorts ports) =>
+    [
+        .. ports.Clients.Select(port => new ServedPort(port, _clients, Http2)),
+        .. ports.Console.Select(port => new ServedPort(port, _console, Http2: null)),
+    ];
 
     public void Dispose() => _figures?.Dispose();
 

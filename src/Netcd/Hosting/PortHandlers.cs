@@ -16,11 +16,10 @@ internal sealed class PortHandlers(IRefusedConnections refusals, ILoggerFactory 
 
     /// <summary>Has an API answer on ports of one kind until the result is disposed.</summary>
     public Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<ListenPort> ports, IHttpHandler api) =>
-        ServeAsync(limit, ports.Select(port => (port, api, (ConnectionHandler?)null)));
+        ServeAsync(limit, ports.Select(port => new ServedPort(port, api, Http2: null)));
 
     /// <summary>Serves ports that share a limit, each with its own API, until the result is disposed.</summary>
-    public async Task<HttpListeners> ServeAsync(
-        ConnectionLimit limit, IEnumerable<(ListenPort Port, IHttpHandler Api, ConnectionHandler? Http2)> ports)
+    public async Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<ServedPort> ports)
     {
         var listeners = new HttpListeners(limit, loggers);
         foreach (var (port, api, http2) in ports)

@@ -7,7 +7,7 @@ folder=$1 repository=$2
 . "$3/manual.sh"
 ip link set lo up
 cd "$folder"
-tar -xf "$repository"/artifacts/packages/netcd-*-linux-x64.tar.gz
+ln -s "$repository/artifacts" artifacts
 
 engine() {
     podman --root "$folder/images" --runroot "$folder/containers" --runtime runc "$@"

@@ -24,9 +24,9 @@ package=$(echo artifacts/packages/netcd_*_amd64.deb)
 dpkg-deb --raw-extract "$package" next
 sed -i 's/^Version: .*/Version: 99.0/' next/DEBIAN/control
 echo '# New in this version.' >>next/etc/default/netcd
-dpkg-deb -Znone --root-owner-group --build next netcd_VERSION_amd64.deb >/dev/null
+dpkg-deb -Znone --root-owner-group --build next netcd_99.0_amd64.deb >/dev/null
 before=$(systemctl show --property MainPID netcd)
-apt install ./netcd_VERSION_amd64.deb
+apt install ./netcd_*_amd64.deb
 [ "$before" != "$(systemctl show --property MainPID netcd)" ]
 expect 99.0 "$(dpkg-query --show --showformat '${Version}' netcd)"
 grep -q '^ETCD_SNAPSHOT_COUNT=50000$' /etc/default/netcd
@@ -34,7 +34,8 @@ expect kept "$(value)"
 
 cp next/usr/bin/netcd .
 follow upgrade.md Upgrade
-cp "$package" netcd_VERSION_amd64.deb
+rm netcd_99.0_amd64.deb
+cp "$package" .
 follow upgrade.md Downgrade
 expect kept "$(value)"
 
@@ -45,4 +46,8 @@ grep -q '^ETCD_SNAPSHOT_COUNT=50000$' /etc/default/netcd
 apt purge netcd
 [ ! -e /etc/default/netcd ]
 follow install.md 'A service on Debian and Ubuntu'
+expect kept "$(value)"
+
+# The next section of the page finds the user and the data there already.
+follow install.md 'A service on another Linux'
 expect kept "$(value)"

@@ -12,7 +12,7 @@ SETTINGS
 systemctl restart etcd
 curl --silent --show-error http://127.0.0.1:2379/v2/keys/message -XPUT -d value=of-etcd
 
-cp /repository/artifacts/packages/netcd_*_amd64.deb netcd_VERSION_amd64.deb
+cp /repository/artifacts/packages/netcd_*_amd64.deb .
 follow upgrade.md 'From etcd'
 expect "inactive active" "$(systemctl is-active etcd netcd | tr '\n' ' ' | sed 's/ $//')"
 expect of-etcd "$(value)"

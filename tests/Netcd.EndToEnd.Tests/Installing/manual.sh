@@ -4,9 +4,11 @@ follow() { # page, heading
     sed -n "/^## $2\$/,/^## /p" "${repository:-/repository}/docs/$1" | sed -n '/^ *```sh server$/,/^ *```$/{/```/!p}' >commands
     [ -s commands ] || { echo "$1 has no commands below '$2'"; exit 1; }
     echo "== $1, $2"
+    local start=$PWD
     set -x
     . ./commands
     { set +x; } 2>/dev/null
+    expect "$start" "$PWD" # The next section is pasted into the same shell.
 }
 
 expect() { # what is expected, and what there is

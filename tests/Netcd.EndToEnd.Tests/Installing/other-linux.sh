@@ -9,13 +9,14 @@ cp -r /repository/artifacts/packages artifacts
 
 follow install.md 'Build the packages'
 follow install.md 'The file alone'
+rm -r netcd-*-linux-x64 # Each section unpacks what it needs.
 follow install.md 'A service on another Linux'
 curl --silent --show-error http://127.0.0.1:2379/v2/keys/message -XPUT -d value=kept
-./healthy
+netcd-*-linux-x64/healthy
 systemctl restart netcd
 expect kept "$(value)"
 systemctl stop netcd
-if ./healthy; then
+if netcd-*-linux-x64/healthy; then
     echo "healthy, although nothing runs"
     exit 1
 fi

@@ -162,24 +162,5 @@ public static class GoUrl
 
     private static bool ControlIn(string text) => text.AsSpan().ContainsAnyInRange('\0', '\x1f') || text.Contains('\x7f');
 
-    /// <summary>Go's <c>%q</c>, as far as URLs can need it.</summary>
-    private static string Quote(string text)
-    {
-        var quoted = new StringBuilder("\"");
-        foreach (var rune in text.EnumerateRunes())
-        {
-            quoted.Append(rune.Value switch
-            {
-                '"' => "\\\"",
-                '\\' => "\\\\",
-                '\n' => "\\n",
-                '\r' => "\\r",
-                '\t' => "\\t",
-                < 0x20 or 0x7f => $"\\x{rune.Value:x2}",
-                _ => rune.ToString(),
-            });
-        }
-
-        return quoted.Append('"').ToString();
-    }
+    private static string Quote(string text) => GoQuote.Quote(Encoding.UTF8.GetBytes(text));
 }

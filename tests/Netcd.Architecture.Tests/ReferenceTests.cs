@@ -20,7 +20,7 @@ public sealed class ReferenceTests
         ["Netcd.Mvcc"] = ["Netcd.Raft"], // For the wire form of requests in the log.
         ["Netcd.Http"] = ["Netcd.GoText"],
         ["Netcd.Disk"] = ["Netcd.Raft"],
-        ["Netcd.Transport"] = ["Netcd.Raft", "Netcd.Http"],
+        ["Netcd.Transport"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
 
         // Level 2: the tools for a cluster from outside, and for data directories without a server.
         ["Netcd.Ctl"] = ["Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk"],

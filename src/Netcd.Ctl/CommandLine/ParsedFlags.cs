@@ -30,7 +30,7 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
         var problem = flag.Kind switch
         {
             FlagKind.Switch when !GoParsing.TryParseBool(Encoding.UTF8.GetBytes(value), out _) => "parse error",
-            FlagKind.Number => NumberText.Problem(value),
+            FlagKind.Number => GoSigned.Problem(value),
             FlagKind.Duration when !GoDuration.TryParse(value, out _) => "parse error",
             _ => null,
         };
@@ -54,7 +54,7 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
     /// <summary>The last value given, else the default.</summary>
     public string Text(string name) => _given.TryGetValue(Known(name), out var values) ? values[^1] : Known(name).Default;
 
-    public long Number(string name) => NumberText.Read(Text(name));
+    public long Number(string name) => GoSigned.Read(Text(name));
 
     public TimeSpan Duration(string name) =>
         GoDuration.TryParse(Text(name), out var value)

@@ -48,22 +48,15 @@ internal readonly record struct FieldPlace(int Start, int ContentStart, long End
 
     private static bool TryVarint(ReadOnlySpan<byte> bytes, ref long position, out ulong value)
     {
-        value = 0;
-        for (var shift = 0; shift < 64; shift += 7)
+        var rest = bytes[(int)Math.Min(position, bytes.Length)..]; // The field before may end behind what is there.
+        var length = 0;
+        var isWhole = ProtoReader.TryReadVarint(rest, ref length, out value);
+        position += length;
+        if (!isWhole && length == ProtoWriter.VarintBytesMax)
         {
-            if (position >= bytes.Length)
-            {
-                return false;
-            }
-
-            var next = bytes[(int)position++];
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
-            {
-                return true;
-            }
+            throw new WireFormatException($"number of more than 64 bits at byte {position}");
         }
 
-        throw new WireFormatException($"number of more than 64 bits at byte {position}");
+        return isWhole;
     }
 }

@@ -1,6 +1,6 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text;
+using Netcd.GoText;
 using Netcd.Http;
 
 namespace Netcd.Transport.Inbound;
@@ -11,7 +11,8 @@ internal sealed class ProbingEndpoint(TimeProvider time)
     public void Handle(HttpExchange exchange)
     {
         exchange.AddSniffedTextType();
-        var now = time.GetUtcNow().ToString("yyyy-MM-ddTHH:mm:ss.FFFFFFFZ", CultureInfo.InvariantCulture);
+        var nowNs = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
+        var now = GoTime.Format(nowNs, TimeZoneInfo.Utc);
         exchange.Body.Write(Encoding.ASCII.GetBytes($$"""{"OK":true,"Now":"{{now}}"}"""));
         exchange.Write("\n"u8);
     }

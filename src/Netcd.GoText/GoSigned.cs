@@ -1,11 +1,9 @@
-using Netcd.GoText;
-
-namespace Netcd.Ctl.CommandLine;
+namespace Netcd.GoText;
 
 /// <summary>Signed numbers as Go's flags take them: <c>-5</c>, <c>0x10</c>, <c>1_000</c>.</summary>
-internal static class NumberText
+public static class GoSigned
 {
-    /// <summary>What is wrong with it, in Go's words; null if nothing is.</summary>
+    /// <summary>What is wrong with the text, in Go's words; null if nothing is.</summary>
     public static string? Problem(string text) => Parse(text, out _);
 
     /// <summary>The number of a text that nothing is wrong with.</summary>

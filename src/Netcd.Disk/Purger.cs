@@ -70,12 +70,18 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
             foreach (var name in names.Take(Math.Max(0, names.Count - max)))
             {
                 current = Path.Combine(directory, name);
+                using var retired = fileSystem.Retire(current);
                 if (name == _keptSnapshot || !TryDelete(current))
                 {
                     return; // What is newer is in use as well.
                 }
 
                 Log.Purged(logger, current);
+                if (retired is not null)
+                {
+                    fileSystem.SyncDirectory(directory);
+                    retired.TryFree();
+                }
             }
         }
         catch (DiskFailedException failure)

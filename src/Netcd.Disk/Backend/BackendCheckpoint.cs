@@ -34,9 +34,11 @@ public static class BackendCheckpoint
                 bytes = output.Bytes;
             }
 
+            using var replaced = fileSystem.Retire(path);
             fileSystem.Rename(temporary, path);
             isFinished = true;
             fileSystem.SyncDirectory(directory);
+            replaced?.TryFree();
             return bytes;
         }
         finally

@@ -25,6 +25,9 @@ public interface IFileSystem
 
     void DeleteFile(string path);
 
+    /// <summary>To be called before a file is deleted or replaced beside a busy log. Null where freeing it holds nothing up.</summary>
+    RetiredFile? Retire(string path) => null;
+
     /// <summary>
     /// Keeps other processes from taking the same lock until it is disposed. Null when it is held. Always succeeds where
     /// the system cannot lock directories.

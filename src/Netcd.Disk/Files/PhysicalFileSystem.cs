@@ -15,7 +15,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     {
         if (use == FileUse.Observe && !OperatingSystem.IsWindows())
         {
-            SystemErrors.ThrowIfFailed(UnixCalls.OpenUnlocked(path, out var file), path, "open");
+            SystemErrors.ThrowIfFailed(UnixCalls.OpenUnlocked(path, FileAccess.Read, out var file), path, "open");
             return new PhysicalFile(path, new FileStream(file, FileAccess.Read, bufferSize: 0));
         }
 
@@ -81,6 +81,8 @@ public sealed class PhysicalFileSystem : IFileSystem
         File.Delete(path);
         return path;
     });
+
+    public RetiredFile? Retire(string path) => RetiredFile.TryHold(path);
 
     public IDisposable? TryLockDirectory(string path)
     {

@@ -11,7 +11,7 @@ namespace Netcd.Disk.Snapshots;
 internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<byte>
 {
     private const int BufferBytes = 256 * 1024;
-    private const int UnsyncedBytesMax = 4 * 1024 * 1024;
+    private const int UnsyncedBytesMax = 1024 * 1024;
 
     private readonly long _start = offset;
     private byte[] _buffer = new byte[BufferBytes];

@@ -14,7 +14,7 @@ internal static class StoredAnswers
     public static ValueTask WriteAsync(PipeWriter output, AnswerHeaders headers, KeyResult.Put put) =>
         WriteAsync(output, headers, put.Revision, put.Previous is { } previous ? [previous] : [], hasMore: false, count: 0);
 
-    /// <param name="output">Where to.</param>
+    /// <param name="output">The body of the response.</param>
     /// <param name="headers">Say who answers.</param>
     /// <param name="found">Keys with their values.</param>
     public static ValueTask WriteAsync(PipeWriter output, AnswerHeaders headers, KeyResult.Found found) =>

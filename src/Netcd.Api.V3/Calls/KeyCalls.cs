@@ -24,7 +24,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     }
 
     /// <summary>Reads keys for a request that was checked.</summary>
-    /// <param name="request">Which.</param>
+    /// <param name="request">The keys, and what is wanted of them.</param>
     /// <param name="isSerializable">Whether they may be older than the last write that a client knows of.</param>
     /// <param name="cancellationToken">Says that the client is gone.</param>
     public async ValueTask<KeyResult.Found> FindAsync(

@@ -4,7 +4,6 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.V3.Answers;
 using Netcd.Api.V3.Calls;
-using Netcd.Http.Accepting;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft;
 using Netcd.Raft.Wire;
@@ -47,12 +46,18 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         }
 
         context.Request.BodyReader.AdvanceTo(body.End);
-        await AnswerAsync(context, _ranges, async () =>
+        using var call = new QuickCall(context, _ranges);
+        try
         {
             var found = await keys.FindAsync(request, isSerializable, CancellationToken.None);
             await context.Response.StartAsync();
             await StoredAnswers.WriteAsync(context.Response.BodyWriter, headers, found);
-        });
+            call.Succeed();
+        }
+        catch (RpcException refused)
+        {
+            call.Refuse(refused.Status);
+        }
     }
 
     private async Task PutAsync(HttpContext context, RequestDelegate others)
@@ -65,12 +70,18 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         }
 
         context.Request.BodyReader.AdvanceTo(body.End);
-        await AnswerAsync(context, _puts, async () =>
+        using var call = new QuickCall(context, _puts);
+        try
         {
             var put = await keys.PutAsync(message, bytes);
             await context.Response.StartAsync();
             await StoredAnswers.WriteAsync(context.Response.BodyWriter, headers, put);
-        });
+            call.Succeed();
+        }
+        catch (RpcException refused)
+        {
+            call.Refuse(refused.Status);
+        }
     }
 
     /// <summary>Reads all that the client sends, up to what is too much.</summary>
@@ -92,33 +103,6 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
     {
         context.Request.BodyReader.AdvanceTo(body.Start, body.End);
         return others(context);
-    }
-
-    private static async Task AnswerAsync(HttpContext context, MethodCounts counts, Func<Task> answerAsync)
-    {
-        var client = context.Features.Get<Http2Client>();
-        client?.BeginCall();
-        counts.Begin();
-        counts.Receive();
-        var code = StatusCode.Unknown;
-        try
-        {
-            context.Response.ContentType = CallStatus.ContentType;
-            await answerAsync();
-            CallStatus.Succeed(context.Response);
-            code = StatusCode.OK;
-            counts.Send();
-        }
-        catch (RpcException refused)
-        {
-            code = refused.StatusCode;
-            CallStatus.Refuse(context.Response, refused.Status);
-        }
-        finally
-        {
-            counts.End((int)code);
-            client?.EndCall();
-        }
     }
 
     private bool TryUnderstandRange(in ReadOnlySequence<byte> body, out RangeRequest request, out bool isSerializable)
@@ -158,7 +142,7 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         try
         {
             message = sent.ToArray();
-            var put = KeyRequestCodec.DecodePut(message); // As whoever applies it: what is malformed must not get into the log.
+            var put = KeyRequestCodec.DecodePut(message); // As the applier does: what is malformed must not get into the log.
             bytes = put.Key.Length + put.Value.Length;
             return sent.Length <= options.MessageBytesMax && MayServe(isForLearners: false) && !put.Key.IsEmpty && !put.KeepsValue && !put.KeepsLease;
         }

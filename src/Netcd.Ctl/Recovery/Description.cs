@@ -18,7 +18,7 @@ internal static class Description
         }
 
         return entry.Data.IsEmpty ? "a leader begins its term"
-            : LoggedRequest.Read(entry.Data.Span)?.ToString() ?? V3Description.Of(entry.Data.Span);
+            : LoggedRequest.Read(entry.Data.Span)?.ToString() ?? V3Description.Of(entry.Data);
     }
 
     /// <summary>A key with its value.</summary>

@@ -21,7 +21,7 @@ internal static class V3Description
     ];
 
     /// <exception cref="WireFormatException">The bytes are no request.</exception>
-    public static string Of(ReadOnlySpan<byte> data) => LogCommandCodec.Decode(data) switch
+    public static string Of(ReadOnlyMemory<byte> data) => LogCommandCodec.Decode(data) switch
     {
         LogCommand.Keys keys => Of(keys.Request),
         LogCommand.Compaction compaction => $"Compact revision={compaction.Revision}",
@@ -30,7 +30,7 @@ internal static class V3Description
         LogCommand.Checkpoint checkpoint => string.Join(
             ' ', checkpoint.Leases.Select(static lease => $"{Id(lease.Lease)} left={lease.RemainingTtlSeconds}s").Prepend("LeaseCheckpoint")),
         LogCommand.OfAlarm alarm => $"Alarm {NameOf(alarm.Action)} {NameOf(alarm.Alarm.Kind)} member={alarm.Alarm.Member:x}",
-        _ => NameOf(data),
+        _ => NameOf(data.Span),
     };
 
     private static string Of(KeyRequest request) => request switch

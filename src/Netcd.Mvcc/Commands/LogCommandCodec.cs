@@ -36,11 +36,11 @@ public static class LogCommandCodec
 
     /// <summary>Null if the entry is for others: v2 keys, the cluster, or users and roles.</summary>
     /// <exception cref="WireFormatException">The bytes are no request.</exception>
-    public static LogCommand? Decode(ReadOnlySpan<byte> data)
+    public static LogCommand? Decode(ReadOnlyMemory<byte> data)
     {
         LogCommand? command = null;
         var requestId = 0ul;
-        var reader = new ProtoReader(data);
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
@@ -52,7 +52,7 @@ public static class LogCommandCodec
                     command = new LogCommand.Keys(KeyRequestCodec.DecodeRange(reader.Bytes()));
                     break;
                 case 4:
-                    command = new LogCommand.Keys(KeyRequestCodec.DecodePut(reader.Bytes()));
+                    command = new LogCommand.Keys(KeyRequestCodec.DecodePut(data[reader.Place()]));
                     break;
                 case 5:
                     command = new LogCommand.Keys(KeyRequestCodec.DecodeDeleteRange(reader.Bytes()));

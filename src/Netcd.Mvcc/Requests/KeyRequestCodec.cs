@@ -60,21 +60,22 @@ public static class KeyRequestCodec
         return request with { Keys = new KeyRange(key, end) };
     }
 
-    public static PutRequest DecodePut(ReadOnlySpan<byte> data)
+    /// <remarks>Key and value are parts of <paramref name="data"/>, not copies.</remarks>
+    public static PutRequest DecodePut(ReadOnlyMemory<byte> data)
     {
-        byte[] key = [], value = [];
+        ReadOnlyMemory<byte> key = default, value = default;
         var lease = 0L;
         bool withPrevious = false, keepsValue = false, keepsLease = false;
-        var reader = new ProtoReader(data);
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
             {
                 case 1:
-                    key = reader.Bytes().ToArray();
+                    key = data[reader.Place()];
                     break;
                 case 2:
-                    value = reader.Bytes().ToArray();
+                    value = data[reader.Place()];
                     break;
                 case 3:
                     lease = (long)reader.Varint();
@@ -171,7 +172,7 @@ public static class KeyRequestCodec
                     operations.Add(DecodeRange(reader.Bytes()));
                     break;
                 case 2:
-                    operations.Add(DecodePut(reader.Bytes()));
+                    operations.Add(DecodePut(reader.Bytes().ToArray()));
                     break;
                 case 3:
                     operations.Add(DecodeDeleteRange(reader.Bytes()));

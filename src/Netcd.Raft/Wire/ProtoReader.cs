@@ -58,6 +58,13 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         return bytes;
     }
 
+    /// <summary>Where the <see cref="Bytes"/> of a field are in the input.</summary>
+    public Range Place()
+    {
+        var length = Bytes().Length;
+        return (_position - length).._position;
+    }
+
     /// <summary>Passes over a field that this version does not know.</summary>
     public void Skip()
     {

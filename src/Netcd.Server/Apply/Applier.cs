@@ -58,7 +58,7 @@ internal sealed class Applier(
             return v2;
         }
 
-        if (revisions is not null && Understood(entry, static e => LogCommandCodec.Decode(e.Data.Span)) is { } v3)
+        if (revisions is not null && Understood(entry, static e => LogCommandCodec.Decode(e.Data)) is { } v3)
         {
             ApplyV3(revisions, v3, entry.Index);
         }

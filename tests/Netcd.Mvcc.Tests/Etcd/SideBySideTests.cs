@@ -66,7 +66,7 @@ public sealed class SideBySideTests
         var applier = new CommandApplier(store, LeaseTtlSecondsMin);
         foreach (var entry in entries.Where(entry => entry.Type == EntryType.Normal && !entry.Data.IsEmpty))
         {
-            if (LogCommandCodec.Decode(entry.Data.Span) is { } command)
+            if (LogCommandCodec.Decode(entry.Data) is { } command)
             {
                 applier.Apply(command);
             }

@@ -114,7 +114,7 @@ internal sealed class LostCompaction : PlantedBug
 
     public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) =>
         [Forged.WithoutData(message, entry =>
-            entry.Type == EntryType.Normal && LogCommandCodec.Decode(entry.Data.Span) is LogCommand.Compaction)];
+            entry.Type == EntryType.Normal && LogCommandCodec.Decode(entry.Data) is LogCommand.Compaction)];
 }
 
 /// <summary>A leader takes it for granted that its followers answer its heartbeats, so its reads are never confirmed.</summary>

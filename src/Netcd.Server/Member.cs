@@ -48,7 +48,7 @@ public sealed class Member : IAsyncDisposable
 
         var driver = new DriverParts(parts, start, changes, V3);
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
-        _loop = new DriverLoop(_driver, _snapshots, OnEnded, OnFailed);
+        _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnEnded, OnFailed);
         driver.Recover();
     }
 

@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Commands;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 using Netcd.Store.Events;
@@ -116,6 +117,30 @@ public class MemberTests
 
         Assert.Contains(disk.List("/data/member/snap"), file => file.EndsWith(".snap", StringComparison.Ordinal));
         Assert.Equal("last", running.Read("/k"));
+    }
+
+    [Fact]
+    public async Task Many_v3_keys_are_written_less_often_and_the_log_has_what_came_since()
+    {
+        const int Puts = 1000; // A snapshot is due after every 100th.
+        var disk = new MemoryFileSystem();
+        await using var running = await RunningMember.StartAsync(
+            disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, LogBytesMax = 12_000 });
+        byte[] put = [0x0a, 1, (byte)'k', 0x12, 100, .. new byte[100]];
+        for (var i = 0; i < Puts; i++)
+        {
+            await running.Member.Proposals.ProposeRequestAsync(RequestField.Put, put, bytesMax: 1000, CancellationToken.None);
+            do
+            {
+                await running.Member.TurnAsync();
+            }
+            while (running.Member.IsSavingSnapshot);
+        }
+
+        await using var restarted = await RunningMember.StartAsync(disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options);
+
+        Assert.Equal(3, running.Log.Count("start to snapshot")); // The 1st, the 3rd and the 7th or 8th.
+        Assert.Equal(1 + Puts, restarted.Member.V3.Revisions.CurrentRevision);
     }
 
     [Fact]

@@ -28,6 +28,6 @@ public class PeerReceiverTests
             Commit = 20,
         }));
 
-        Assert.Equal(taken, inbox.TakeAll(wait: false, withProposals: false).Messages.Count);
+        Assert.Equal(taken, inbox.TakeAll(withProposals: false).Messages.Count);
     }
 }

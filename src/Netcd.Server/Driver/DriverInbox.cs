@@ -23,6 +23,13 @@ internal sealed class DriverInbox
     private InboxBatch _taken = new();
     private long _tickIntervalMs; // 0 while no ticks come by themselves.
     private long _nextTickMs;
+    private bool _hasRung; // Since the driver last took its work or woke up.
+
+    /// <summary>
+    /// Takes a turn of the driver with a command on the calling thread, which then waits for the disk. False if the driver has other
+    /// work: nothing is proposed then. Null while the driver has no thread of its own.
+    /// </summary>
+    public Func<Proposal, bool>? Shortcut { get; set; }
 
     /// <summary>False when too many wait already.</summary>
     public bool TryPropose(Proposal command)
@@ -35,7 +42,22 @@ internal sealed class DriverInbox
             }
 
             _arriving.Proposals.Commands.Add(command);
-            Monitor.Pulse(_gate);
+            Ring();
+            return true;
+        }
+    }
+
+    /// <summary>Wakes no thread, because the caller takes the next turn. False if that turn would have other work, too.</summary>
+    public bool TryProposeQuietly(Proposal command)
+    {
+        lock (_gate)
+        {
+            if (_arriving.Has(withProposals: true))
+            {
+                return false;
+            }
+
+            _arriving.Proposals.Commands.Add(command);
             return true;
         }
     }
@@ -51,7 +73,7 @@ internal sealed class DriverInbox
             }
 
             _arriving.Readers.Add(requestId);
-            Monitor.Pulse(_gate);
+            Ring();
             return true;
         }
     }
@@ -62,7 +84,7 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Proposals.ConfChanges.Add(change);
-            Monitor.Pulse(_gate);
+            Ring();
         }
     }
 
@@ -79,7 +101,7 @@ internal sealed class DriverInbox
             }
 
             queue.Add(message);
-            Monitor.Pulse(_gate);
+            Ring();
             return true;
         }
     }
@@ -90,7 +112,7 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Tick = true;
-            Monitor.Pulse(_gate);
+            Ring();
         }
     }
 
@@ -104,7 +126,7 @@ internal sealed class DriverInbox
         {
             _tickIntervalMs = (long)interval.TotalMilliseconds;
             _nextTickMs = NowMs() + _tickIntervalMs;
-            Monitor.Pulse(_gate);
+            Ring();
         }
     }
 
@@ -114,7 +136,7 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Calls.Add(call);
-            Monitor.Pulse(_gate);
+            Ring();
         }
     }
 
@@ -124,7 +146,7 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             _arriving.Stop = true;
-            Monitor.Pulse(_gate);
+            Ring();
         }
     }
 
@@ -138,22 +160,39 @@ internal sealed class DriverInbox
         }
     }
 
-    /// <summary>Takes all there is, after waiting for something if <paramref name="wait"/> says so.</summary>
-    /// <param name="wait">Whether to wait for something.</param>
+    /// <summary>Ends the present or the next <see cref="Wait"/>.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            Ring();
+        }
+    }
+
+    /// <summary>Waits until something arrives, or a tick is due.</summary>
+    public void Wait()
+    {
+        lock (_gate)
+        {
+            for (var leftMs = CountTime(); !_hasRung && !_arriving.Tick; leftMs = CountTime())
+            {
+                Monitor.Wait(_gate, leftMs);
+            }
+
+            _hasRung = false;
+        }
+    }
+
+    /// <summary>Takes all there is.</summary>
     /// <param name="withProposals">False while there is no leader: proposals stay here until there is one.</param>
-    /// <remarks>The batch belongs to the caller until its next call.</remarks>
-    public InboxBatch TakeAll(bool wait, bool withProposals)
+    /// <remarks>The batch belongs to the caller until the next call.</remarks>
+    public InboxBatch TakeAll(bool withProposals)
     {
         _taken.Clear();
         lock (_gate)
         {
-            var leftMs = CountTime();
-            while (wait && !_arriving.Has(withProposals))
-            {
-                Monitor.Wait(_gate, leftMs);
-                leftMs = CountTime();
-            }
-
+            CountTime();
+            _hasRung = false;
             (_arriving, _taken) = (_taken, _arriving);
             if (!withProposals)
             {
@@ -180,6 +219,15 @@ internal sealed class DriverInbox
         {
             _arriving.Proposals.Commands.RemoveAll(proposal => !isAwaited(proposal));
             _arriving.Proposals.ConfChanges.RemoveAll(proposal => !isAwaited(proposal));
+        }
+    }
+
+    private void Ring()
+    {
+        if (!_hasRung)
+        {
+            _hasRung = true;
+            Monitor.Pulse(_gate);
         }
     }
 

@@ -3,14 +3,16 @@ using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>The turns of a driver, one after another, until the member ends. One thread.</summary>
+/// <summary>The turns of a driver, one after another, until the member ends. "Driver thread" means the thread that has the turn.</summary>
 /// <param name="driver">Does the work of a turn.</param>
+/// <param name="inbox">Where the driver's own thread waits between turns.</param>
 /// <param name="snapshots">What may be under way at the end.</param>
 /// <param name="ended">Told how the member ended.</param>
 /// <param name="failed">Told why it had to end.</param>
 internal sealed class DriverLoop(
-    MemberDriver driver, SnapshotTaker snapshots, Action<MemberEnd> ended, Action<Exception> failed)
+    MemberDriver driver, DriverInbox inbox, SnapshotTaker snapshots, Action<MemberEnd> ended, Action<Exception> failed)
 {
+    private readonly Lock _turn = new();
     private MemberEnd? _end;
     private bool _isOver;
 
@@ -20,35 +22,33 @@ internal sealed class DriverLoop(
     /// <summary>Whether there is something to do now.</summary>
     public bool IsDue => !_isOver && (_end is null ? driver.IsDue : !snapshots.IsSaving);
 
+    private bool IsRunning => !_isOver && _end is null;
+
     /// <summary>Takes turns until the member has ended, and waits in between.</summary>
     public void Run()
     {
-        while (!_isOver)
+        inbox.Shortcut = TryTakeTurnFor;
+        while (TakeDueTurns())
         {
-            TakeTurn(wait: true);
+            inbox.Wait();
+        }
+
+        if (!_isOver)
+        {
+            Task.WaitAny(snapshots.Saving); // This thread has nothing else to do.
+            TakeTurn();
         }
     }
 
     /// <summary>Does what there is to do now.</summary>
-    public void TakeTurn() => TakeTurn(wait: false);
-
-    private void TakeTurn(bool wait)
+    public void TakeTurn()
     {
         try
         {
-            _end ??= driver.TakeTurn(wait);
-            if (_end is not { } end)
+            _end ??= driver.TakeTurn();
+            if (_end is { } end && !snapshots.IsSaving)
             {
-                return;
-            }
-
-            if (wait)
-            {
-                snapshots.WaitAsync().GetAwaiter().GetResult(); // This thread has nothing else to do.
-            }
-
-            if (!snapshots.IsSaving)
-            {
+                snapshots.Saving.GetAwaiter().GetResult(); // It is over, and throws what it could not handle.
                 _isOver = true;
                 ended(end);
             }
@@ -59,6 +59,49 @@ internal sealed class DriverLoop(
         {
             _isOver = true;
             failed(failure);
+        }
+    }
+
+    /// <returns>Whether the member goes on.</returns>
+    private bool TakeDueTurns()
+    {
+        lock (_turn)
+        {
+            while (IsRunning && driver.IsDue)
+            {
+                TakeTurn();
+            }
+
+            return IsRunning;
+        }
+    }
+
+    /// <inheritdoc cref="DriverInbox.Shortcut"/>
+    private bool TryTakeTurnFor(Proposal command)
+    {
+        if (_turn.IsHeldByCurrentThread || !_turn.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            if (!IsRunning || !inbox.TryProposeQuietly(command))
+            {
+                return false;
+            }
+
+            TakeTurn();
+            if (!IsRunning || driver.IsDue)
+            {
+                inbox.Wake(); // One turn only: this thread has a client to answer.
+            }
+
+            return true;
+        }
+        finally
+        {
+            _turn.Exit();
         }
     }
 }

@@ -51,10 +51,9 @@ internal sealed class MemberDriver(
     /// Does what there is to do. How the member ended: told to stop, or removed; null while it goes on. Throws what the
     /// disk or the state machine threw.
     /// </summary>
-    /// <param name="wait">Whether to wait for something to do.</param>
-    public MemberEnd? TakeTurn(bool wait)
+    public MemberEnd? TakeTurn()
     {
-        var batch = inbox.TakeAll(wait && !HasWorkLeft, withProposals: TakesProposals);
+        var batch = inbox.TakeAll(withProposals: TakesProposals);
         RunOnce(batch);
         if (batch.Stop)
         {
@@ -88,7 +87,7 @@ internal sealed class MemberDriver(
         }
 
         CarryOutAll();
-        if (snapshots.IsDue && !installer.IsBehind)
+        if (snapshots.IsDue && !installer.IsBehind && !snapshots.TryLeaveOut())
         {
             log.TryWrite(snapshots.Take);
         }

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Driver;
 
-/// <summary>A thread for the driver, and the thread pool for everything else.</summary>
+/// <summary>A thread for the driver, one while a snapshot is written, and the thread pool for everything else.</summary>
 internal sealed class OwnThreads : IMemberThreads
 {
     public static readonly OwnThreads Instance = new();
@@ -15,5 +15,7 @@ internal sealed class OwnThreads : IMemberThreads
     public void Start(DriverLoop driver) =>
         new Thread(driver.Run) { Name = "netcd driver", IsBackground = true }.Start();
 
-    public Task Run(Action work) => Task.Run(work);
+    /// <summary>Not on the pool, which has one thread for each processor: requests would do without that one for seconds.</summary>
+    public Task Run(Action work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

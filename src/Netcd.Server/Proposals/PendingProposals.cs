@@ -10,6 +10,8 @@ namespace Netcd.Server.Proposals;
 /// </remarks>
 internal sealed class PendingProposals : IDisposable
 {
+    private const int LoneRequestsMin = 4;
+
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly TimeProvider _time;
@@ -20,6 +22,8 @@ internal sealed class PendingProposals : IDisposable
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<ProposalResult>> _waiters = new();
     private readonly ConcurrentQueue<(ulong RequestId, long StartedAt)> _oldestFirst = new();
     private long _failures;
+    private int _count; // The dictionary would take all of its locks to tell.
+    private volatile int _loneRequests; // In a row. A race may miscount, which only chooses another thread.
     private volatile bool _stopped;
     private int _isSweeping; // 1 while the timer runs.
 
@@ -41,7 +45,10 @@ internal sealed class PendingProposals : IDisposable
     }
 
     /// <summary>How many wait now.</summary>
-    public int Count => _waiters.Count;
+    public int Count => Volatile.Read(ref _count);
+
+    /// <summary>Whether each of the last requests was the only one to wait. The first of a crowd is alone, too, but only once.</summary>
+    public bool ComeOneByOne => _loneRequests == LoneRequestsMin;
 
     /// <summary>How many were told that they failed.</summary>
     public long Failures => Interlocked.Read(ref _failures);
@@ -55,11 +62,12 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>Registers a wait. To be called before the proposal is posted, or its end could be missed.</summary>
     /// <param name="requestId">The number of the proposal.</param>
-    /// <param name="isBriefAfter">Whether the thread that ends the wait may do what follows it, if nobody else waits.</param>
+    /// <param name="isBriefAfter">Whether the thread that ends the wait may do what follows it, while requests <see cref="ComeOneByOne"/>.</param>
     public Task<ProposalResult> Add(ulong requestId, bool isBriefAfter = false)
     {
+        _loneRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_loneRequests + 1, LoneRequestsMin) : 0;
         var waiter = new TaskCompletionSource<ProposalResult>(
-            Activity.Current, isBriefAfter && _waiters.IsEmpty ? TaskCreationOptions.None : _waiting);
+            Activity.Current, isBriefAfter && ComeOneByOne ? TaskCreationOptions.None : _waiting);
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp()));
         StartSweeping();
@@ -83,6 +91,7 @@ internal sealed class PendingProposals : IDisposable
     {
         if (_waiters.TryRemove(requestId, out var waiter))
         {
+            Interlocked.Decrement(ref _count);
             if (result is ProposalResult.Failed)
             {
                 Interlocked.Increment(ref _failures);

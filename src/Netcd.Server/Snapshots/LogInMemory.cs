@@ -15,7 +15,7 @@ internal sealed class LogInMemory(RaftNode node, SnapshotTransfers transfers, Me
     /// </summary>
     private const int FactorDuringTransfer = 8;
 
-    /// <summary>Limits the entries once a snapshot is saved.</summary>
+    /// <summary>Limits the entries once a snapshot is saved or left out.</summary>
     public void LimitCount(ulong snapshot)
     {
         var index = snapshot > options.EntriesKept ? snapshot - options.EntriesKept : 0;

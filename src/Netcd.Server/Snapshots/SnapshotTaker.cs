@@ -21,11 +21,14 @@ internal sealed class SnapshotTaker(
 {
     private EntryId _last;
     private long _lastBytes; // Of its file; 0 while that is not known.
+    private long _lastRevisionBytes; // Of the v3 keys in it; 0 as well.
+    private ulong _lastDueIndex;
     private long _bytesSince;
+    private int _leftOut; // Snapshots that were due since the last one.
     private Task _saving = Task.CompletedTask;
 
     /// <summary>Tells where the snapshot stands that this member started from, or went over to.</summary>
-    public void StartFrom(EntryId snapshot) => (_last, _bytesSince) = (snapshot, 0);
+    public void StartFrom(EntryId snapshot) => (_last, _lastDueIndex, _bytesSince, _leftOut) = (snapshot, snapshot.Index, 0, 0);
 
     /// <summary>Takes in that an entry is applied.</summary>
     public void Count(Entry applied) => _bytesSince += applied.Data.Length;
@@ -35,10 +38,26 @@ internal sealed class SnapshotTaker(
     /// than the log has grown by as much.
     /// </summary>
     public bool IsDue => _saving.IsCompleted
-        && (node.AppliedIndex - _last.Index > options.SnapshotCount || _bytesSince > Math.Max(options.LogBytesMax, _lastBytes));
+        && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _bytesSince > Math.Max(options.LogBytesMax, _lastBytes));
 
     /// <summary>Whether one is being written. Any thread.</summary>
     public bool IsSaving => !_saving.IsCompleted;
+
+    /// <summary>
+    /// Leaves out one snapshot that is due for each 128 MB of v3 keys, and only shortens the log in memory. A snapshot writes all of
+    /// them, so the cost of a put would else grow with the store. False if this one has to be taken.
+    /// </summary>
+    public bool TryLeaveOut()
+    {
+        if (_leftOut >= Math.Min(_lastRevisionBytes, state.Revisions.ReadSize().Bytes) / options.LogBytesMax)
+        {
+            return false;
+        }
+
+        (_lastDueIndex, _bytesSince, _leftOut) = (node.AppliedIndex, 0, _leftOut + 1);
+        log.LimitCount(node.AppliedIndex);
+        return true;
+    }
 
     /// <summary>
     /// Marks the place in the log, freezes the store and has it written. Throws what the log throws, before anything
@@ -56,7 +75,8 @@ internal sealed class SnapshotTaker(
         };
         directory.MarkSnapshot(id);
         var frozen = state.Freeze();
-        (_last, _bytesSince) = (id, 0);
+        StartFrom(id);
+        _lastRevisionBytes = state.Revisions.ReadSize().Bytes;
         var cluster = ClusterViewReader.Read(state.Keys).ToBackend();
         _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
     }
@@ -64,8 +84,8 @@ internal sealed class SnapshotTaker(
     /// <summary>Keeps the log in memory within its bytes.</summary>
     public void LimitLog() => log.LimitBytes();
 
-    /// <summary>Waits until no snapshot is being written.</summary>
-    public Task WaitAsync() => _saving;
+    /// <summary>Ends when no snapshot is being written.</summary>
+    public Task Saving => _saving;
 
     private void Save(SnapshotMetadata metadata, BackendCluster cluster, FrozenState frozen)
     {

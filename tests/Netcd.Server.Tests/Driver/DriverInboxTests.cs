@@ -26,7 +26,7 @@ public class DriverInboxTests
         }
 
         Assert.False(_inbox.TryReceive(Heartbeat));
-        var batch = _inbox.TakeAll(wait: false, withProposals: true);
+        var batch = _inbox.TakeAll(withProposals: true);
         Assert.Equal((QueueMax, QueueMax), (batch.Messages.Count, batch.Proposals.Forwarded.Count));
         Assert.True(_inbox.TryReceive(Heartbeat));
         Assert.True(_inbox.TryReceive(Forwarded));
@@ -41,12 +41,12 @@ public class DriverInboxTests
         _inbox.TryReceive(Heartbeat);
         _inbox.Tick();
 
-        var leaderless = _inbox.TakeAll(wait: false, withProposals: false);
+        var leaderless = _inbox.TakeAll(withProposals: false);
 
         Assert.True(leaderless.Proposals.IsEmpty);
         Assert.True(leaderless.Tick);
         Assert.Single(leaderless.Messages);
-        var led = _inbox.TakeAll(wait: false, withProposals: true).Proposals;
+        var led = _inbox.TakeAll(withProposals: true).Proposals;
         Assert.Equal((1, 1, 1), (led.Commands.Count, led.ConfChanges.Count, led.Forwarded.Count));
     }
 
@@ -54,13 +54,13 @@ public class DriverInboxTests
     public void What_is_given_back_comes_before_what_arrived_since()
     {
         _inbox.TryPropose(new Proposal(RequestId: 1, Data: default));
-        var batch = _inbox.TakeAll(wait: false, withProposals: true);
+        var batch = _inbox.TakeAll(withProposals: true);
         _inbox.TryPropose(new Proposal(RequestId: 2, Data: default));
         _inbox.PutBack(batch.Proposals);
         _inbox.TryPropose(new Proposal(RequestId: 3, Data: default));
         _inbox.DropAbandoned(proposal => proposal.RequestId != 2);
 
-        var again = _inbox.TakeAll(wait: false, withProposals: true).Proposals.Commands;
+        var again = _inbox.TakeAll(withProposals: true).Proposals.Commands;
 
         Assert.Equal([1ul, 3ul], again.Select(proposal => proposal.RequestId));
     }
@@ -71,7 +71,12 @@ public class DriverInboxTests
         _inbox.TickEvery(TimeSpan.FromMilliseconds(2));
         for (var i = 0; i < 5; i++)
         {
-            Assert.True(_inbox.TakeAll(wait: true, withProposals: true).Tick);
+            while (!_inbox.HasAny(withProposals: true))
+            {
+                _inbox.Wait();
+            }
+
+            Assert.True(_inbox.TakeAll(withProposals: true).Tick);
         }
     }
 
@@ -79,9 +84,9 @@ public class DriverInboxTests
     public void A_reader_finds_no_tick_before_its_time()
     {
         _inbox.TickEvery(TimeSpan.FromMinutes(1));
-        Assert.False(_inbox.TakeAll(wait: false, withProposals: true).Tick);
+        Assert.False(_inbox.TakeAll(withProposals: true).Tick);
         _inbox.Tick();
-        Assert.True(_inbox.TakeAll(wait: false, withProposals: true).Tick);
-        Assert.False(_inbox.TakeAll(wait: false, withProposals: true).Tick);
+        Assert.True(_inbox.TakeAll(withProposals: true).Tick);
+        Assert.False(_inbox.TakeAll(withProposals: true).Tick);
     }
 }

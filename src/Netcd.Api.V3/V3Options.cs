@@ -1,6 +1,6 @@
 namespace Netcd.Api.V3;
 
-/// <summary>What the host decides about the v3 API: its limits, and who its clients are. Immutable.</summary>
+/// <summary>What the host decides about the v3 API: its limits, and how clients are identified. Immutable.</summary>
 public sealed record V3Options
 {
     private const int KiB = 1024;
@@ -36,6 +36,12 @@ public sealed record V3Options
     /// Whether the common name of a verified client certificate names the user of a call without credentials (<c>--client-cert-auth</c>).
     /// </summary>
     public bool CertificatesName { get; init; }
+
+    /// <summary>How many revisions a stream of watches reads at a time, and so how many an answer has at most. Default as etcd.</summary>
+    internal int WatchRevisionsAtOnceMax { get; init; } = 1000;
+
+    /// <summary>How many watches a stream may have; further ones are refused.</summary>
+    internal int WatchesPerStreamMax { get; init; } = 100_000;
 
     /// <summary>How long a message may be that a client sends: etcd's addition is for what does not get into the log.</summary>
     internal int MessageBytesMax => RequestBytesMax + (512 * KiB);

@@ -5,8 +5,8 @@ using Netcd.Mvcc.Requests;
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>One watch of a stream.</summary>
-/// <param name="id">By which the client knows it.</param>
-/// <param name="keys">What it is about.</param>
+/// <param name="id">The number by which the client knows the watch.</param>
+/// <param name="keys">The watched keys.</param>
 /// <param name="next">The first revision that it has not been told of.</param>
 /// <param name="request">What the client asked for.</param>
 internal sealed class Watch(long id, KeyRange keys, long next, WatchCreateRequest request)
@@ -18,7 +18,14 @@ internal sealed class Watch(long id, KeyRange keys, long next, WatchCreateReques
 
     public KeyRange Keys => keys;
 
+    /// <summary>No earlier revision is told. It moves only while the watch is behind: live watches share the place of their stream.</summary>
     public long Next { get; set; } = next;
+
+    /// <summary>Whether the watch still reads its own history, and so must be told of no live change.</summary>
+    public bool IsBehind { get; set; }
+
+    /// <summary>Its index in the list where <see cref="WatchSet"/> finds it by a key, so that removing it takes no search.</summary>
+    public int Place { get; set; }
 
     public bool WithPrevious { get; } = request.PrevKv;
 
@@ -31,7 +38,7 @@ internal sealed class Watch(long id, KeyRange keys, long next, WatchCreateReques
     /// <summary>Whether anything was sent since the last look at that.</summary>
     public bool WasTold { get; set; }
 
-    /// <summary>What it is to be told next, all of one revision.</summary>
+    /// <summary>The changes to tell next, all of one revision.</summary>
     public List<KeyChange> Changes { get; } = [];
 
     public bool Takes(bool isDeletion) => isDeletion ? !_leavesOutDeletions : !_leavesOutPuts;

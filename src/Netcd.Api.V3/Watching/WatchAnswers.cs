@@ -8,10 +8,10 @@ using Netcd.Server.Stats;
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>Sends what watches have to say, one answer after the other.</summary>
-/// <param name="headers">Says who answers.</param>
+/// <param name="headers">Names this member in answers.</param>
 /// <param name="counts">Counts what is sent.</param>
-/// <param name="watches">All of the client.</param>
-/// <param name="output">Where to.</param>
+/// <param name="watches">The watches of the stream.</param>
+/// <param name="output">Takes the answers.</param>
 /// <param name="bytesMax">How long an answer to a client may be that takes it in pieces.</param>
 internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, WatchSet watches, IWatchOutput output, int bytesMax)
 {
@@ -40,13 +40,13 @@ internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, Watc
     /// <summary>Tells that a watch has seen everything up to a revision.</summary>
     public ValueTask ProgressAsync(long id, long revision) => SendAsync(new WatchResponse { WatchId = id }, revision);
 
-    /// <summary>The same for all watches of the stream.</summary>
+    /// <summary>Tells that all watches of the stream have seen everything up to a revision.</summary>
     public ValueTask ProgressOfAllAsync(long revision) => ProgressAsync(NoWatch, revision);
 
     /// <summary>Tells a watch what happened.</summary>
-    /// <param name="watch">Which.</param>
-    /// <param name="changes">At least one.</param>
-    /// <param name="revision">The newest one that was looked at.</param>
+    /// <param name="watch">The watch to tell.</param>
+    /// <param name="changes">At least one change.</param>
+    /// <param name="revision">The newest revision that was looked at.</param>
     public async ValueTask EventsAsync(Watch watch, List<KeyChange> changes, long revision)
     {
         watch.WasTold = true;

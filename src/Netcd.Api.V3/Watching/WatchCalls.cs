@@ -34,7 +34,7 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
                 member.V3.Revisions,
                 member.V3.RevisionPulse,
                 new WatchAnswers(headers, member.V3.KeyCounts, watches, output, options.MessageBytesMax),
-                options.ProgressInterval,
+                options,
                 member.Clock)
                 .RunAsync(queue.Reader, ending.Token);
         }
@@ -46,7 +46,7 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
         }
     }
 
-    /// <summary>Never fails: how the requests ended is for who reads the queue.</summary>
+    /// <summary>Never fails: the reader of the queue learns how the requests ended.</summary>
     private static async Task ReadAsync(
         IAsyncEnumerable<WatchRequest> requests, ChannelWriter<WatchRequest> queue, CancellationToken cancellationToken)
     {

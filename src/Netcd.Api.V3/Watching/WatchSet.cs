@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
@@ -11,6 +12,8 @@ internal sealed class WatchSet : IDisposable
     private readonly Dictionary<ReadOnlyMemory<byte>, List<Watch>> _ofOneKey = new(KeyBytes.Instance);
     private readonly Dictionary<ReadOnlyMemory<byte>, List<Watch>>.AlternateLookup<ReadOnlySpan<byte>> _byKey;
     private readonly List<Watch> _ofRanges = [];
+    private readonly HashSet<Watch> _behind = [];
+    private int _withPreviousCount;
     private long _nextId; // Never goes back, as in etcd.
 
     /// <param name="counts">Counts the watches of all streams.</param>
@@ -21,6 +24,11 @@ internal sealed class WatchSet : IDisposable
     }
 
     public IReadOnlyCollection<Watch> All => _byId.Values;
+
+    /// <summary>The watches that still read their own history.</summary>
+    public IReadOnlyCollection<Watch> Behind => _behind;
+
+    public bool AnyWantsPrevious => _withPreviousCount > 0;
 
     /// <summary>The lowest ID that was not given yet and is not in use.</summary>
     public long ChooseId()
@@ -39,18 +47,21 @@ internal sealed class WatchSet : IDisposable
     {
         _byId.Add(watch.Id, watch);
         _counts.ChangeWatches(1);
-        if (!watch.Keys.IsOneKey)
+        _withPreviousCount += watch.WithPrevious ? 1 : 0;
+        if (watch.IsBehind)
         {
-            _ofRanges.Add(watch);
+            _behind.Add(watch);
         }
-        else if (_ofOneKey.TryGetValue(watch.Keys.Key, out var others))
-        {
-            others.Add(watch);
-        }
-        else
-        {
-            _ofOneKey.Add(watch.Keys.Key, [watch]);
-        }
+
+        var list = ListOf(watch);
+        watch.Place = list.Count;
+        list.Add(watch);
+    }
+
+    public void MakeLive(Watch watch)
+    {
+        watch.IsBehind = false;
+        _behind.Remove(watch);
     }
 
     public bool TryRemove(long id, [NotNullWhen(true)] out Watch? watch)
@@ -61,11 +72,13 @@ internal sealed class WatchSet : IDisposable
         }
 
         _counts.ChangeWatches(-1);
-        if (!watch.Keys.IsOneKey)
-        {
-            _ofRanges.Remove(watch);
-        }
-        else if (_ofOneKey[watch.Keys.Key] is var others && others.Remove(watch) && others.Count == 0)
+        _withPreviousCount -= watch.WithPrevious ? 1 : 0;
+        MakeLive(watch); // No more history is read for it.
+        var list = ListOf(watch);
+        list[^1].Place = watch.Place;
+        list[watch.Place] = list[^1];
+        list.RemoveAt(list.Count - 1);
+        if (watch.Keys.IsOneKey && list.Count == 0)
         {
             _ofOneKey.Remove(watch.Keys.Key);
         }
@@ -91,6 +104,9 @@ internal sealed class WatchSet : IDisposable
     }
 
     public void Dispose() => _counts.ChangeWatches(-_byId.Count);
+
+    private List<Watch> ListOf(Watch watch) =>
+        watch.Keys.IsOneKey ? CollectionsMarshal.GetValueRefOrAddDefault(_ofOneKey, watch.Keys.Key, out _) ??= new(capacity: 1) : _ofRanges;
 
     private sealed class KeyBytes
         : IEqualityComparer<ReadOnlyMemory<byte>>, IAlternateEqualityComparer<ReadOnlySpan<byte>, ReadOnlyMemory<byte>>

@@ -10,63 +10,63 @@ namespace Netcd.Api.V3.Watching;
 /// <summary>All watches of one client's stream. They share a place in the history of all keys, and read on from there.</summary>
 /// <remarks>
 /// Nothing is queued for a client: one that is slow reads later what it has not seen yet, and only a compaction can take that away.
-/// One task does all of it, so answers come in their order.
+/// One task does all of it, so answers come in their order. A watch that begins in the past reads its own history until it has reached the
+/// shared place, and is live from then on.
 /// </remarks>
 internal sealed class WatchStream(
-    WatchSet watches, RevisionReader revisions, RevisionPulse pulse, WatchAnswers answers, TimeSpan progressInterval, TimeProvider time)
+    WatchSet watches, RevisionReader revisions, RevisionPulse pulse, WatchAnswers answers, V3Options options, TimeProvider time)
 {
-    private const int RevisionsAtOnceMax = 1000; // As etcd.
+    private const int RequestsAtOnceMax = 128; // A client that never stops asking must still hear of changes.
     private const long NoCompaction = -1; // As a beginning it means: from now on, in etcd.
 
     private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As an end it means: none.
-    private static readonly Task<bool> Never = new TaskCompletionSource<bool>().Task;
 
-    private readonly List<Watch> _told = []; // Those that want something of the revision at hand.
-    private long _next = revisions.CurrentRevision + 1; // What live watches are told from.
-    private bool _owesProgress; // Somebody asked, and some watch was behind.
+    private readonly List<Watch> _told = []; // The watches that want something of the revision at hand.
+    private long _next = revisions.CurrentRevision + 1; // The first revision that live watches have not been told of.
+    private long? _progressAskedAt; // The revision at a request for progress that is not answered yet.
 
     /// <summary>Serves the stream until the client is gone.</summary>
-    /// <exception cref="OperationCanceledException">It is.</exception>
+    /// <exception cref="OperationCanceledException">The client is gone.</exception>
     public async Task RunAsync(ChannelReader<WatchRequest> requests, CancellationToken cancellationToken)
     {
         var asked = requests.WaitToReadAsync(cancellationToken).AsTask();
-        var interval = Task.Delay(progressInterval, time, cancellationToken); // One timer, not one for each wait: it may stay until it is due.
+        var interval = Task.Delay(options.ProgressInterval, time, cancellationToken); // One timer for all waits: it may stay until it is due.
         while (true)
         {
             var changed = pulse.Next; // Before the history is read, or a change could be missed.
             if (asked.IsCompleted)
             {
                 var isOpen = await asked;
-                while (requests.TryRead(out var request))
+                for (var i = 0; i < RequestsAtOnceMax && requests.TryRead(out var request); i++)
                 {
                     await HandleAsync(request);
                 }
 
                 // A client that has no more requests still hears of changes.
-                asked = isOpen ? requests.WaitToReadAsync(cancellationToken).AsTask() : Never;
+                asked = isOpen ? requests.WaitToReadAsync(cancellationToken).AsTask() : new TaskCompletionSource<bool>().Task;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            if (await TellAsync())
-            {
-                continue; // There may be more.
-            }
+            await TellAsync();
 
-            if (_owesProgress)
+            // Progress and the flush belong to each round: beside a steady writer there may never be a round without changes.
+            if (_progressAskedAt < _next && watches.Behind.Count == 0)
             {
-                _owesProgress = false;
+                _progressAskedAt = null;
                 await answers.ProgressOfAllAsync(_next - 1);
             }
 
             if (interval.IsCompleted)
             {
-                interval = Task.Delay(progressInterval, time, cancellationToken);
+                interval = Task.Delay(options.ProgressInterval, time, cancellationToken);
                 await TellProgressAsync();
-                continue;
             }
 
             answers.Flush();
-            await Task.WhenAny(changed, asked, interval);
+            if (watches.Behind.Count == 0 && _next > revisions.CurrentRevision)
+            {
+                await Task.WhenAny(changed, asked, interval);
+            }
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class WatchStream(
 
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
-                _owesProgress = true; // Clients take it as: nothing up to this revision is still to come.
+                _progressAskedAt = revisions.CurrentRevision; // Clients take the answer as: nothing up to its revision is still to come.
                 break;
         }
     }
@@ -106,29 +106,39 @@ internal sealed class WatchStream(
             return;
         }
 
+        if (watches.All.Count >= options.WatchesPerStreamMax)
+        {
+            await answers.RefusedAsync($"mvcc: too many watchers on the WatchStream (limit {options.WatchesPerStreamMax})", current);
+            return;
+        }
+
         var id = request.WatchId == 0 ? watches.ChooseId() : request.WatchId;
         var isFromNow = request.StartRevision == 0 || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        watches.Add(new Watch(id, keys, isFromNow ? current + 1 : request.StartRevision, request));
+        var first = isFromNow ? current + 1 : request.StartRevision;
+        watches.Add(new Watch(id, keys, first, request) { IsBehind = first < _next });
         await answers.CreatedAsync(id, current);
     }
 
-    /// <summary>Tells what is new, a part of it. False if there was nothing.</summary>
-    private async Task<bool> TellAsync()
+    /// <summary>Tells a batch of new changes to the live watches, and brings each other watch a batch closer to them.</summary>
+    private async Task TellAsync()
     {
-        var didAny = false;
-        foreach (var behind in watches.All.Where(watch => watch.Next < _next).ToList())
+        var before = _next;
+        await TellChangesAsync();
+        foreach (var watch in watches.Behind.ToArray())
         {
-            didAny = true;
-            await TellHistoryAsync(behind);
+            // One batch more than the live watches moved: the gap shrinks in each round, however fast keys are written.
+            var goal = watch.Next + (_next - before) + options.WatchRevisionsAtOnceMax;
+            while (watch.IsBehind && watch.Next < goal)
+            {
+                await TellHistoryAsync(watch);
+            }
         }
-
-        return await TellChangesAsync() || didAny;
     }
 
     /// <summary>Tells one watch what happened before the place where the others are.</summary>
     private async Task TellHistoryAsync(Watch watch)
     {
-        if (revisions.ReadChanges(watch.Keys, watch.Next, RevisionsAtOnceMax, watch.WithPrevious) is not { } history)
+        if (revisions.ReadChanges(watch.Keys, watch.Next, options.WatchRevisionsAtOnceMax, watch.WithPrevious) is not { } history)
         {
             await EndCompactedAsync(watch);
             return;
@@ -139,36 +149,40 @@ internal sealed class WatchStream(
             .Where(change => change.Record.Revision.Main < _next && watch.Takes(change.Record.IsDeletion))
             .ToList();
         watch.Next = Math.Min(history.Next, _next);
+        if (watch.Next == _next)
+        {
+            watches.MakeLive(watch);
+        }
+
         if (changes.Count > 0)
         {
             await answers.EventsAsync(watch, changes, history.Revision);
         }
     }
 
-    /// <summary>Tells all watches what happened since. False if nothing did.</summary>
-    private async Task<bool> TellChangesAsync()
+    /// <summary>Tells the live watches a batch of what happened since.</summary>
+    private async Task TellChangesAsync()
     {
-        if (watches.All.Count == 0)
+        if (watches.All.Count == watches.Behind.Count)
         {
             _next = revisions.CurrentRevision + 1;
-            return false;
+            return;
         }
 
         if (_next > revisions.CurrentRevision)
         {
-            return false;
+            return;
         }
 
-        var withPrevious = watches.All.Any(static watch => watch.WithPrevious);
-        if (revisions.ReadAllChanges(_next, RevisionsAtOnceMax, withPrevious) is not { } changes)
+        if (revisions.ReadAllChanges(_next, options.WatchRevisionsAtOnceMax, watches.AnyWantsPrevious) is not { } changes)
         {
-            foreach (var watch in watches.All.Where(watch => watch.Next < revisions.CompactedRevision).ToList())
+            _next = revisions.CompactedRevision; // Read once: another compaction may come while the client is told.
+            foreach (var watch in watches.All.Where(watch => watch.Next < _next).ToList())
             {
                 await EndCompactedAsync(watch);
             }
 
-            _next = Math.Max(_next, revisions.CompactedRevision);
-            return true;
+            return;
         }
 
         for (var i = 0; i < changes.Changes.Count; i++)
@@ -189,18 +203,12 @@ internal sealed class WatchStream(
         }
 
         _next = changes.Next;
-        foreach (var watch in watches.All)
-        {
-            watch.Next = Math.Max(watch.Next, _next);
-        }
-
-        return true;
     }
 
-    /// <summary>Notes a change for all watches that want it.</summary>
+    /// <summary>Notes a change for all live watches that want it.</summary>
     private void Sort(KeyChange change, long revision) => watches.Find(change.Record.Key, watch =>
     {
-        if (watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
+        if (watch.IsBehind || watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
         {
             return;
         }
@@ -221,7 +229,7 @@ internal sealed class WatchStream(
 
     private async Task TellProgressAsync()
     {
-        foreach (var watch in watches.All.Where(static watch => watch.WantsProgress))
+        foreach (var watch in watches.All.Where(static watch => watch.WantsProgress && !watch.IsBehind))
         {
             if (!watch.WasTold)
             {

@@ -10,7 +10,8 @@ namespace Netcd.Simulation.Clients.V3;
 /// <summary>What a member serves to clients of the v3 API, without the connections.</summary>
 internal sealed class V3Calls
 {
-    private static readonly V3Options Options = new();
+    /// <summary>Runs are short: with the usual limits no watch would need a second batch to catch up.</summary>
+    public static readonly V3Options Options = new() { WatchRevisionsAtOnceMax = 3, WatchesPerStreamMax = 8 };
 
     private readonly Member _member;
     private readonly AnswerHeaders _headers;
@@ -36,7 +37,7 @@ internal sealed class V3Calls
             _member.V3.Revisions,
             _member.V3.RevisionPulse,
             new WatchAnswers(_headers, _member.V3.KeyCounts, watches, new DecodedAnswers(sendAsync), Options.MessageBytesMax),
-            Options.ProgressInterval,
+            Options,
             _member.Clock);
     }
 }

@@ -8,6 +8,7 @@ namespace Netcd.Server.Leases;
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
+    private const int RevokedQueuedMax = 1000; // Besides as many as there are leases.
 
     private readonly RevisionReader _revisions;
     private readonly TimeProvider _clock;
@@ -47,17 +48,20 @@ public sealed class LeaseClocks
     /// <summary>How many leases ended because their time was over.</summary>
     public long Expired => Volatile.Read(ref _expired);
 
+    /// <summary>How many leases wait to be looked at, revoked ones among them. Driver thread only.</summary>
+    internal int QueuedCount => _soonestFirst.Count;
+
     /// <summary>Has a lease live on.</summary>
     /// <returns>
-    /// For how many seconds; 0 if there is no such lease, or if it is just being ended. Null if another member may have led for so long
-    /// that the lease could end there before.
+    /// For how many seconds; 0 if there is no such lease, or if it is just being ended. Null if this member does not lead, or if
+    /// another member may have led for so long that the lease could end there before.
     /// </returns>
     public long? Renew(long id)
     {
         lock (_gate)
         {
             var nowNs = _clock.NowNs();
-            if (nowNs - _graceNs > _ledAtNs)
+            if (!_isRunning || nowNs - _graceNs > _ledAtNs)
             {
                 return null;
             }
@@ -143,6 +147,13 @@ public sealed class LeaseClocks
             if (_ends.Remove(id, out var endNs) && endNs <= _clock.NowNs())
             {
                 _expired++;
+            }
+
+            // A revoked lease would stay in the queue until its time is over, which may be years.
+            if (_soonestFirst.Count > (2 * _ends.Count) + RevokedQueuedMax)
+            {
+                _soonestFirst.Clear();
+                _soonestFirst.EnqueueRange(_ends.Select(static lease => (lease.Key, lease.Value)));
             }
         }
     }

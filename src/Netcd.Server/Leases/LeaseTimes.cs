@@ -77,9 +77,9 @@ public sealed class LeaseTimes
 
     /// <summary>Tells how long a lease has to live if this member leads; else null.</summary>
     private ValueTask<LeaseTime?> ReadHereAsync(long lease, bool withKeys, CancellationToken cancellationToken) => FindAsync(
-        () => _revisions.Leases.TryFind(lease, out var found) && _clocks.SecondsLeft(lease) is { } left
-            ? new LeaseTime(left, found.TtlSeconds, withKeys ? _revisions.Leases.KeysOf(lease) : [])
-            : LeaseTime.Gone,
+        () => !_revisions.Leases.TryFind(lease, out var found) ? LeaseTime.Gone
+            : _clocks.SecondsLeft(lease) is { } left ? new LeaseTime(left, found.TtlSeconds, withKeys ? _revisions.Leases.KeysOf(lease) : [])
+            : null, // The lease lives and has no clock: this member has just lost the lead.
         cancellationToken);
 
     /// <summary>

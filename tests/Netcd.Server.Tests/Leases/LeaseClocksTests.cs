@@ -105,6 +105,33 @@ public sealed class LeaseClocksTests
         Assert.Equal([7], _clocks.List());
     }
 
+    [Fact]
+    public void A_member_that_has_just_lost_the_lead_calls_no_lease_gone()
+    {
+        _clocks.Start();
+        Grant(id: 7, ttlSeconds: 10);
+
+        _clocks.Stop();
+
+        Assert.Null(_clocks.Renew(7));
+    }
+
+    [Fact]
+    public void Revoked_leases_are_forgotten_long_before_their_time_is_over()
+    {
+        _clocks.Start();
+        Grant(id: 1, ttlSeconds: 10);
+        for (var id = 2; id < 10_000; id++)
+        {
+            Grant(id, ttlSeconds: 1_000_000);
+            _clocks.Remove(id);
+        }
+
+        Assert.InRange(_clocks.QueuedCount, 1, 2000);
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal([1], _clocks.TakeOver(ManyLeases, Retry));
+    }
+
     private void Grant(long id, long ttlSeconds) => _clocks.Add(GrantInStore(id, ttlSeconds));
 
     private Lease GrantInStore(long id, long ttlSeconds) =>

@@ -24,7 +24,10 @@ internal sealed class ClusterCalls(Member member, AnswerHeaders headers)
 
     public async ValueTask<MemberAddResponse> AddAsync(MemberAddRequest request, CancellationToken cancellationToken)
     {
-        var added = Done(await member.Changes.AddAsync(UrlsOf(request.PeerURLs), isForced: false, cancellationToken));
+        var urls = UrlsOf(request.PeerURLs);
+        var added = Done(request.IsLearner
+            ? await member.Changes.AddLearnerAsync(urls, cancellationToken)
+            : await member.Changes.AddAsync(urls, isForced: false, cancellationToken));
         var answer = new MemberAddResponse { Header = Header(), Member = Of(added) };
         answer.Members.AddRange(All());
         return answer;

@@ -17,6 +17,9 @@ public interface IMembershipChanges
     /// <param name="cancellationToken">Ends the wait.</param>
     ValueTask<MembershipResult> AddAsync(IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken);
 
+    /// <summary>Adds a learner, and fails where <see cref="AddAsync"/> would add a voter instead.</summary>
+    ValueTask<MembershipResult> AddLearnerAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken);
+
     /// <summary>Removes a member for good; if it is this one, it ends.</summary>
     /// <param name="member">The member's ID.</param>
     /// <param name="isForced">Whether not to ask if a quorum is left without it.</param>

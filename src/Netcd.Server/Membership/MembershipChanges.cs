@@ -28,13 +28,29 @@ internal sealed class MembershipChanges(
     /// <summary>The first version of a cluster whose members all know learners.</summary>
     private static readonly Version FirstWithLearners = new(3, 4);
 
-    public async ValueTask<MembershipResult> AddAsync(
+    private static readonly MembershipResult.Failed NoLearnersYet = new(MembershipFailure.Unhealthy)
+    {
+        Explanation = "a learner needs a cluster of version 3.4; start or upgrade all members first",
+    };
+
+    public ValueTask<MembershipResult> AddAsync(
         IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
         var view = membership.Current;
         var isChecked = isStrict && !isForced;
         var isLearner = !isForced && KnowsLearners(view) && (isChecked || QuorumGuard.FindLearner(view) is null);
-        var obstacle = isChecked ? await FindObstacleAsync(view, peerUrls, isLearner, cancellationToken) : null;
+        return AddAsync(view, peerUrls, isLearner, isChecked, cancellationToken);
+    }
+
+    public ValueTask<MembershipResult> AddLearnerAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken) =>
+        AddAsync(membership.Current, peerUrls, isLearner: true, isChecked: isStrict, cancellationToken);
+
+    private async ValueTask<MembershipResult> AddAsync(
+        ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, bool isChecked, CancellationToken cancellationToken)
+    {
+        var obstacle = isLearner && !KnowsLearners(view) ? NoLearnersYet
+            : isChecked ? await FindObstacleAsync(view, peerUrls, isLearner, cancellationToken)
+            : null;
         if (obstacle is not null)
         {
             Log.AddRefused(logger, string.Join(',', peerUrls), obstacle.Failure, obstacle.Explanation);

@@ -265,4 +265,8 @@ internal static partial class Log
     [LoggerMessage(EventId = 3068, EventName = "NoticeOfRoleDeleted", Level = LogLevel.Information,
         Message = "deleted role {Role}")]
     public static partial void RoleDeleted(ILogger logger, string role);
+
+    [LoggerMessage(EventId = 3090, Level = LogLevel.Information,
+        Message = "the v3 API is off, because the cluster speaks the dialect of etcd 2.3; to have it, stop all members and start them with --dialect=3.4")]
+    public static partial void V3OffByDialect(ILogger logger);
 }

@@ -39,7 +39,7 @@ public sealed class Member : IAsyncDisposable
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
         _status = new ClusterStatusReader(
-            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, V3.IsServed ? V3.Revisions : null, parts.Inbox, parts.Inquiry,
+            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, V3.IsServed ? V3 : null, parts.Inbox, parts.Inquiry,
             Completion);
         var changes = new MembershipChanges(
             Id, Dialect, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry), parts.Inbox, parts.Pending,
@@ -134,6 +134,11 @@ public sealed class Member : IAsyncDisposable
         try
         {
             var start = await new StartPoints(options, directory, inquiry, logger).FindAsync(cancellationToken);
+            if (options.ServesV3 && directory.Dialect == Dialect.Etcd23)
+            {
+                Log.V3OffByDialect(logger);
+            }
+
             var parts = new SharedParts(
                 options.For(directory.Dialect), directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start);

@@ -34,6 +34,11 @@ internal static class StatusJson
             json.Number(revision);
         }
 
+        if (status.V3LeasesGranted)
+        {
+            json.Raw(",\"v3LeasesGranted\":true"u8);
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

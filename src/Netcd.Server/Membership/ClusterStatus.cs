@@ -19,6 +19,12 @@ public sealed record ClusterStatus
     /// <summary>The revision of the v3 keys at the member that was asked; null if it does not serve them.</summary>
     public long? V3Revision { get; init; }
 
+    /// <summary>
+    /// Whether there were v3 leases though no key was ever written, which the revision does not show. Leases that have ended count, since
+    /// the log may still have their grants.
+    /// </summary>
+    public bool V3LeasesGranted { get; init; }
+
     /// <summary>Ascending by ID.</summary>
     public required ImmutableArray<MemberStatus> Members { get; init; }
 

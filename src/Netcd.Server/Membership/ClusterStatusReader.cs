@@ -1,4 +1,3 @@
-using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Progress;
 using Netcd.Raft.Roles;
@@ -15,7 +14,7 @@ internal sealed class ClusterStatusReader(
     RaftNode node,
     ClusterMembership membership,
     IPeerTransport peers,
-    RevisionReader? revisions,
+    V3Part? v3,
     DriverInbox inbox,
     IClusterInquiry inquiry,
     Task completion)
@@ -59,7 +58,8 @@ internal sealed class ClusterStatusReader(
             Leader = node.Leader,
             Term = node.Term,
             CommitIndex = node.CommitIndex,
-            V3Revision = revisions?.CurrentRevision,
+            V3Revision = v3?.Revisions.CurrentRevision,
+            V3LeasesGranted = v3 is { Revisions.CurrentRevision: 1 } && (v3.KeyCounts.GrantedLeases > 0 || v3.Revisions.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(
                 member => StatusOf(
                     member with { IsLearner = node.Configuration.Learners.Contains(member.Id) },

@@ -9,6 +9,7 @@ namespace Netcd.Server.Membership;
 /// <summary>
 /// Sees to it that the first write of the v3 API finds all members able to apply it: one that is not would have to stop. Thread-safe.
 /// </summary>
+/// <remarks>After the first key no member is asked: an etcd cannot be told from a netcd that is down, which must not stop writes.</remarks>
 internal sealed class V3Members(MemberId self, ClusterMembership membership, RevisionReader revisions, IClusterInquiry inquiry)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
@@ -26,7 +27,7 @@ internal sealed class V3Members(MemberId self, ClusterMembership membership, Rev
 
         foreach (var other in view.Members.Values.Where(other => other.Id != self))
         {
-            var (answers, revision) = await AskAsync(other.PeerUrls, inquiry, cancellationToken);
+            var (answers, revision, _) = await AskAsync(other.PeerUrls, inquiry, cancellationToken);
             if (revision is null)
             {
                 var problem = answers
@@ -42,12 +43,8 @@ internal sealed class V3Members(MemberId self, ClusterMembership membership, Rev
         return null;
     }
 
-    /// <summary>The revision of the v3 keys of the netcd at these URLs; null if it has none, is none, or does not answer.</summary>
-    public static async Task<long?> FindRevisionAsync(
-        IEnumerable<string> peerUrls, IClusterInquiry inquiry, CancellationToken cancellationToken) =>
-        (await AskAsync(peerUrls, inquiry, cancellationToken)).Revision;
-
-    private static async Task<(bool Answers, long? Revision)> AskAsync(
+    /// <summary>Asks the member at these URLs. The revision is null unless it is a netcd that answers and serves the v3 API.</summary>
+    public static async Task<(bool Answers, long? Revision, bool LeasesGranted)> AskAsync(
         IEnumerable<string> peerUrls, IClusterInquiry inquiry, CancellationToken cancellationToken)
     {
         foreach (var url in peerUrls)
@@ -55,10 +52,13 @@ internal sealed class V3Members(MemberId self, ClusterMembership membership, Rev
             if (await inquiry.GetStatusAsync(url, AnswerTime, cancellationToken) is { } answer)
             {
                 using var status = JsonDocument.Parse(answer);
-                return (true, status.RootElement.TryGetProperty("v3Revision", out var revision) ? revision.GetInt64() : null);
+                return (
+                    true,
+                    status.RootElement.TryGetProperty("v3Revision", out var revision) ? revision.GetInt64() : null,
+                    status.RootElement.TryGetProperty("v3LeasesGranted", out _));
             }
         }
 
-        return (false, null);
+        return (false, null, false);
     }
 }

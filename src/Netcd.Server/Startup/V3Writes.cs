@@ -32,16 +32,13 @@ internal static class V3Writes
     /// <param name="inquiry">Asks them.</param>
     /// <param name="servesV3">Whether this member would serve the keys, too.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="MemberStartException">Keys were written there by the v3 API.</exception>
+    /// <exception cref="MemberStartException">Keys or leases were written there by the v3 API.</exception>
     public static async Task CheckClusterAsync(
         IReadOnlyCollection<MemberRecord> others, IClusterInquiry inquiry, bool servesV3, CancellationToken cancellationToken)
     {
-        var revisions = await Task.WhenAll(others.Select(
-            other => servesV3 ? Task.FromResult<long?>(null) : V3Members.FindRevisionAsync(other.PeerUrls, inquiry, cancellationToken)));
-        if (revisions.Max() is > 1 and var revision)
+        if (!servesV3)
         {
-            throw new MemberStartException(
-                $"the cluster holds keys of the v3 API (revision {revision}), and this member would not keep them; start without --enable-v3=false");
+            await CheckNetcdsAsync(others, inquiry, cancellationToken);
         }
 
         var answers = await Task.WhenAll(others.SelectMany(other => other.PeerUrls).Select(
@@ -51,6 +48,18 @@ internal static class V3Writes
             throw new MemberStartException(
                 $"the cluster holds keys of the v3 API (revision {state.Revision}, says {source}), which a netcd shares with etcds from version {StoredRevisions.TakesOverFrom} on; "
                 + "until then start with --allow-v3-keys to pass over them, or use etcd for this member");
+        }
+    }
+
+    private static async Task CheckNetcdsAsync(IEnumerable<MemberRecord> others, IClusterInquiry inquiry, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(others.Select(other => V3Members.AskAsync(other.PeerUrls, inquiry, cancellationToken)));
+        var data = answers.Max(static answer => answer.Revision) is > 1 and var revision ? $"holds keys of the v3 API (revision {revision})"
+            : answers.Any(static answer => answer.LeasesGranted) ? "has granted leases of the v3 API"
+            : null;
+        if (data is not null)
+        {
+            throw new MemberStartException($"the cluster {data}, and this member would not keep them; start without --enable-v3=false");
         }
     }
 

@@ -64,6 +64,8 @@ public sealed class ClusterTests : IAsyncLifetime, IDisposable
     public async Task Each_member_knows_leases_and_has_them_live_on()
     {
         await _members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
+        await Task.WhenAll(_members.Select(static member => member.CallAsync(new AlarmRequest()))); // All have applied the grant then.
+        Assert.Contains("\"v3LeasesGranted\":true", await _members[0].GetAsync("/netcd/members"), StringComparison.Ordinal);
         await _members[1].CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Lease = Lease });
         foreach (var member in _members)
         {

@@ -120,6 +120,30 @@ public class StartPointTests
             text);
     }
 
+    [Theory]
+    [InlineData("""{"v3Revision":2}""", "holds keys of the v3 API (revision 2)")]
+    [InlineData("""{"v3Revision":1,"v3LeasesGranted":true}""", "has granted leases of the v3 API")]
+    public async Task A_cluster_of_netcds_with_v3_data_to_join_without_the_v3_API(string status, string reason)
+    {
+        Answer("http://10.0.0.2:2380", "3.4.0", Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380"));
+        _network.Status = System.Text.Encoding.UTF8.GetBytes(status);
+
+        var text = await RefusalAsync(Options() with { JoinsExisting = true });
+
+        Assert.Equal($"the cluster {reason}, and this member would not keep them; start without --enable-v3=false", text);
+    }
+
+    [Theory]
+    [InlineData(Dialect.Etcd23, true)]
+    [InlineData(Dialect.Etcd34, false)]
+    public async Task The_log_says_when_the_dialect_turns_the_v3_API_off(Dialect dialect, bool isOff)
+    {
+        await using var running = await RunningMember.StartAsync(
+            new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", Dialect = dialect, ServesV3 = true });
+
+        Assert.Equal((isOff, isOff), (!running.Member.V3.IsServed, running.Log.Has("the v3 API is off")));
+    }
+
     [Fact]
     public async Task A_log_that_writes_v3_keys_is_refused_before_anybody_is_met()
     {

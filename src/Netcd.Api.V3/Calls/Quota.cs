@@ -8,7 +8,7 @@ namespace Netcd.Api.V3.Calls;
 
 /// <summary>
 /// Refuses what would need more room than the keys may take, and raises the alarm by which all members refuse it from then on, until
-/// somebody ends it. Thread-safe.
+/// an operator ends it. Thread-safe.
 /// </summary>
 /// <remarks>What is compacted gives its room back, so the answer is to compact, and then to end the alarm.</remarks>
 internal sealed class Quota(Member member, V3Options options)
@@ -24,7 +24,7 @@ internal sealed class Quota(Member member, V3Options options)
 
     public static long BytesOf(PutRequest put) => PutBytes + put.Key.Length + put.Value.Length;
 
-    /// <summary>Those of the branch that needs more. As in etcd, nested transactions are free.</summary>
+    /// <summary>The bytes of the branch that needs more. As in etcd, nested transactions are free.</summary>
     public static long BytesOf(TxnRequest txn) => Math.Max(BytesOf(txn.Success), BytesOf(txn.Failure));
 
     /// <summary>Whether there is room for a lease.</summary>
@@ -33,7 +33,7 @@ internal sealed class Quota(Member member, V3Options options)
     /// <exception cref="Grpc.Core.RpcException">There is no room.</exception>
     public async ValueTask RequireAsync(long bytes, CancellationToken cancellationToken)
     {
-        if (member.V3.QuotaBytes <= 0 || bytes == 0 || Charge(bytes) < member.V3.QuotaBytes)
+        if (member.V3.QuotaBytes <= 0 || bytes == 0 || HasRoom(bytes))
         {
             return;
         }
@@ -51,16 +51,21 @@ internal sealed class Quota(Member member, V3Options options)
     private static long BytesOf(RepeatedField<RequestOp> operations) =>
         operations.Sum(static operation => operation.RequestPut is { } put ? BytesOf(put) : 0);
 
-    /// <summary>To look at the whole store for each request would take longer than the request.</summary>
-    private long Charge(long bytes)
+    /// <summary>
+    /// To look at the whole store for each request would take longer than the request, so requests are added to its last size. That sum
+    /// may admit a request but never refuse one: it counts requests that wrote nothing, and knows of no compaction.
+    /// </summary>
+    private bool HasRoom(long bytes)
     {
         var nowMs = Environment.TickCount64;
-        if (nowMs - Volatile.Read(ref _measuredAtMs) >= MeasureIntervalMs)
+        if (nowMs - Volatile.Read(ref _measuredAtMs) < MeasureIntervalMs && Interlocked.Add(ref _bytes, bytes) < member.V3.QuotaBytes)
         {
-            Volatile.Write(ref _measuredAtMs, nowMs);
-            Volatile.Write(ref _bytes, member.V3.Revisions.ReadSize().Bytes);
+            return true;
         }
 
-        return Interlocked.Add(ref _bytes, bytes);
+        Volatile.Write(ref _measuredAtMs, nowMs);
+        var needed = member.V3.Revisions.ReadSize().Bytes + bytes;
+        Volatile.Write(ref _bytes, needed);
+        return needed < member.V3.QuotaBytes;
     }
 }

@@ -20,12 +20,12 @@ internal sealed class CallAudit(TimeProvider time, Action<string> write)
     private const int KeysMax = 128; // As many as a list of a transaction has.
 
     /// <summary>Notes a call that has ended.</summary>
-    /// <param name="method">What was called.</param>
-    /// <param name="origin">From where.</param>
-    /// <param name="user">Who had to be root for it, and was; null for nobody.</param>
+    /// <param name="method">The method that was called.</param>
+    /// <param name="origin">The caller's address and certificate.</param>
+    /// <param name="names">The caller of a call that is for root; null for other calls.</param>
     /// <param name="request">What was asked for; null if that came in a stream.</param>
-    /// <param name="code">How it ended.</param>
-    public void Write(MethodCounts method, CallOrigin origin, string? user, IMessage? request, StatusCode code)
+    /// <param name="code">The status that the call ended with.</param>
+    public void Write(MethodCounts method, CallOrigin origin, CallerNames? names, IMessage? request, StatusCode code)
     {
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
@@ -35,8 +35,8 @@ internal sealed class CallAudit(TimeProvider time, Action<string> write)
         json.Text(Encoding.UTF8.GetBytes(origin.Remote?.ToString() ?? ""));
         var login = request as AuthenticateRequest;
         var isCut = WriteName(ref json, ",\"commonName\":"u8, origin.CommonName)
-            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login.Name : user)
-            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name);
+            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login.Name : names?.User)
+            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name ?? names?.RefusedUser);
         json.Raw(",\"method\":\"POST\",\"path\":"u8);
         json.Text(Encoding.UTF8.GetBytes($"/{method.Service}/{method.Method}"));
         isCut |= WriteKeys(ref json, request);

@@ -18,18 +18,23 @@ internal sealed class CallRules(Member member, UserCalls users, CallAudit? audit
 
     /// <summary>Carries out a call.</summary>
     /// <param name="counts">What is counted of its method.</param>
-    /// <param name="origin">Who calls.</param>
+    /// <param name="origin">The caller's address and credentials.</param>
     /// <param name="request">What is asked for; null if that comes in a stream.</param>
-    /// <param name="runAsync">Answers.</param>
+    /// <param name="runAsync">Carries the call out once it is admitted.</param>
     public async Task RunAsync(MethodCounts counts, CallOrigin origin, IMessage? request, Func<Task> runAsync)
     {
         counts.Begin();
         var code = StatusCode.Unknown;
-        string? user = null;
+        CallerNames? names = null;
         try
         {
             Check(origin, request);
-            user = IsForRoot(request) ? await users.DemandRootAsync(origin, IsChange(request)) : null;
+            if (IsForRoot(request))
+            {
+                names = new CallerNames();
+                await users.DemandRootAsync(origin, IsChange(request), names);
+            }
+
             await runAsync();
             code = StatusCode.OK;
         }
@@ -53,7 +58,7 @@ internal sealed class CallRules(Member member, UserCalls users, CallAudit? audit
             counts.End((int)code);
             if (request is not HealthCheckRequest)
             {
-                audit?.Write(counts, origin, user, request, code);
+                audit?.Write(counts, origin, names, request, code);
             }
         }
     }
@@ -73,7 +78,7 @@ internal sealed class CallRules(Member member, UserCalls users, CallAudit? audit
 
     /// <summary>
     /// Whether a call changes the cluster, takes all of its data or the history of all of its keys: while the v2 API asks for rights,
-    /// that is not for everybody.
+    /// only root may make such a call.
     /// </summary>
     private static bool IsForRoot(IMessage? request) =>
         IsChange(request) || request is MoveLeaderRequest or SnapshotRequest or HashRequest or HashKVRequest or DefragmentRequest;

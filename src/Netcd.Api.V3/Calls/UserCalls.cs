@@ -9,9 +9,9 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Finds out who calls. The v3 API has no users of its own yet, so they are those of the v2 API. Thread-safe.</summary>
+/// <summary>Identifies the user of a call. The v3 API has no users of its own yet, so they are those of the v2 API. Thread-safe.</summary>
 /// <param name="member">Has the users.</param>
-/// <param name="headers">Says who answers.</param>
+/// <param name="headers">Names this member in answers.</param>
 /// <param name="keys">Learns what the cluster knows.</param>
 /// <param name="certificatesName">Whether the certificate of a client without credentials names its user.</param>
 /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
@@ -48,27 +48,36 @@ internal sealed class UserCalls(
         }
     }
 
-    /// <summary>Refuses a call that only root may make, if somebody else makes it while authentication is on.</summary>
-    /// <param name="origin">Who calls.</param>
+    /// <summary>Refuses a call that only root may make, if another user makes it while authentication is on.</summary>
+    /// <param name="origin">The caller's address and credentials.</param>
     /// <param name="isChange">
-    /// Whether the call changes anything: then a member that lags decides by what the cluster knows, so that nobody does so by rights that
-    /// were taken from him.
+    /// Whether the call changes anything. A member that lags then catches up first: authentication may have been turned on, or rights
+    /// taken away.
     /// </param>
-    /// <returns>The user's name; null if nobody is asked.</returns>
-    public async ValueTask<string?> DemandRootAsync(CallOrigin origin, bool isChange)
+    /// <param name="names">Gets the caller's name.</param>
+    public async ValueTask DemandRootAsync(CallOrigin origin, bool isChange, CallerNames names)
     {
-        if (isChange && AuthRecords.IsEnabledIn(member.Store))
+        var failed = isChange ? await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) : null;
+        if (!AuthRecords.IsEnabledIn(member.Store))
         {
-            await keys.MissNoWriteAsync(CancellationToken.None);
+            return; // Also without a quorum, as in the v2 API: the change then fails by itself, with a better reason.
         }
 
-        return !AuthRecords.IsEnabledIn(member.Store) ? null
-            : await IdentifyAsync(origin) is { IsRoot: true } root ? root.Name
-            : throw Refusals.PermissionDenied();
+        if (failed is not null)
+        {
+            throw Refusals.Of(failed);
+        }
+
+        var user = await IdentifyAsync(origin, names);
+        (names.User, names.RefusedUser) = (user?.Name, null);
+        if (user is not { IsRoot: true })
+        {
+            throw Refusals.PermissionDenied();
+        }
     }
 
-    /// <summary>Null for a client that does not say who it is.</summary>
-    private async ValueTask<AuthUser?> IdentifyAsync(CallOrigin origin)
+    /// <summary>Null for a client without credentials. A name is noted as refused before its password is checked.</summary>
+    private async ValueTask<AuthUser?> IdentifyAsync(CallOrigin origin, CallerNames names)
     {
         var credentials = origin.ReadCredentials();
         if (credentials.Length == 0)
@@ -80,6 +89,7 @@ internal sealed class UserCalls(
         {
             if (BasicCredentials.TryRead(credentials, credentials, out var name, out var password))
             {
+                names.RefusedUser = Encoding.UTF8.GetString(name);
                 return await LogInAsync(name, password, origin, CancellationToken.None) ?? throw Refusals.LoginFailed();
             }
 
@@ -88,8 +98,9 @@ internal sealed class UserCalls(
                 throw Refusals.InvalidToken();
             }
 
+            names.RefusedUser = Encoding.UTF8.GetString(token.Name);
             var login = LogInAsync(token.Name, token.Password.Span, origin, CancellationToken.None);
-            CryptographicOperations.ZeroMemory(token.Password.Span); // Who waits has a copy.
+            CryptographicOperations.ZeroMemory(token.Password.Span); // A check that waits has a copy.
             return await login ?? throw Refusals.InvalidToken();
         }
         finally

@@ -40,6 +40,19 @@ internal sealed class BridgedAnswer(PipeReader input, HttpResponse response, Tim
         return true;
     }
 
+    /// <summary>Passes on the other protocol that follows the head, to its end.</summary>
+    /// <exception cref="TimeoutException">The client takes none of it.</exception>
+    public async Task PassSocketAsync(Stream socket)
+    {
+        while (await input.ReadAsync() is { Buffer.IsEmpty: false } read)
+        {
+            var piece = read.Buffer.Slice(0, Math.Min(PieceBytesMax, read.Buffer.Length));
+            var bytes = piece.ToArray(); // A write that timed out may outlive the memory of the pipe.
+            input.AdvanceTo(piece.End);
+            await socket.WriteAsync(bytes).AsTask().WaitAsync(SilenceLimit.TimeMax, time);
+        }
+    }
+
     private async Task ReadHeadersAsync()
     {
         while (await ReadLineAsync() is { Length: > 0 } line)

@@ -61,7 +61,7 @@ public sealed class Http1Bridge
                 await sending;
                 var stream = await socket.AcceptAsync();
                 sending = BridgedRequest.SendAsync(PipeReader.Create(stream), isChunked: false, request.Writer, answered.Token);
-                await answer.Reader.CopyToAsync(stream);
+                await passing.PassSocketAsync(stream);
             }
         }
         catch (Exception broken) when (broken is IOException or OperationCanceledException or TimeoutException)

@@ -21,7 +21,7 @@ public static class NetcdResources
             .WithHttpEndpoint(name: NetcdResource.Client)
             .WithHttpEndpoint(name: NetcdResource.Peer)
             .WithArgs(context => AddArguments(context.Args, resource, directory))
-            .WithHttpHealthCheck("/health", endpointName: NetcdResource.Client);
+            .WithHttpHealthCheck("/health?exclude=NOSPACE", endpointName: NetcdResource.Client); // That alarm stops no v2 write.
     }
 
     /// <summary>The ports are chosen when the app host starts.</summary>

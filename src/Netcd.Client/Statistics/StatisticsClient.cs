@@ -11,20 +11,18 @@ public sealed class StatisticsClient
 
     internal StatisticsClient(ClusterConnection cluster) => _cluster = cluster;
 
-    /// <summary>Whether a member answers that it is healthy, which takes a leader.</summary>
+    /// <summary>
+    /// Whether a member answers that it is healthy, which takes a leader. The alarm NOSPACE does not count: it is about the keys of the
+    /// v3 API, and writes of this client go on.
+    /// </summary>
     /// <exception cref="ClusterUnavailableException">None answers.</exception>
-    public async Task<bool> IsHealthyAsync(CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            using var json = await AskAsync("/health", cancellationToken).ConfigureAwait(false);
-            return AnswerJson.Read(json, root => AnswerJson.Text(root, "health") == "true");
-        }
-        catch (ClusterUnavailableException unhealthy) when (unhealthy.Failures.All(IsAnswer))
-        {
-            return false;
-        }
-    }
+    public Task<bool> IsHealthyAsync(CancellationToken cancellationToken = default) =>
+        AskHealthAsync("/health?exclude=NOSPACE", cancellationToken);
+
+    /// <summary>Whether a member answers that it is healthy and has no alarm at all, which is what <c>etcdctl cluster-health</c> asks.</summary>
+    /// <exception cref="ClusterUnavailableException">None answers.</exception>
+    public Task<bool> IsHealthyAndAlarmFreeAsync(CancellationToken cancellationToken = default) =>
+        AskHealthAsync("/health", cancellationToken);
 
     /// <summary>The versions of a member and of its cluster.</summary>
     public async Task<VersionAnswer> GetVersionAsync(CancellationToken cancellationToken = default)
@@ -60,6 +58,19 @@ public sealed class StatisticsClient
         var answer = await _cluster.SendAsync(question, cancellationToken).ConfigureAwait(false);
         Refusal.ThrowIfRefused(answer, question);
         return Encoding.UTF8.GetString(answer.Body);
+    }
+
+    private async Task<bool> AskHealthAsync(string target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var json = await AskAsync(target, cancellationToken).ConfigureAwait(false);
+            return AnswerJson.Read(json, root => AnswerJson.Text(root, "health") == "true");
+        }
+        catch (ClusterUnavailableException unhealthy) when (unhealthy.Failures.All(IsAnswer))
+        {
+            return false;
+        }
     }
 
     private static bool IsAnswer(EndpointFailure failure) => failure.Exception is HttpRequestException { StatusCode: not null };

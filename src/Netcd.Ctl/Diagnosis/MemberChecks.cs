@@ -48,6 +48,14 @@ internal static class MemberChecks
         yield return answer.IsHealthy
             ? new(FindingLevel.Good, $"Member {NameOf(member)} answers at {answer.Url.OriginalString}, version {answer.Version.Server}")
             : Explain(NameOf(member), answer.Figures);
+        if (answer.HasSpaceAlarm)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"Member {NameOf(member)} has the alarm NOSPACE: puts of the v3 API are refused, and the v2 API goes on",
+                "With ETCDCTL_API=3, compact old revisions (etcdctl compaction), then end the alarm (etcdctl alarm disarm).");
+        }
+
         if (answer.ClockAhead is { } ahead && ahead.Duration() > ClockDifferenceMax)
         {
             yield return new(

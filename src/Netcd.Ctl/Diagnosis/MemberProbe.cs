@@ -16,8 +16,9 @@ internal static class MemberProbe
         });
         var version = await client.Statistics.GetVersionAsync().ConfigureAwait(false);
         var isHealthy = await client.Statistics.IsHealthyAsync().ConfigureAwait(false);
+        var hasSpaceAlarm = isHealthy && !await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
         var figures = MemberFigures.Read(await MetricsAsync(client).ConfigureAwait(false));
-        return new ReachedMember(url, version, isHealthy, clock?.Ahead, figures);
+        return new ReachedMember(url, version, isHealthy, hasSpaceAlarm, clock?.Ahead, figures);
     }
 
     private static async Task<string> MetricsAsync(NetcdClient client)

@@ -6,7 +6,8 @@ namespace Netcd.Ctl.Diagnosis;
 /// <param name="Url">Where it was asked.</param>
 /// <param name="Version">Its versions.</param>
 /// <param name="IsHealthy">Whether it knows a leader and takes writes.</param>
+/// <param name="HasSpaceAlarm">Whether it is healthy but for the alarm NOSPACE of the v3 API.</param>
 /// <param name="ClockAhead">How far its clock is ahead of the one here; null if it does not say.</param>
 /// <param name="Figures">What it measures.</param>
 internal sealed record ReachedMember(
-    Uri Url, VersionAnswer Version, bool IsHealthy, TimeSpan? ClockAhead, MemberFigures Figures);
+    Uri Url, VersionAnswer Version, bool IsHealthy, bool HasSpaceAlarm, TimeSpan? ClockAhead, MemberFigures Figures);

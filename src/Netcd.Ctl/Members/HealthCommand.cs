@@ -163,7 +163,7 @@ internal static class HealthCommand
             try
             {
                 using var client = new NetcdClient(options with { Endpoints = [new Uri(url)] });
-                var isHealthy = await client.Statistics.IsHealthyAsync().ConfigureAwait(false);
+                var isHealthy = await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
                 Say(call, isHealthy
                     ? $"member {member.Id} is healthy: got healthy result from {url}"
                     : $"member {member.Id} is unhealthy: got unhealthy result from {url}");

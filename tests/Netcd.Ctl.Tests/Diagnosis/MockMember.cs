@@ -38,6 +38,9 @@ internal sealed class MockMember : IDisposable
 
     public bool IsHealthy { get; set; } = true;
 
+    /// <summary>Whether the alarm NOSPACE of the v3 API stands.</summary>
+    public bool HasSpaceAlarm { get; set; }
+
     public string Version { get; set; } = "3.4.23";
 
     /// <summary>What <c>/metrics</c> says; empty where there is none.</summary>
@@ -108,7 +111,8 @@ internal sealed class MockMember : IDisposable
             "/v2/stats/self" => $$"""{"name":"one","id":"{{Id}}","startTime":"{{Url}}"}""",
             "/version" => $$"""{"etcdserver":"{{Version}}","etcdcluster":"3.4.0"}""",
             "/metrics" when Metrics.Length > 0 => Metrics,
-            "/health" => $$"""{"health":"{{(IsHealthy ? "true" : "false")}}"}""",
+            "/health" when HasSpaceAlarm => """{"health":"false"}""",
+            "/health" or "/health?exclude=NOSPACE" => $$"""{"health":"{{(IsHealthy ? "true" : "false")}}"}""",
             _ => null,
         };
         var date = (DateTimeOffset.UtcNow + ClockAhead).ToString("R", CultureInfo.InvariantCulture);

@@ -22,6 +22,19 @@ public sealed class EndpointHealthTests
         Assert.Contains($"{nowhere} is unhealthy: dial tcp ", all.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_alarm_about_v3_space_fails_only_the_command_of_etcdctl_and_doctor_names_it()
+    {
+        using var member = new MockMember { HasSpaceAlarm = true };
+
+        var endpoint = await Netcdctl.AskAsync(member.Url, "endpoint", "health");
+        var doctor = await Netcdctl.AskAsync(member.Url, "doctor");
+        var cluster = await Netcdctl.AskAsync(member.Url, "cluster-health");
+
+        Assert.Equal((0, 0, 5), (endpoint.ExitCode, doctor.ExitCode, cluster.ExitCode));
+        Assert.Contains("has the alarm NOSPACE", doctor.Output, StringComparison.Ordinal);
+    }
+
     [Theory] // As manifests of Kubernetes have it, and as etcdctl's own pages do.
     [InlineData("--endpoints=https://[127.0.0.1]:2379 --cacert=/nowhere/ca.crt endpoint health")]
     [InlineData("endpoint health --endpoints=https://127.0.0.1:2379 --cacert /nowhere/ca.crt")]

@@ -118,6 +118,7 @@ internal abstract record CommandLine
         .. WithoutEffect(OtherEtcdFlags.Missing, LogLevel.Warning, flags),
         .. WithoutEffect(OtherEtcdFlags.WithoutEffect, LogLevel.Information, flags),
         .. ShortHistory(flags),
+        .. V3Flags.Warnings(flags).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
         .. WithoutEffect(V3Flags.WithoutEffect(flags), LogLevel.Information, flags),
     ];
 

@@ -5,7 +5,7 @@ using Netcd.Server.Compaction;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags of the v3 API. Those of etcd are looked at only while it is on.</summary>
+/// <summary>The flags of the v3 API. etcd's flags are looked at only while the API is on.</summary>
 internal static class V3Flags
 {
     public const long QuotaBytesDefault = 2L * 1024 * 1024 * 1024;
@@ -57,19 +57,19 @@ internal static class V3Flags
     ];
 
     /// <summary>
-    /// Whether the v3 API is to be served. Who has netcd leave the v3 keys of an etcd untouched does not want it, unless it is asked
-    /// for by name.
+    /// Whether the v3 API is to be served. <c>--allow-v3-keys</c> leaves the v3 keys of an etcd untouched, so it turns the API off
+    /// unless <c>--enable-v3</c> is given, too.
     /// </summary>
     public static bool AreOn(FlagValues flags) => flags.Get(Enable) && (flags.IsSet(Enable) || !flags.Get(EtcdFlags.AllowV3Keys));
 
-    /// <summary>Why they have no effect, while the v3 API is off.</summary>
+    /// <summary>Why the flags have no effect, while the v3 API is off.</summary>
     public static IReadOnlyDictionary<Flag, string> WithoutEffect(FlagValues flags)
     {
         var reason = $"the v3 API is off, see {(flags.Get(Enable) ? EtcdFlags.AllowV3Keys : Enable)}";
         return All.Where(flag => flag is not Flag<bool> && !AreOn(flags)).ToDictionary(static flag => flag, _ => reason);
     }
 
-    /// <summary>What is wrong with them, if they count.</summary>
+    /// <summary>What is wrong with the flags, while the v3 API is on.</summary>
     public static IEnumerable<string> Problems(FlagValues flags)
     {
         if (!AreOn(flags))
@@ -114,7 +114,17 @@ internal static class V3Flags
         }
     }
 
-    /// <summary>How many bytes the keys may take; 0 for any number, null if it is not said right.</summary>
+    /// <summary>Values that etcd takes, too, and that are hardly meant.</summary>
+    public static IEnumerable<string> Warnings(FlagValues flags)
+    {
+        if (AreOn(flags) && CompactionOf(flags) is { Revisions: > 0 and var revisions } && char.IsLetter(flags.Get(CompactionRetention)[^1]))
+        {
+            yield return $"{flags.NameOf(CompactionRetention)} is a time, which the mode revision takes for {revisions} revisions to keep, as in etcd; "
+                + "to have old revisions compacted, give a number or the mode periodic";
+        }
+    }
+
+    /// <summary>How many bytes the keys may take; 0 for any number, null if the value is invalid.</summary>
     public static long? QuotaOf(FlagValues flags) =>
         // Tools that make such files write large numbers as 8.589934592e+09.
         decimal.TryParse(flags.Get(Quota), NumberStyles.Float, CultureInfo.InvariantCulture, out var bytes) && bytes == decimal.Truncate(bytes)
@@ -122,7 +132,7 @@ internal static class V3Flags
                 ? bytes == 0 ? QuotaBytesDefault : bytes < 0 ? 0 : (long)bytes
                 : null;
 
-    /// <summary>What is given up by itself; null if it is not said right.</summary>
+    /// <summary>The rule for automatic compaction; null if the value is invalid.</summary>
     public static CompactionRule? CompactionOf(FlagValues flags)
     {
         var isByRevisions = flags.Get(CompactionMode) == "revision";
@@ -144,13 +154,13 @@ internal static class V3Flags
             : new CompactionRule(period, Revisions: 0);
     }
 
-    /// <summary>A limit; null if it is not said right.</summary>
+    /// <summary>A limit; null if the value is invalid.</summary>
     public static int? CountOf(FlagValues flags, Flag<string> flag) =>
         int.TryParse(flags.Get(flag), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is > 0 and <= int.MaxValue / 4
             ? count
             : null;
 
-    /// <summary>A time of at least so much; null for the usual one, which etcd takes for 0, too.</summary>
+    /// <summary>A time of at least <paramref name="min"/>; null for the default, which etcd takes for 0, too.</summary>
     public static TimeSpan? TimeOf(FlagValues flags, Flag<string> flag, TimeSpan min) =>
         TryReadTime(flags.Get(flag), out var time) && time > TimeSpan.Zero ? (time > min ? time : min) : null;
 

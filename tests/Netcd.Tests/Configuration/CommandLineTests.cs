@@ -236,6 +236,10 @@ public sealed class CommandLineTests
     [InlineData(
         "--unsafe-no-fsync",
         "flag \"--unsafe-no-fsync\" has no effect in netcd - ignoring (what was acknowledged is always on disk).")]
+    [InlineData(
+        "--auto-compaction-mode revision --auto-compaction-retention 1h",
+        "--auto-compaction-retention is a time, which the mode revision takes for 3600000000000 revisions to keep, as in etcd; "
+        + "to have old revisions compacted, give a number or the mode periodic")]
     [InlineData("--watch-history 20", "--watch-history is too low to have an effect: 1000 events are always remembered")]
     [InlineData("-snapshot", "flag \"-snapshot\" is no longer supported - ignoring.")]
     public void A_flag_without_effect_is_accepted_and_logged(string arguments, string line)

@@ -6,29 +6,9 @@ namespace Netcd.Api.V3.Tests.Etcdctl;
 
 /// <summary>Debian's etcdctl says the same of netcd as of etcd.</summary>
 [Trait("Takes", "Long")]
-public sealed partial class EtcdctlTests : IAsyncLifetime, IDisposable
+public sealed partial class EtcdctlTests : EtcdAndNetcd
 {
     private static readonly Dictionary<string, string> VersionThree = new() { ["ETCDCTL_API"] = "3" };
-
-    private readonly TemporaryDirectory _directory = new();
-    private V3Server _etcd = null!; // Started before the test.
-    private V3Server _netcd = null!;
-
-    public async Task InitializeAsync()
-    {
-        var starting = V3Server.StartEtcdAsync(_directory.Child("etcd"));
-        _netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100);
-        _etcd = await starting;
-    }
-
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
-    {
-        _etcd?.Dispose(); // Null if it did not start.
-        _netcd?.Dispose();
-        _directory.Dispose();
-    }
 
     [Fact]
     public async Task It_is_served_alike()
@@ -41,19 +21,19 @@ public sealed partial class EtcdctlTests : IAsyncLifetime, IDisposable
         ];
         foreach (var command in commands)
         {
-            Assert.Equal((command, await RunAsync(_etcd, command)), (command, await RunAsync(_netcd, command)));
+            Assert.Equal((command, await RunAsync(Etcd, command)), (command, await RunAsync(Netcd, command)));
         }
     }
 
     [Fact]
     public async Task A_backup_has_all_keys()
     {
-        var file = _directory.Child("backup.db");
-        await RunAsync(_netcd, "put a 1");
-        Assert.Contains("Snapshot saved at", await RunAsync(_netcd, $"snapshot save {file}"), StringComparison.Ordinal);
+        var file = Folder.Child("backup.db");
+        await RunAsync(Netcd, "put a 1");
+        Assert.Contains("Snapshot saved at", await RunAsync(Netcd, $"snapshot save {file}"), StringComparison.Ordinal);
 
         // Bytes, keys of all buckets, revision, hash: etcdctl has looked at its sum and at all of its pages.
-        Assert.Contains("\"revision\":2,", await RunAsync(_netcd, $"snapshot status {file} -w json"), StringComparison.Ordinal);
+        Assert.Contains("\"revision\":2,", await RunAsync(Netcd, $"snapshot status {file} -w json"), StringComparison.Ordinal);
     }
 
     /// <summary>What it prints, but for errors' log lines, times, IDs and sizes.</summary>

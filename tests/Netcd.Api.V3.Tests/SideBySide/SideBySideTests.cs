@@ -2,35 +2,14 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
-using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.SideBySide;
 
 /// <summary>The same requests to a real etcd and to netcd, over gRPC and as JSON.</summary>
 [Trait("Takes", "Long")]
-public sealed partial class SideBySideTests : IAsyncLifetime, IDisposable
+public sealed partial class SideBySideTests : EtcdAndNetcd
 {
     private const int RequestsPerRun = 600;
-
-    private readonly TemporaryDirectory _directory = new();
-    private V3Server _etcd = null!; // Started before each test.
-    private V3Server _netcd = null!;
-
-    public async Task InitializeAsync()
-    {
-        var starting = V3Server.StartEtcdAsync(_directory.Child("etcd"));
-        _netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100);
-        _etcd = await starting;
-    }
-
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
-    {
-        _etcd?.Dispose(); // Null if it did not start.
-        _netcd?.Dispose();
-        _directory.Dispose();
-    }
 
     [Theory]
     [InlineData(1)]
@@ -109,8 +88,8 @@ public sealed partial class SideBySideTests : IAsyncLifetime, IDisposable
         var coverage = new Coverage();
         foreach (var asJson in (bool[])[false, true])
         {
-            var expected = await new MethodScript(_etcd, coverage).PlayAsync(asJson);
-            var found = await new MethodScript(_netcd, coverage).PlayAsync(asJson);
+            var expected = await new MethodScript(Etcd, coverage).PlayAsync(asJson);
+            var found = await new MethodScript(Netcd, coverage).PlayAsync(asJson);
             Assert.Equal(expected.Count, found.Count);
             var differences = string.Join('\n', expected.Zip(found).Where(static pair => WithoutMemberIds(pair.First) != WithoutMemberIds(pair.Second))
                 .Select(static pair => $"etcd  {pair.First}\nnetcd {pair.Second}"));
@@ -200,9 +179,9 @@ public sealed partial class SideBySideTests : IAsyncLifetime, IDisposable
             await CompareHealthAsync();
         }
 
-        Assert.Equal("503 text/plain; charset=utf-8 {\"health\":\"false\"}\n", await _netcd.GetAsync("/health"));
-        await _etcd.EndAlarmsAsync();
-        await _netcd.EndAlarmsAsync();
+        Assert.Equal("503 text/plain; charset=utf-8 {\"health\":\"false\"}\n", await Netcd.GetAsync("/health"));
+        await Etcd.EndAlarmsAsync();
+        await Netcd.EndAlarmsAsync();
         await CompareHealthAsync();
 
         async Task CompareHealthAsync()
@@ -219,22 +198,22 @@ public sealed partial class SideBySideTests : IAsyncLifetime, IDisposable
     {
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8("v") };
         var range = new RangeRequest { Key = put.Key };
-        await _netcd.CallAsync(put);
-        await _netcd.CallAsync(put);
-        var before = await _netcd.CallAsync(range);
-        Assert.Equal(143, await _netcd.StopAsync());
-        _netcd.Dispose();
+        await Netcd.CallAsync(put);
+        await Netcd.CallAsync(put);
+        var before = await Netcd.CallAsync(range);
+        Assert.Equal(143, await Netcd.StopAsync());
+        Netcd.Dispose();
 
-        _netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100);
+        Netcd = await V3Server.StartNetcdAsync(Folder.Child("netcd"), snapshotCount: 100);
 
         Assert.Contains("\"version\": \"2\"", before, StringComparison.Ordinal);
-        Assert.Equal(before, await _netcd.CallAsync(range));
+        Assert.Equal(before, await Netcd.CallAsync(range));
     }
 
     private async Task CompareAsync(string what, Func<V3Server, Task<string>> askAsync)
     {
-        var expected = await askAsync(_etcd);
-        var found = await askAsync(_netcd);
+        var expected = await askAsync(Etcd);
+        var found = await askAsync(Netcd);
         Assert.True(expected == found, $"{what}\netcd  {expected}\nnetcd {found}");
     }
 }

@@ -23,7 +23,7 @@ internal sealed partial class V3Server : IDisposable
     private V3Server(ServerProcess process)
     {
         _process = process;
-        _channel = GrpcChannel.ForAddress(process.Options.ClientUrl);
+        _channel = GrpcChannel.ForAddress(process.Options.ClientUrl, new GrpcChannelOptions { MaxReceiveMessageSize = null });
         _maintenance = new Maintenance.MaintenanceClient(_channel);
     }
 
@@ -197,6 +197,9 @@ internal sealed partial class V3Server : IDisposable
         (await new Messages.Cluster.ClusterClient(_channel).MemberListAsync(new MemberListRequest())).Members;
 
     public WatchCall Watch() => new(new Watch.WatchClient(_channel).Watch());
+
+    /// <summary>A stream whose client insists on a leader.</summary>
+    public WatchCall WatchWithLeader() => new(new Watch.WatchClient(_channel).Watch(new Metadata { { "hasleader", "true" } }));
 
     /// <summary>Whether it leads its cluster.</summary>
     public async Task<bool> IsLeaderAsync()

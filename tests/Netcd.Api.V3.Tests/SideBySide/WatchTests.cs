@@ -23,6 +23,7 @@ public sealed partial class WatchTests
         var found = await PlayAsync(netcd);
 
         Assert.Equal(expected, found);
+        Assert.Equal(2, found.Count(static answer => answer.Contains("\"fragment\": true", StringComparison.Ordinal)));
         var coverage = new Coverage();
         Array.ForEach(OtherWatches, coverage.Note);
         coverage.Note(new WatchCreateRequest { Filters = { WatchCreateRequest.Types.FilterType.Noput }, PrevKv = true }); // Above.
@@ -104,7 +105,7 @@ public sealed partial class WatchTests
         await watch.AskProgressAsync();
         await ReadAsync(1);
 
-        for (var i = 0; i < 6; i++)
+        for (var i = 0; i < 11; i++)
         {
             await server.CallAsync(new PutRequest { Key = Text("long"), Value = ByteString.CopyFrom(new byte[LongValueBytes]) });
         }
@@ -114,7 +115,11 @@ public sealed partial class WatchTests
             using var other = server.Watch();
             await other.CreateAsync(request);
             told.Add(await other.NextAsync());
-            told.Add(LongText().Replace(await other.NextAsync(), "long"));
+            do
+            {
+                told.Add(LongText().Replace(await other.NextAsync(), "long"));
+            }
+            while (told[^1].Contains("\"fragment\": true", StringComparison.Ordinal));
         }
 
         return told;

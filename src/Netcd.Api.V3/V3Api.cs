@@ -15,8 +15,8 @@ public sealed class V3Api : IAsyncDisposable
 {
     private readonly Lazy<ConnectionHandler> _grpc; // Not by its own type, which would load all that it is made of.
 
-    /// <param name="member">What it serves.</param>
-    /// <param name="options">Its limits.</param>
+    /// <param name="member">The member that serves the API.</param>
+    /// <param name="options">The limits of the API.</param>
     /// <param name="writeAudit">Takes lines of the audit log; null if none is kept.</param>
     /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
     public V3Api(

@@ -11,8 +11,8 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>All that can be called, by whatever way. Thread-safe.</summary>
 internal sealed class ApiCalls
 {
-    /// <param name="member">What it is about.</param>
-    /// <param name="options">Its limits.</param>
+    /// <param name="member">The member that serves the calls.</param>
+    /// <param name="options">The limits of the calls.</param>
     /// <param name="writeAudit">Takes lines of the audit log; null if none is kept.</param>
     /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
     public ApiCalls(
@@ -37,20 +37,20 @@ internal sealed class ApiCalls
     /// <summary>How long a request may be.</summary>
     public int MessageBytesMax { get; }
 
-    /// <summary>What is counted of them.</summary>
+    /// <summary>The counts of calls, for metrics.</summary>
     public CallCounts Counts { get; }
 
-    /// <summary>What holds for all of them.</summary>
+    /// <summary>The rules for all calls.</summary>
     public CallRules Rules { get; }
 
-    /// <summary>What holds for those that last.</summary>
+    /// <summary>Ends streams that insist on a leader when there is none.</summary>
     public StreamLeader StreamLeader { get; }
 
     public UserCalls Users { get; }
 
     public KeyCalls Keys { get; }
 
-    /// <summary>The most usual of them, without the framework for gRPC.</summary>
+    /// <summary>The most usual calls, without the framework for gRPC.</summary>
     public QuickCalls Quick { get; }
 
     public WatchCalls Watches { get; }

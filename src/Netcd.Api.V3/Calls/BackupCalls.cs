@@ -44,7 +44,7 @@ internal sealed class BackupCalls(Member member)
         }
     }
 
-    /// <summary>Never fails: what goes wrong is for who reads the blobs.</summary>
+    /// <summary>Never fails: the reader of the blobs gets the failure.</summary>
     private static void Write(Server.Snapshots.BackendImage image, BlobWriter output, ChannelWriter<ByteString> blobs)
     {
         Exception? failure = null;

@@ -34,7 +34,7 @@ internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationTo
     }
 
     /// <summary>Sends the last piece, which may be short.</summary>
-    /// <exception cref="OperationCanceledException">Nobody takes it any more.</exception>
+    /// <exception cref="OperationCanceledException">The client is gone.</exception>
     public void Flush()
     {
         if (_count > 0)

@@ -21,12 +21,12 @@ internal sealed record CallOrigin
     /// <summary>The common names of its certificate, which was verified, and of the authorities above it; some may be empty.</summary>
     public ImmutableArray<string> CommonNames { get; init; } = [];
 
-    /// <summary>That of the certificate itself; null if there is none.</summary>
+    /// <summary>The common name of the certificate itself; null if there is none.</summary>
     public string? CommonName => CommonNames is [{ Length: > 0 } own, ..] ? own : null;
 
     /// <summary>
-    /// Reads by what the client says who it is: Basic credentials as in HTTP, or a token; empty for nothing. Only while the call runs, and who
-    /// asks wipes it.
+    /// Reads the client's credentials: Basic credentials as in HTTP, or a token; empty for nothing. Only while the call runs, and the
+    /// caller wipes the bytes.
     /// </summary>
     public required Func<byte[]> ReadCredentials { get; init; }
 }

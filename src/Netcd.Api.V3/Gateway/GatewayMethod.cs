@@ -30,7 +30,7 @@ internal sealed record GatewayMethod(MessageDescriptor Request, UnaryCall? Unary
         where TAnswer : IMessage =>
         Of(calls, path, parser, type, (TRequest request, CallOrigin _, CancellationToken cancellationToken) => callAsync(request, cancellationToken));
 
-    /// <summary>For a call whose answer depends on who calls.</summary>
+    /// <summary>For a call whose answer depends on the caller.</summary>
     public static GatewayMethod Of<TRequest, TAnswer>(
         ApiCalls calls, string path, MessageParser<TRequest> parser, MessageDescriptor type,
         Func<TRequest, CallOrigin, CancellationToken, ValueTask<TAnswer>> callAsync)

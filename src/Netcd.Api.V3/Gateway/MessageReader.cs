@@ -18,11 +18,11 @@ internal static class MessageReader
     private static readonly JsonReaderOptions Options = new() { MaxDepth = GoJsonParser.DepthMax };
 
     /// <summary>Reads the first value; what follows it is left alone, and no text at all is an empty message.</summary>
-    /// <exception cref="GatewayException">It is no such message.</exception>
+    /// <exception cref="GatewayException">The value is no such message.</exception>
     public static ReadOnlyMemory<byte> Read(MessageDescriptor type, ReadOnlySpan<byte> json) => Read(type, json, out _);
 
     /// <summary>Reads values, one after the other, until one is no such message.</summary>
-    /// <exception cref="GatewayException">That is the first.</exception>
+    /// <exception cref="GatewayException">The first value is no such message.</exception>
     public static List<ReadOnlyMemory<byte>> ReadAll(MessageDescriptor type, ReadOnlySpan<byte> json)
     {
         var messages = new List<ReadOnlyMemory<byte>>();

@@ -69,7 +69,7 @@ internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
     {
         try
         {
-            // Before the call begins: nobody but this method can say what is wrong with them.
+            // Before the call begins: only this method can say what is wrong with them.
             if (await ReadTextAsync(ending.Token) is { } text)
             {
                 var first = MessageReader.ReadAll(method.Request, text.Span);
@@ -101,7 +101,7 @@ internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
         }
     }
 
-    /// <summary>Gives what the client asks for. When it is gone, so is who answers.</summary>
+    /// <summary>Gives what the client asks for. The call ends when the client is gone.</summary>
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         MessageDescriptor type,
         List<ReadOnlyMemory<byte>> requests,

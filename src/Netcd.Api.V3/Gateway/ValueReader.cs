@@ -13,7 +13,7 @@ internal static class ValueReader
 {
     private const NumberStyles Digits = NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite;
 
-    /// <summary>Those of base64, or of a list of numbers.</summary>
+    /// <summary>The bytes of base64, or of a list of numbers.</summary>
     public static byte[] Bytes(JsonElement json)
     {
         if (json.ValueKind == JsonValueKind.Array)

@@ -46,7 +46,7 @@ internal sealed class CallInterceptor(CallRules rules, CallCounts calls) : Inter
             new CountedReader<TRequest>(requestStream, counts), new CountedWriter<TResponse>(responseStream, counts), context));
     }
 
-    /// <summary>Who calls, by what came with the call.</summary>
+    /// <summary>The caller's address, credentials and deadline.</summary>
     public static CallOrigin OriginOf(ServerCallContext context)
     {
         var http = context.GetHttpContext();

@@ -14,8 +14,8 @@ internal static class MessageLimit
 {
     private const int PrefixBytes = 5; // Whether the message is compressed, and its length.
 
-    /// <summary>Puts this before what answers calls.</summary>
-    /// <param name="others">That.</param>
+    /// <summary>Puts this before the handler of calls.</summary>
+    /// <param name="others">The handler that gets the calls within the limit.</param>
     /// <param name="bytesMax">How long a message may be.</param>
     public static RequestDelegate Before(RequestDelegate others, int bytesMax) => context => context.Request.Path.Value switch
     {

@@ -14,7 +14,7 @@ internal static class UnknownMethod
         Maintenance.Descriptor.FullName, Health.Descriptor.FullName,
     ];
 
-    /// <summary>Those that etcd has, and netcd not, or hardly.</summary>
+    /// <summary>The services that etcd has and netcd lacks, wholly or mostly.</summary>
     private static readonly string[] NotYet = ["etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election"];
 
     public static Task AnswerAsync(HttpContext context)

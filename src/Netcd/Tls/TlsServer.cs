@@ -11,7 +11,10 @@ namespace Netcd.Tls;
 /// <param name="speaksHttp2">Whether clients that want nothing but HTTP/2, as those of gRPC, are served.</param>
 internal sealed class TlsServer(TlsFiles files, TimeProvider time, bool speaksHttp2) : ITlsServer
 {
-    /// <summary>In this order: clients that offer both, such as browsers, have no use for HTTP/2 here.</summary>
+    /// <summary>
+    /// In this order, unlike etcd: clients that offer both, such as curl, mostly want the v2 API, which over HTTP/2 is slower and refuses
+    /// <c>%00</c> in a key.
+    /// </summary>
     private static readonly List<SslApplicationProtocol> Both = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2];
 
     private readonly CipherSuitesPolicy? _suites = CipherSuiteNames.PolicyOf(files.Settings.CipherSuites);

@@ -1,7 +1,10 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Measures;
 
@@ -27,29 +30,67 @@ internal sealed class BareSync : IDisposable
         RandomAccess.FlushToDisk(_file); // So that no length and no blocks are left to record.
     }
 
-    public Latencies Latencies { get; } = new();
-
     /// <summary>Writes again and again for so long.</summary>
-    public void Run(TimeSpan duration)
-    {
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < duration;)
-        {
-            var begun = Stopwatch.GetTimestamp();
-            RandomAccess.Write(_file, _record, _offset);
-            if (DataSync(_file) != 0)
-            {
-                throw new Win32Exception(Marshal.GetLastPInvokeError(), $"{_path} cannot be synced");
-            }
+    public Latencies Run(TimeSpan duration) => Time(Write, duration);
 
-            Latencies.Add(Stopwatch.GetTimestamp() - begun);
-            _offset = _offset + (2 * _record.Length) > FileBytes ? 0 : _offset + _record.Length;
-        }
+    /// <summary>The same behind a socket: a server with one thread that reads the bytes, syncs them, answers, and does nothing else.</summary>
+    public Latencies RunAsServer(TimeSpan duration)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, FreePort.Find());
+        listener.Start();
+        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        client.Connect(listener.LocalEndpoint);
+        using var accepted = listener.AcceptSocket();
+        var server = new Thread(() =>
+        {
+            while (accepted.Receive(_record) > 0)
+            {
+                Write();
+                accepted.Send(_record);
+            }
+        });
+        server.Start();
+        var message = _record.ToArray();
+        var latencies = Time(
+            () =>
+            {
+                client.Send(message);
+                client.Receive(message);
+            },
+            duration);
+        client.Shutdown(SocketShutdown.Send);
+        server.Join();
+        return latencies;
     }
 
     public void Dispose()
     {
         _file.Dispose();
         File.Delete(_path);
+    }
+
+    private static Latencies Time(Action action, TimeSpan duration)
+    {
+        var latencies = new Latencies();
+        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < duration;)
+        {
+            var begun = Stopwatch.GetTimestamp();
+            action();
+            latencies.Add(Stopwatch.GetTimestamp() - begun);
+        }
+
+        return latencies;
+    }
+
+    private void Write()
+    {
+        RandomAccess.Write(_file, _record, _offset);
+        if (DataSync(_file) != 0)
+        {
+            throw new Win32Exception(Marshal.GetLastPInvokeError(), $"{_path} cannot be synced");
+        }
+
+        _offset = _offset + (2 * _record.Length) > FileBytes ? 0 : _offset + _record.Length;
     }
 
     [DllImport("libc", EntryPoint = "fdatasync", SetLastError = true)]

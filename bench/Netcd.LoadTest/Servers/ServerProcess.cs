@@ -38,6 +38,9 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>For its data and its log.</summary>
     public string Folder { get; }
 
+    /// <summary>For its next start.</summary>
+    public string MoreFlags { get; set; } = "";
+
     public bool IsRunning { get; private set; } = true;
 
     /// <summary>User and system time so far.</summary>
@@ -132,7 +135,7 @@ internal sealed class ServerProcess : IDisposable
         var client = $"http://{Endpoint}";
         var flags = $"--data-dir '{Folder}/data' --listen-client-urls {client} --advertise-client-urls {client} " +
             $"--listen-peer-urls {_place.PeerUrl} --initial-advertise-peer-urls {_place.PeerUrl} " +
-            $"--name {_place.Name} --initial-cluster {_place.InitialCluster} --enable-v2";
+            $"--name {_place.Name} --initial-cluster {_place.InitialCluster} --enable-v2 {MoreFlags}";
 
         // setpriv: however this program ends, the server ends with it.
         var line = $"exec setpriv --pdeathsig KILL -- {_command} {flags} >>'{Folder}/log' 2>&1";

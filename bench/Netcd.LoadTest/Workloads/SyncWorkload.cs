@@ -14,7 +14,7 @@ internal sealed class SyncWorkload(TimeSpan duration) : Workload("sync1")
     public override Measurement Measure(Contender contender)
     {
         var server = contender.Shared;
-        var puts = new Latencies();
+        Latencies puts = new(), syncs = new(), served = new();
         var errorCount = 0L;
         using var sync = new BareSync(server.Folder, RecordBytes);
         for (var turn = 0; turn < Turns; turn++)
@@ -24,17 +24,20 @@ internal sealed class SyncWorkload(TimeSpan duration) : Workload("sync1")
                 KeyFeed.Random(Contender.PreparedKeys), duration / Turns);
             puts.Add(result.Latencies);
             errorCount += result.ErrorCount;
-            sync.Run(duration / Turns);
+            syncs.Add(sync.Run(duration / Turns));
+            served.Add(sync.RunAsServer(duration / Turns));
         }
 
         return new Measurement(
             [
                 new("PUT p50 us", puts.Ms(percent: 50) * 1000, Better.Lower),
-                new("bare sync p50 us", sync.Latencies.Ms(percent: 50) * 1000, Better.Lower),
-                new("PUT / bare sync, p50", puts.Ms(percent: 50) / sync.Latencies.Ms(percent: 50), Better.Lower),
+                new("bare sync p50 us", syncs.Ms(percent: 50) * 1000, Better.Lower),
+                new("PUT / bare sync, p50", puts.Ms(percent: 50) / syncs.Ms(percent: 50), Better.Lower),
+                new("bare server / bare sync, p50", served.Ms(percent: 50) / syncs.Ms(percent: 50), Better.Lower),
+                new("longest bare sync ms", syncs.Ms(percent: 100), Better.Lower),
                 new("PUT mean us", puts.MeanMs * 1000, Better.Lower),
-                new("bare sync mean us", sync.Latencies.MeanMs * 1000, Better.Lower),
-                new("PUT / bare sync, mean", puts.MeanMs / sync.Latencies.MeanMs, Better.Lower),
+                new("bare sync mean us", syncs.MeanMs * 1000, Better.Lower),
+                new("PUT / bare sync, mean", puts.MeanMs / syncs.MeanMs, Better.Lower),
             ],
             errorCount);
     }

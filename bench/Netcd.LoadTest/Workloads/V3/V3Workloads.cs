@@ -31,6 +31,7 @@ internal static class V3Workloads
         yield return new PrefixWatchWorkload("v3watch1kx10", connectionCount: 1000, duration);
         yield return new LeaseWorkload(duration);
         yield return new CompactionWorkload(options.KeyCount);
+        yield return new CheckpointWorkload(api, options.KeyCount);
         yield return new FillWorkload("v3load", api, options.KeyCount);
         yield return new CatchUpWorkload("v3catchup", api, options.KeyCount);
 

@@ -33,8 +33,10 @@ if [ "${1:-}" = --quick ]; then
     # Chance draws a tenth of the inputs. Left out: whole servers, crashes at each place of a file, and bugs that the simulator
     # has to find.
     export NETCD_QUICK=1
-    run_tests 0 -maxcpucount:3 --filter 'FullyQualifiedName!~Netcd.Conformance&FullyQualifiedName!~Netcd.Console&FullyQualifiedName!~Netcd.EndToEnd&FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long' "$@" || status=$?
+    run_tests 0 -maxcpucount:3 -p:WholeServers=false \
+        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long' "$@" || status=$?
 else
+    dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;

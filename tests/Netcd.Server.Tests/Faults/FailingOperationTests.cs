@@ -15,7 +15,8 @@ public class FailingOperationTests
     [InlineData(DiskError.TooManyOpenFiles, true)]
     public async Task One_failed_operation_loses_nothing_acknowledged(DiskError error, bool servesV3)
     {
-        for (var operation = 1; operation <= await OperationsAsync(servesV3); operation++)
+        var operations = await OperationsAsync(servesV3);
+        for (var operation = 1; operation <= operations; operation++)
         {
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3);
             var disk = await LiveAsync(history, operation, error, keepFailing: false);
@@ -29,7 +30,8 @@ public class FailingOperationTests
     [Fact]
     public async Task Power_may_fail_at_any_operation_and_tear_what_was_not_synced()
     {
-        for (var operation = 1; operation <= await OperationsAsync(servesV3: true); operation++)
+        var operations = await OperationsAsync(servesV3: true);
+        for (var operation = 1; operation <= operations; operation++)
         {
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3: true);
             var disk = await LiveAsync(history, operation, DiskError.InputOutput, keepFailing: true);

@@ -160,9 +160,11 @@ internal static class V3Flags
             ? count
             : null;
 
-    /// <summary>A time of at least <paramref name="min"/>; null for the default, which etcd takes for 0, too.</summary>
+    /// <summary>A time from <paramref name="min"/> up to the 49 days that a timer can wait; null for the default, which etcd takes for 0, too.</summary>
     public static TimeSpan? TimeOf(FlagValues flags, Flag<string> flag, TimeSpan min) =>
-        TryReadTime(flags.Get(flag), out var time) && time > TimeSpan.Zero ? (time > min ? time : min) : null;
+        TryReadTime(flags.Get(flag), out var time) && time > TimeSpan.Zero
+            ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, min.Ticks, 49 * TimeSpan.TicksPerDay))
+            : null;
 
     /// <summary>In files for etcd, a bare number is in nanoseconds.</summary>
     private static bool TryReadTime(string text, out TimeSpan time)

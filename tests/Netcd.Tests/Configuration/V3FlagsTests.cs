@@ -56,6 +56,7 @@ public sealed class V3FlagsTests
         + "--experimental-watch-progress-notify-interval=3s",
         7, 60, 1, 2, 3)]
     [InlineData("--grpc-keepalive-min-time=0 --grpc-keepalive-interval=0 --grpc-keepalive-timeout=0", int.MaxValue, 300, 7200, 20, 600)]
+    [InlineData("--watch-progress-notify-interval=8760h", int.MaxValue, 5, 7200, 20, 49 * 24 * 3600)]
     public void Connections_and_watches_keep_the_times_of_etcd(
         string flags, int streams, int clientPingSeconds, int pingSeconds, int timeoutSeconds, int progressSeconds)
     {

@@ -26,7 +26,8 @@ public class FailingReadTests
         var origin = new MemoryFileSystem();
         await history.LiveAsync(origin, stoppedCleanly);
         var refusals = 0;
-        for (var read = 1; read <= await ReadsOfAStartAsync(origin, history); read++)
+        var reads = await ReadsOfAStartAsync(origin, history);
+        for (var read = 1; read <= reads; read++)
         {
             foreach (var keepFailing in (bool[])[false, true])
             {

@@ -37,8 +37,11 @@ public sealed record V3Options
     /// </summary>
     public bool CertificatesName { get; init; }
 
-    /// <summary>How many revisions a stream of watches reads at a time, and so how many an answer has at most. Default as etcd.</summary>
+    /// <summary>How many revisions of history a watch reads at a time, and so how many an answer has at most. Default as etcd.</summary>
     internal int WatchRevisionsAtOnceMax { get; init; } = 1000;
+
+    /// <summary>How many bytes of changes wait for a slow stream; its watches read further ones in the history.</summary>
+    internal long WatchQueueBytesMax { get; init; } = 32 * KiB * KiB;
 
     /// <summary>How many watches a stream may have; further ones are refused.</summary>
     internal int WatchesPerStreamMax { get; init; } = 100_000;

@@ -56,7 +56,7 @@ internal sealed class RevisionData
     }
 
     /// <summary>Adds a change. Readers see it when <see cref="CurrentRevision"/> has come to it.</summary>
-    public void Write(KeyPlace place, Revision revision, bool isDeletion, in KeyFields fields)
+    public KeyRecord Write(KeyPlace place, Revision revision, bool isDeletion, in KeyFields fields)
     {
         var previous = place.IsFound ? Index[place] : 0;
         var address = Log.Append(previous, revision, isDeletion, fields);
@@ -69,5 +69,7 @@ internal sealed class RevisionData
         {
             Index.Insert(place, fields.Key, address);
         }
+
+        return Log.At(address);
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Watching;
 
 namespace Netcd.Mvcc;
 
@@ -13,13 +14,7 @@ namespace Netcd.Mvcc;
 /// </remarks>
 public class RevisionReader
 {
-    /// <summary>How many changes one call looks at, so that old ones are soon given up for reuse.</summary>
-    private const int ChangesReadMax = 100_000;
-
-    private static readonly KeyRange AllKeys = new(Key: default, End: new byte[] { 0 });
-
     private RevisionData _data;
-    private SharedChanges? _shared;
 
     private protected RevisionReader(RevisionData data) => _data = data;
 
@@ -35,6 +30,8 @@ public class RevisionReader
     public LeaseBook Leases => Data.Leases;
 
     public AlarmBook Alarms => Data.Alarms;
+
+    internal ChangeFeeds Feeds { get; } = new();
 
     internal RevisionData Data
     {
@@ -78,25 +75,6 @@ public class RevisionReader
             : plan.Run(other => view.Range((RangeRequest)other), () => view.Current);
     }
 
-    /// <summary>
-    /// Reads the changes of all keys, as <see cref="ReadChanges"/>. Those who ask from the same revision, as nearly all watches do, share
-    /// what was read; some of that may have been compacted since.
-    /// </summary>
-    public KeyChanges? ReadAllChanges(long from, int revisionsMax, bool withPrevious)
-    {
-        var data = Data;
-        if (Volatile.Read(ref _shared) is { } shared && shared.Answers(data, from, withPrevious))
-        {
-            return shared.Changes;
-        }
-
-        var changes = ReadChanges(AllKeys, from, revisionsMax, withPrevious);
-        Volatile.Write(
-            ref _shared,
-            changes is { Changes.Count: > 0 and <= SharedChanges.CountMax } ? new SharedChanges(data, from, withPrevious, changes) : null);
-        return changes;
-    }
-
     /// <summary>Reads the changes of some keys.</summary>
     /// <param name="keys">The range whose changes are read.</param>
     /// <param name="from">The first revision.</param>
@@ -108,31 +86,7 @@ public class RevisionReader
         var data = Data;
         using var reading = data.Reads.Enter();
         var view = RevisionView.Of(data);
-        if (from < view.Compacted)
-        {
-            return null;
-        }
-
-        var changes = new List<KeyChange>();
-        var (seen, revisions, last) = (0, 0, 0L);
-        foreach (var record in new RecordWalk(data.Log.Blocks, from, view.Current))
-        {
-            var isNext = record.Main != last;
-            if (isNext && (seen > ChangesReadMax || revisions == revisionsMax))
-            {
-                return new KeyChanges(changes, record.Main, view.Current);
-            }
-
-            seen++;
-            last = record.Main;
-            if (keys.Contains(record.Key) && record.Survives(view.Compacted))
-            {
-                revisions += changes.Count == 0 || changes[^1].Record.Main != last ? 1 : 0;
-                changes.Add(new KeyChange(record, withPrevious ? Before(record, view) : null));
-            }
-        }
-
-        return new KeyChanges(changes, Math.Max(from, view.Current + 1), view.Current);
+        return from < view.Compacted ? null : new HistoryRead(data, view, keys, from, revisionsMax, withPrevious).Run();
     }
 
     /// <summary>Sums up all that can be read up to a revision.</summary>
@@ -163,13 +117,5 @@ public class RevisionReader
         }
 
         return new KeyHash(hasher.Result, view.Compacted, view.Current);
-    }
-
-    private static KeyRecord? Before(KeyRecord change, RevisionView view)
-    {
-        var isCreation = !change.IsDeletion && change.Fields.CreateRevision == change.Main;
-        return !isCreation && change.Main > view.Compacted && view.TryFindAt(change, change.Main - 1, out var previous)
-            ? previous
-            : null;
     }
 }

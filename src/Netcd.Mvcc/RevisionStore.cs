@@ -38,7 +38,15 @@ public sealed class RevisionStore : RevisionReader
     /// <summary>
     /// Takes over what <paramref name="loaded"/> has, which nobody uses from then on. Readers that are at work go on with what there was.
     /// </summary>
-    public void Restore(RevisionStore loaded) => Data = loaded.Data;
+    public void Restore(RevisionStore loaded)
+    {
+        lock (Feeds.Gate)
+        {
+            var next = CurrentRevision + 1;
+            Data = loaded.Data;
+            Feeds.MissFrom(next);
+        }
+    }
 
     /// <summary>Carries out a request, all of it or nothing.</summary>
     public KeyResult Apply(KeyRequest request)
@@ -228,7 +236,7 @@ public sealed class RevisionStore : RevisionReader
 
     private void Write(KeyPlace place, bool isDeletion, in KeyFields fields)
     {
-        Data.Write(place, new Revision(CurrentRevision + 1, _changes), isDeletion, fields);
+        Feeds.Note(Data.Write(place, new Revision(CurrentRevision + 1, _changes), isDeletion, fields));
         _changes++;
     }
 
@@ -238,7 +246,11 @@ public sealed class RevisionStore : RevisionReader
         if (_changes != 0)
         {
             _changes = 0;
-            Data.CurrentRevision++;
+            lock (Feeds.Gate)
+            {
+                Data.CurrentRevision++;
+                Feeds.Publish(Now);
+            }
         }
     }
 }

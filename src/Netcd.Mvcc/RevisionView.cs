@@ -17,6 +17,13 @@ internal readonly record struct RevisionView(RevisionData Data, long Current, lo
         return new RevisionView(data, data.CurrentRevision, compacted);
     }
 
+    /// <summary>The key one revision before a change; null if it did not exist, or that was compacted.</summary>
+    public KeyRecord? Before(KeyRecord change)
+    {
+        var isCreation = !change.IsDeletion && change.Fields.CreateRevision == change.Main;
+        return !isCreation && change.Main > Compacted && TryFindAt(change, change.Main - 1, out var previous) ? previous : null;
+    }
+
     public KeyResult Range(RangeRequest request)
     {
         if (FindError(request.Revision) is { } error)

@@ -19,6 +19,7 @@ public sealed class V3Part
     private readonly AppliedState _state;
     private readonly DriverInbox _inbox;
     private readonly MemberLife _life;
+    private readonly TaskCreationOptions _waiting;
 
     internal V3Part(SharedParts shared)
     {
@@ -26,13 +27,13 @@ public sealed class V3Part
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
         (IsServed, QuotaBytes) = (options.ServesV3, options.QuotaBytes);
         Revisions = shared.State.Revisions;
-        RevisionPulse = new RevisionPulse(options.Threads.Waiting);
+        _waiting = options.Threads.Waiting;
         LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
         LeaseTimes = new LeaseTimes(
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock, options.RequestTimeout);
         if (IsServed)
         {
-            Applier = new RevisionsApplier(shared.State, RevisionPulse, LeaseClocks, KeyCounts, clock, options.ElectionTimeout);
+            Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, clock, options.ElectionTimeout);
             LeaseExpiry = new LeaseExpiry(shared.Node, new ProvenLead(id, shared.Node), LeaseClocks, shared.RequestIds, clock);
             AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
         }
@@ -49,9 +50,6 @@ public sealed class V3Part
 
     /// <summary>What its alarms are about, in etcd's words; empty if there are none.</summary>
     public IEnumerable<string> AlarmNames => Revisions.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name);
-
-    /// <summary>Wakes up watches when <see cref="Revisions"/> has more.</summary>
-    public RevisionPulse RevisionPulse { get; }
 
     /// <summary>Counts the calls of clients, by method.</summary>
     public CallCounts CallCounts { get; } = new();
@@ -73,6 +71,9 @@ public sealed class V3Part
 
     /// <summary>Gives up old revisions while this member leads.</summary>
     internal AutoCompaction? AutoCompaction { get; }
+
+    /// <summary>For a stream of watches that the driver is to wake up.</summary>
+    public RevisionPulse NewPulse() => new(_waiting);
 
     /// <summary>The <c>db</c> file of this moment, for a backup of the keys.</summary>
     public async Task<BackendImage> FreezeBackendAsync()

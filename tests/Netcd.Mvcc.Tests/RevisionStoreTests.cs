@@ -1,5 +1,4 @@
 using Netcd.Mvcc.Alarms;
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Tests;
@@ -77,19 +76,29 @@ public sealed class RevisionStoreTests
     }
 
     [Fact]
-    public void A_watch_of_all_changes_from_one_revision_gets_what_others_have_read_and_no_more_than_they_asked_for()
+    public void The_history_of_a_quiet_key_is_read_at_once_however_much_else_has_changed()
     {
-        Apply(Text.Put("a", "1"));
-        Apply(Text.Put("a", "2"));
+        for (var i = 0; i < 110_000; i++)
+        {
+            _store.Apply(Text.Put("busy", ""));
+        }
 
-        var first = Read(from: 3, withPrevious: false);
-        Apply(Text.Put("b", "1"));
+        Apply(Text.Put("quiet", "1"));
 
-        Assert.Same(first, Read(from: 3, withPrevious: false));
-        Assert.Equal(["4.0 b=1 (4 4 v1)"], Read(first.Next, withPrevious: false).Changes.Select(Text.Of));
-        Assert.Equal("3.0 a=2 (2 3 v2) was a=1 (2 2 v1)", Text.Of(Read(from: 3, withPrevious: true).Changes[0]));
+        var read = _store.ReadChanges(Text.Range("q", "r"), from: 2, revisionsMax: 10, withPrevious: false);
+        Assert.Equal((1, _store.CurrentRevision + 1), (read?.Changes.Count, read?.Next));
+    }
 
-        KeyChanges Read(long from, bool withPrevious) => _store.ReadAllChanges(from, revisionsMax: 10, withPrevious)!;
+    [Fact]
+    public void A_history_of_large_values_is_read_in_pieces()
+    {
+        for (var i = 0; i < 10; i++)
+        {
+            _store.Apply(Text.Put("a", new string('x', 1 << 20)));
+        }
+
+        var read = _store.ReadChanges(Text.Range("a"), from: 2, revisionsMax: 1000, withPrevious: false);
+        Assert.Equal((8, 10), (read?.Changes.Count, read?.Next));
     }
 
     [Fact]

@@ -7,9 +7,8 @@ namespace Netcd.Api.V3.Watching;
 /// <summary>One watch of a stream.</summary>
 /// <param name="id">The number by which the client knows the watch.</param>
 /// <param name="keys">The watched keys.</param>
-/// <param name="next">The first revision that it has not been told of.</param>
 /// <param name="request">What the client asked for.</param>
-internal sealed class Watch(long id, KeyRange keys, long next, WatchCreateRequest request)
+internal sealed class Watch(long id, KeyRange keys, WatchCreateRequest request)
 {
     private readonly bool _leavesOutPuts = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Noput);
     private readonly bool _leavesOutDeletions = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Nodelete);
@@ -19,13 +18,10 @@ internal sealed class Watch(long id, KeyRange keys, long next, WatchCreateReques
     public KeyRange Keys => keys;
 
     /// <summary>No earlier revision is told. It moves only while the watch is behind: live watches share the place of their stream.</summary>
-    public long Next { get; set; } = next;
+    public long Next { get; set; }
 
     /// <summary>Whether the watch still reads its own history, and so must be told of no live change.</summary>
     public bool IsBehind { get; set; }
-
-    /// <summary>Its index in the list where <see cref="WatchSet"/> finds it by a key, so that removing it takes no search.</summary>
-    public int Place { get; set; }
 
     public bool WithPrevious { get; } = request.PrevKv;
 

@@ -10,6 +10,8 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
 {
     private const int RequestsWaitingMax = 128;
 
+    private readonly WatchHistory _history = new(member.V3.Revisions, options);
+
     /// <summary>Serves a stream whose answers are wanted as messages.</summary>
     public Task RunAsync(
         IAsyncEnumerable<WatchRequest> requests, Func<WatchResponse, Task> sendAsync, CancellationToken cancellationToken) =>
@@ -25,14 +27,14 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
         var queue = Channel.CreateBounded<WatchRequest>(
             new BoundedChannelOptions(RequestsWaitingMax) { SingleReader = true, SingleWriter = true });
         var reading = ReadAsync(requests, queue.Writer, ending.Token);
-        using var watches = new WatchSet(member.V3.KeyCounts);
+        using var watches = new WatchSet(member.V3, options);
         member.V3.KeyCounts.ChangeWatchStreams(1);
         try
         {
             await new WatchStream(
                 watches,
                 member.V3.Revisions,
-                member.V3.RevisionPulse,
+                _history,
                 new WatchAnswers(headers, member.V3.KeyCounts, watches, output, options.MessageBytesMax),
                 options,
                 member.Clock)

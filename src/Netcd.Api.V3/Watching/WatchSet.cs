@@ -1,26 +1,27 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
+using Netcd.Mvcc.Watching;
+using Netcd.Server;
+using Netcd.Server.Reads;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>The watches of a stream: by ID, and by the keys that they are about.</summary>
+/// <summary>The watches of a stream, by ID and by their keys, and the new revisions that wait for them.</summary>
 internal sealed class WatchSet : IDisposable
 {
     private readonly KeyCounts _counts;
+    private readonly RevisionPulse _pulse;
+    private readonly ChangeFeed _feed;
     private readonly Dictionary<long, Watch> _byId = [];
-    private readonly Dictionary<ReadOnlyMemory<byte>, List<Watch>> _ofOneKey = new(KeyBytes.Instance);
-    private readonly Dictionary<ReadOnlyMemory<byte>, List<Watch>>.AlternateLookup<ReadOnlySpan<byte>> _byKey;
-    private readonly List<Watch> _ofRanges = [];
+    private readonly RangeIndex<Watch> _byKeys = new();
     private readonly HashSet<Watch> _behind = [];
-    private int _withPreviousCount;
+    private readonly List<Watch> _found = [];
     private long _nextId; // Never goes back, as in etcd.
 
-    /// <param name="counts">Counts the watches of all streams.</param>
-    public WatchSet(KeyCounts counts)
+    public WatchSet(V3Part member, V3Options options)
     {
-        _counts = counts;
-        _byKey = _ofOneKey.GetAlternateLookup<ReadOnlySpan<byte>>();
+        (_counts, _pulse) = (member.KeyCounts, member.NewPulse());
+        _feed = new ChangeFeed(member.Revisions, options.WatchQueueBytesMax, _pulse.Beat);
     }
 
     public IReadOnlyCollection<Watch> All => _byId.Values;
@@ -28,7 +29,10 @@ internal sealed class WatchSet : IDisposable
     /// <summary>The watches that still read their own history.</summary>
     public IReadOnlyCollection<Watch> Behind => _behind;
 
-    public bool AnyWantsPrevious => _withPreviousCount > 0;
+    /// <summary>Ends when <see cref="TakeChanges"/> has more.</summary>
+    public Task Changed => _pulse.Next;
+
+    public FeedBatch TakeChanges() => _feed.Take();
 
     /// <summary>The lowest ID that was not given yet and is not in use.</summary>
     public long ChooseId()
@@ -47,15 +51,16 @@ internal sealed class WatchSet : IDisposable
     {
         _byId.Add(watch.Id, watch);
         _counts.ChangeWatches(1);
-        _withPreviousCount += watch.WithPrevious ? 1 : 0;
-        if (watch.IsBehind)
+        if (_byKeys.Add(watch.Keys, watch))
         {
-            _behind.Add(watch);
+            _feed.Follow(watch.Keys);
         }
+    }
 
-        var list = ListOf(watch);
-        watch.Place = list.Count;
-        list.Add(watch);
+    public void MakeBehind(Watch watch)
+    {
+        watch.IsBehind = true;
+        _behind.Add(watch);
     }
 
     public void MakeLive(Watch watch)
@@ -72,60 +77,30 @@ internal sealed class WatchSet : IDisposable
         }
 
         _counts.ChangeWatches(-1);
-        _withPreviousCount -= watch.WithPrevious ? 1 : 0;
         MakeLive(watch); // No more history is read for it.
-        var list = ListOf(watch);
-        list[^1].Place = watch.Place;
-        list[watch.Place] = list[^1];
-        list.RemoveAt(list.Count - 1);
-        if (watch.Keys.IsOneKey && list.Count == 0)
+        if (_byKeys.Remove(watch.Keys, watch))
         {
-            _ofOneKey.Remove(watch.Keys.Key);
+            _feed.Leave(watch.Keys);
         }
 
         return true;
     }
 
-    /// <summary>Gives the watches that a key belongs to.</summary>
-    public void Find(ReadOnlySpan<byte> key, Action<Watch> take)
+    /// <summary>The watches that a key belongs to; valid until the next call.</summary>
+    public List<Watch> Find(ReadOnlySpan<byte> key)
     {
-        if (_byKey.TryGetValue(key, out var ofKey))
-        {
-            ofKey.ForEach(take);
-        }
-
-        foreach (var watch in _ofRanges)
-        {
-            if (watch.Keys.Contains(key))
-            {
-                take(watch);
-            }
-        }
+        _found.Clear();
+        _byKeys.Find(key, _found);
+        return _found;
     }
 
-    public void Dispose() => _counts.ChangeWatches(-_byId.Count);
-
-    private List<Watch> ListOf(Watch watch) =>
-        watch.Keys.IsOneKey ? CollectionsMarshal.GetValueRefOrAddDefault(_ofOneKey, watch.Keys.Key, out _) ??= new(capacity: 1) : _ofRanges;
-
-    private sealed class KeyBytes
-        : IEqualityComparer<ReadOnlyMemory<byte>>, IAlternateEqualityComparer<ReadOnlySpan<byte>, ReadOnlyMemory<byte>>
+    public void Dispose()
     {
-        public static readonly KeyBytes Instance = new();
-
-        public bool Equals(ReadOnlyMemory<byte> x, ReadOnlyMemory<byte> y) => x.Span.SequenceEqual(y.Span);
-
-        public int GetHashCode(ReadOnlyMemory<byte> obj) => GetHashCode(obj.Span);
-
-        public bool Equals(ReadOnlySpan<byte> alternate, ReadOnlyMemory<byte> other) => alternate.SequenceEqual(other.Span);
-
-        public int GetHashCode(ReadOnlySpan<byte> alternate)
+        foreach (var id in _byId.Keys)
         {
-            var hash = new HashCode();
-            hash.AddBytes(alternate);
-            return hash.ToHashCode();
+            TryRemove(id, out _);
         }
 
-        public ReadOnlyMemory<byte> Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
+        _feed.Dispose();
     }
 }

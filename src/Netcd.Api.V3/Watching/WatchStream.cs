@@ -3,18 +3,17 @@ using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
-using Netcd.Server.Reads;
+using Netcd.Mvcc.Watching;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>All watches of one client's stream. They share a place in the history of all keys, and read on from there.</summary>
+/// <summary>All watches of one client's stream. One task serves them, so answers come in their order.</summary>
 /// <remarks>
-/// Nothing is queued for a client: one that is slow reads later what it has not seen yet, and only a compaction can take that away.
-/// One task does all of it, so answers come in their order. A watch that begins in the past reads its own history until it has reached the
-/// shared place, and is live from then on.
+/// Live watches share a queue of the revisions that concern them. A watch that begins in the past, or whose queue was full, is behind: it
+/// reads its own history until it has reached the others, and only a compaction can take that away.
 /// </remarks>
 internal sealed class WatchStream(
-    WatchSet watches, RevisionReader revisions, RevisionPulse pulse, WatchAnswers answers, V3Options options, TimeProvider time)
+    WatchSet watches, RevisionReader revisions, WatchHistory past, WatchAnswers answers, V3Options options, TimeProvider time)
 {
     private const int RequestsAtOnceMax = 128; // A client that never stops asking must still hear of changes.
     private const long NoCompaction = -1; // As a beginning it means: from now on, in etcd.
@@ -23,7 +22,7 @@ internal sealed class WatchStream(
 
     private readonly List<Watch> _told = []; // The watches that want something of the revision at hand.
     private long _next = revisions.CurrentRevision + 1; // The first revision that live watches have not been told of.
-    private long? _progressAskedAt; // The revision at a request for progress that is not answered yet.
+    private bool _owesProgress;
 
     /// <summary>Serves the stream until the client is gone.</summary>
     /// <exception cref="OperationCanceledException">The client is gone.</exception>
@@ -33,7 +32,7 @@ internal sealed class WatchStream(
         var interval = Task.Delay(options.ProgressInterval, time, cancellationToken); // One timer for all waits: it may stay until it is due.
         while (true)
         {
-            var changed = pulse.Next; // Before the history is read, or a change could be missed.
+            var changed = watches.Changed; // Before the changes are taken, or one could be missed.
             if (asked.IsCompleted)
             {
                 var isOpen = await asked;
@@ -47,12 +46,12 @@ internal sealed class WatchStream(
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            await TellAsync();
+            await TellAsync(cancellationToken);
 
             // Progress and the flush belong to each round: beside a steady writer there may never be a round without changes.
-            if (_progressAskedAt < _next && watches.Behind.Count == 0)
+            if (_owesProgress && watches.Behind.Count == 0)
             {
-                _progressAskedAt = null;
+                _owesProgress = false;
                 await answers.ProgressOfAllAsync(_next - 1);
             }
 
@@ -63,7 +62,7 @@ internal sealed class WatchStream(
             }
 
             answers.Flush();
-            if (watches.Behind.Count == 0 && _next > revisions.CurrentRevision)
+            if (watches.Behind.Count == 0)
             {
                 await Task.WhenAny(changed, asked, interval);
             }
@@ -85,7 +84,7 @@ internal sealed class WatchStream(
 
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
-                _progressAskedAt = revisions.CurrentRevision; // Clients take the answer as: nothing up to its revision is still to come.
+                _owesProgress = true; // Clients take the answer as: nothing up to its revision is still to come.
                 break;
         }
     }
@@ -114,22 +113,31 @@ internal sealed class WatchStream(
 
         var id = request.WatchId == 0 ? watches.ChooseId() : request.WatchId;
         var isFromNow = request.StartRevision == 0 || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        var first = isFromNow ? current + 1 : request.StartRevision;
-        watches.Add(new Watch(id, keys, first, request) { IsBehind = first < _next });
+        var watch = new Watch(id, keys, request);
+        watches.Add(watch);
+        current = revisions.CurrentRevision; // Anew: only later revisions are sure to be queued.
+        watch.Next = isFromNow ? current + 1 : request.StartRevision;
+        if (watch.Next <= current)
+        {
+            watches.MakeBehind(watch);
+        }
+
         await answers.CreatedAsync(id, current);
     }
 
-    /// <summary>Tells a batch of new changes to the live watches, and brings each other watch a batch closer to them.</summary>
-    private async Task TellAsync()
+    /// <summary>Tells new changes to the live watches, and brings each other watch closer to them.</summary>
+    private async Task TellAsync(CancellationToken cancellationToken)
     {
-        var before = _next;
-        await TellChangesAsync();
+        var batch = watches.TakeChanges();
+        await TellChangesAsync(batch);
+
+        // More history than was queued: the gap shrinks in each round, as long as the client keeps up with the writers.
+        var reads = 1 + (batch.Revisions.Count / options.WatchRevisionsAtOnceMax);
         foreach (var watch in watches.Behind.ToArray())
         {
-            // One batch more than the live watches moved: the gap shrinks in each round, however fast keys are written.
-            var goal = watch.Next + (_next - before) + options.WatchRevisionsAtOnceMax;
-            while (watch.IsBehind && watch.Next < goal)
+            for (var i = 0; i < reads && watch.IsBehind; i++)
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 await TellHistoryAsync(watch);
             }
         }
@@ -138,7 +146,7 @@ internal sealed class WatchStream(
     /// <summary>Tells one watch what happened before the place where the others are.</summary>
     private async Task TellHistoryAsync(Watch watch)
     {
-        if (revisions.ReadChanges(watch.Keys, watch.Next, options.WatchRevisionsAtOnceMax, watch.WithPrevious) is not { } history)
+        if (await past.ReadAsync(watch) is not { } history)
         {
             await EndCompactedAsync(watch);
             return;
@@ -160,66 +168,55 @@ internal sealed class WatchStream(
         }
     }
 
-    /// <summary>Tells the live watches a batch of what happened since.</summary>
-    private async Task TellChangesAsync()
+    /// <summary>Tells the live watches what is queued.</summary>
+    private async Task TellChangesAsync(FeedBatch batch)
     {
-        if (watches.All.Count == watches.Behind.Count)
+        foreach (var changes in batch.Revisions)
         {
-            _next = revisions.CurrentRevision + 1;
-            return;
-        }
-
-        if (_next > revisions.CurrentRevision)
-        {
-            return;
-        }
-
-        if (revisions.ReadAllChanges(_next, options.WatchRevisionsAtOnceMax, watches.AnyWantsPrevious) is not { } changes)
-        {
-            _next = revisions.CompactedRevision; // Read once: another compaction may come while the client is told.
-            foreach (var watch in watches.All.Where(watch => watch.Next < _next).ToList())
+            var revision = changes[0].Record.Revision.Main;
+            foreach (var change in changes)
             {
-                await EndCompactedAsync(watch);
+                Sort(change, revision);
             }
 
-            return;
+            foreach (var watch in _told)
+            {
+                await answers.EventsAsync(watch, watch.Changes, revision);
+                watch.Changes.Clear();
+            }
+
+            _told.Clear();
         }
 
-        for (var i = 0; i < changes.Changes.Count; i++)
+        _next = batch.Next;
+        if (batch.FirstMissed is { } missed && missed < _next)
         {
-            var change = changes.Changes[i];
-            var revision = change.Record.Revision.Main;
-            Sort(change, revision);
-            if (i == changes.Changes.Count - 1 || changes.Changes[i + 1].Record.Revision.Main != revision)
+            foreach (var watch in watches.All.Where(watch => !watch.IsBehind && watch.Next < _next))
             {
-                foreach (var watch in _told)
-                {
-                    await answers.EventsAsync(watch, watch.Changes, revision);
-                    watch.Changes.Clear();
-                }
-
-                _told.Clear();
+                watch.Next = Math.Max(watch.Next, missed);
+                watches.MakeBehind(watch);
             }
         }
-
-        _next = changes.Next;
     }
 
     /// <summary>Notes a change for all live watches that want it.</summary>
-    private void Sort(KeyChange change, long revision) => watches.Find(change.Record.Key, watch =>
+    private void Sort(KeyChange change, long revision)
     {
-        if (watch.IsBehind || watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
+        foreach (var watch in watches.Find(change.Record.Key))
         {
-            return;
-        }
+            if (watch.IsBehind || watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
+            {
+                continue;
+            }
 
-        if (watch.Changes.Count == 0)
-        {
-            _told.Add(watch);
-        }
+            if (watch.Changes.Count == 0)
+            {
+                _told.Add(watch);
+            }
 
-        watch.Changes.Add(change);
-    });
+            watch.Changes.Add(change);
+        }
+    }
 
     private async Task EndCompactedAsync(Watch watch)
     {

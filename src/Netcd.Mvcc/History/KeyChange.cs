@@ -5,4 +5,7 @@ namespace Netcd.Mvcc.History;
 /// <summary>A change as a watch tells it.</summary>
 /// <param name="Record">The change.</param>
 /// <param name="Previous">The key one revision before, if it existed, can still be read and was asked for.</param>
-public readonly record struct KeyChange(KeyRecord Record, KeyRecord? Previous);
+public readonly record struct KeyChange(KeyRecord Record, KeyRecord? Previous)
+{
+    internal int StoredBytes => Record.Stored.Length + (Previous?.Stored.Length ?? 0);
+}

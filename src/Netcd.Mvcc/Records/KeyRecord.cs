@@ -70,5 +70,8 @@ public readonly struct KeyRecord
         fields.WriteTo(MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..storedBytes]);
     }
 
+    /// <summary>The same change in memory of its own.</summary>
+    internal KeyRecord Copy() => new(_words.AsSpan(_start, Words).ToArray(), start: 0);
+
     internal void CopyTo(Span<long> target) => _words.AsSpan(_start, Words).CopyTo(target);
 }

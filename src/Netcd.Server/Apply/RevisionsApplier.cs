@@ -2,7 +2,6 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
-using Netcd.Server.Reads;
 using Netcd.Server.State;
 using Netcd.Server.Stats;
 
@@ -10,7 +9,7 @@ namespace Netcd.Server.Apply;
 
 /// <summary>Carries out the requests of the v3 API on its keys. Driver thread only.</summary>
 internal sealed class RevisionsApplier(
-    AppliedState state, RevisionPulse pulse, LeaseClocks leases, KeyCounts counts, TimeProvider time, TimeSpan electionTimeout)
+    AppliedState state, LeaseClocks leases, KeyCounts counts, TimeProvider time, TimeSpan electionTimeout)
 {
     private readonly CommandApplier _commands = new(state.Revisions, LeaseTtlSecondsMin(electionTimeout));
 
@@ -21,15 +20,9 @@ internal sealed class RevisionsApplier(
 
     public ProposalResult Apply(LogCommand command)
     {
-        var before = state.Revisions.CurrentRevision;
         var leased = command is LogCommand.Revocation ended ? state.Revisions.Leases.KeysOf(ended.Lease).Count : 0;
         var beganAt = time.GetTimestamp();
         var result = _commands.Apply(command);
-        if (state.Revisions.CurrentRevision != before)
-        {
-            pulse.Beat();
-        }
-
         if (command is LogCommand.Keys keys)
         {
             counts.Count(keys.Request, result);

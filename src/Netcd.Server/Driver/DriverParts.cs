@@ -42,7 +42,7 @@ internal sealed class DriverParts
                 node, pending, shared.RequestIds, options.ElectionTicks, isSilentAtFirst: shared.Dialect == Dialect.Etcd23),
             DutiesOf(shared, changes, v3),
             Snapshots,
-            new SnapshotInstaller(directory, state, membership, _roster, v3.RevisionPulse, _news, logger),
+            new SnapshotInstaller(directory, state, membership, _roster, _news, logger),
             new MessageSender(peers, shared.LeaderTime, transfers),
             shared.Inbox,
             pending,

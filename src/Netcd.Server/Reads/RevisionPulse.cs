@@ -1,6 +1,6 @@
 namespace Netcd.Server.Reads;
 
-/// <summary>Wakes up watches when there are new revisions. Costs nothing while none waits. Thread-safe.</summary>
+/// <summary>Wakes up a stream of watches when there are new revisions for it. Thread-safe.</summary>
 /// <param name="waiting">How waiting watches go on; the driver must not run their code.</param>
 public sealed class RevisionPulse(TaskCreationOptions waiting = TaskCreationOptions.RunContinuationsAsynchronously)
 {
@@ -22,5 +22,5 @@ public sealed class RevisionPulse(TaskCreationOptions waiting = TaskCreationOpti
         }
     }
 
-    internal void Beat() => Interlocked.Exchange(ref _next, value: null)?.SetResult();
+    public void Beat() => Interlocked.Exchange(ref _next, value: null)?.SetResult();
 }

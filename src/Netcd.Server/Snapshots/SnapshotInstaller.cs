@@ -3,7 +3,6 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Membership;
-using Netcd.Server.Reads;
 using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
@@ -14,7 +13,6 @@ internal sealed class SnapshotInstaller(
     AppliedState state,
     ClusterMembership membership,
     PeerRoster roster,
-    RevisionPulse pulse,
     MembershipNews news,
     ILogger logger)
 {
@@ -46,7 +44,6 @@ internal sealed class SnapshotInstaller(
     {
         var restored = _offered!; // Saved just before.
         state.Restore(restored.State);
-        pulse.Beat();
         membership.ReadFromStore();
         roster.TakeOver(membership.Current);
         Log.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Set, as in Save.

@@ -37,13 +37,38 @@ public sealed class WatchStreamTests : IAsyncLifetime
         Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
         AskProgress();
 
-        var answers = await ReadUntilAsync(IsProgress, _ => PutAsync("a", V3Calls.Options.WatchRevisionsAtOnceMax));
+        // Each live event is followed by a put, so each round has more new revisions than one reading of the history gives.
+        var answers = await ReadUntilAsync(IsProgress, answer => PutAsync(
+            "a", answer.WatchId != 2 ? 0 : answer.Created ? V3Calls.Options.WatchRevisionsAtOnceMax + 1 : 1));
 
         var told = RevisionsOf(answers, id: 1);
         Assert.Equal(Enumerable.Range(2, told.Length).Select(static revision => (long)revision), told);
         Assert.True(IsProgress(answers[^1]));
         Assert.Equal(answers[^1].Header.Revision, told[^1]);
         Assert.Equal(told[^1], RevisionsOf(answers, id: 2)[^1]);
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(30, false)] // More than its queue holds.
+    public async Task A_stream_that_is_late_misses_nothing(int puts, bool compacts)
+    {
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
+        AskProgress();
+
+        var answers = await ReadUntilAsync(IsProgress, async answer =>
+        {
+            if (answer is { Created: true, WatchId: 2 })
+            {
+                await PutAsync("a", puts);
+                await PutAsync("other", count: 30);
+                await _calls.Keys.CompactAsync(new CompactionRequest { Revision = compacts ? puts + 30 : 1 }, CancellationToken.None);
+            }
+        });
+
+        Assert.DoesNotContain(answers, static answer => answer.Canceled);
+        Assert.Equal(Enumerable.Range(2, puts).Select(static revision => (long)revision), RevisionsOf(answers, id: 2));
     }
 
     [Fact]

@@ -29,6 +29,13 @@ internal static class V3Workloads
         yield return new LargeListWorkload("v3range100k", api, duration);
         yield return new PrefixWatchWorkload("v3watch1x10k", connectionCount: 1, duration);
         yield return new PrefixWatchWorkload("v3watch1kx10", connectionCount: 1000, duration);
+        yield return new KeyValueWorkload("v3watchidle", api, (server, keys) =>
+        {
+            using var idle = new WatcherCrowd(watcherCount: 10_000);
+            idle.Start(() => new WatchConnection(server, idle, watchCount: 10), connectionCount: 1000);
+            return ClosedLoop.RunCalls(
+                server, connectionCount: 64, callsAtOnce: 1, static () => V3Calls.Put(Contender.Prefix, Contender.ValueBytes), keys, duration);
+        });
         yield return new LeaseWorkload(duration);
         yield return new CompactionWorkload(options.KeyCount);
         yield return new CheckpointWorkload(api, options.KeyCount);

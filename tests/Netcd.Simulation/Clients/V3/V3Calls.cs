@@ -10,8 +10,8 @@ namespace Netcd.Simulation.Clients.V3;
 /// <summary>What a member serves to clients of the v3 API, without the connections.</summary>
 internal sealed class V3Calls
 {
-    /// <summary>Runs are short: with the usual limits no watch would need a second batch to catch up.</summary>
-    public static readonly V3Options Options = new() { WatchRevisionsAtOnceMax = 3, WatchesPerStreamMax = 8 };
+    /// <summary>Runs are short: with the usual limits no watch would need a second batch to catch up, and no queue would fill.</summary>
+    public static readonly V3Options Options = new() { WatchRevisionsAtOnceMax = 3, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
 
     private readonly Member _member;
     private readonly AnswerHeaders _headers;
@@ -31,11 +31,11 @@ internal sealed class V3Calls
     /// <param name="sendAsync">Gets the answers.</param>
     public WatchStream Watch(Func<WatchResponse, Task> sendAsync)
     {
-        var watches = new WatchSet(_member.V3.KeyCounts);
+        var watches = new WatchSet(_member.V3, Options);
         return new(
             watches,
             _member.V3.Revisions,
-            _member.V3.RevisionPulse,
+            new WatchHistory(_member.V3.Revisions, Options),
             new WatchAnswers(_headers, _member.V3.KeyCounts, watches, new DecodedAnswers(sendAsync), Options.MessageBytesMax),
             Options,
             _member.Clock);

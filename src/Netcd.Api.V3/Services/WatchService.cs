@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -5,6 +6,7 @@ using Netcd.Api.V3.Answers;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Watching;
+using Netcd.Http.Connections;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Services;
@@ -23,8 +25,10 @@ internal sealed class WatchService(WatchCalls watches, StreamLeader leader, Call
             context.CancellationToken);
 
     /// <summary>Writes answers without the framework for gRPC, which would encode each of them anew.</summary>
+    /// <remarks>Answers are held back here: Kestrel's HTTP/2 may spin on a thread for as long as it has bytes that were not flushed.</remarks>
     private sealed class Output(HttpResponse response, MethodCounts counts, CancellationToken cancellationToken) : IWatchOutput
     {
+        private readonly PooledBuffer _held = new();
         private PipeWriter? _body;
 
         public async ValueTask SendAsync(ReadOnlyMemory<byte> answer)
@@ -36,13 +40,20 @@ internal sealed class WatchService(WatchCalls watches, StreamLeader leader, Call
                 _body = response.BodyWriter;
             }
 
-            var target = _body.GetSpan(MessagePrefix.Bytes + answer.Length);
+            var target = _held.GetSpan(MessagePrefix.Bytes + answer.Length);
             MessagePrefix.Write(target, answer.Length);
             answer.Span.CopyTo(target[MessagePrefix.Bytes..]);
-            _body.Advance(MessagePrefix.Bytes + answer.Length);
+            _held.Advance(MessagePrefix.Bytes + answer.Length);
             counts.Send();
         }
 
-        public Task FlushAsync() => _body!.FlushAsync(cancellationToken).AsTask(); // Set by the first answer.
+        public Task FlushAsync()
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var body = _body!; // Set by the first answer.
+            body.Write(_held.Written);
+            _held.Clear();
+            return body.FlushAsync(cancellationToken).AsTask();
+        }
     }
 }

@@ -146,6 +146,7 @@ internal sealed class WatchStream(
     /// <summary>Tells one watch what happened before the place where the others are.</summary>
     private async Task TellHistoryAsync(Watch watch)
     {
+        answers.Flush(); // The watches of other streams may come first.
         if (await past.ReadAsync(watch) is not { } history)
         {
             await EndCompactedAsync(watch);

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Netcd.Http.Connections;
 
 /// <summary>Bytes that are written but not sent. Holds no memory while it is empty.</summary>
-internal sealed class PooledBuffer : IBufferWriter<byte>
+public sealed class PooledBuffer : IBufferWriter<byte>
 {
     private const int BytesFirst = 512;
 

@@ -40,6 +40,9 @@ public sealed record V3Options
     /// <summary>How many revisions of history a watch reads at a time, and so how many an answer has at most. Default as etcd.</summary>
     internal int WatchRevisionsAtOnceMax { get; init; } = 1000;
 
+    /// <summary>How many watches of a stream read history before its live ones and its requests have their turn again.</summary>
+    internal int WatchesCaughtUpAtOnceMax { get; init; } = 32;
+
     /// <summary>How many bytes of changes wait for a slow stream; its watches read further ones in the history.</summary>
     internal long WatchQueueBytesMax { get; init; } = 32 * KiB * KiB;
 

@@ -61,7 +61,9 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
 
             queue.Complete();
         }
-        catch (Exception failure) when (failure is OperationCanceledException or IOException or Grpc.Core.RpcException)
+#pragma warning disable CA1031 // It ends the stream, which would otherwise go on deaf.
+        catch (Exception failure)
+#pragma warning restore CA1031
         {
             queue.Complete(failure);
         }

@@ -14,9 +14,9 @@ internal sealed class WatchHistory(RevisionReader revisions, V3Options options)
     private readonly SemaphoreSlim _turn = new(initialCount: 1);
 
     /// <summary>The next changes of a watch; null if they were compacted.</summary>
-    public async Task<KeyChanges?> ReadAsync(Watch watch)
+    public async Task<KeyChanges?> ReadAsync(Watch watch, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync();
+        await _turn.WaitAsync(cancellationToken);
         try
         {
             await Task.Yield(); // Behind all that waits for a thread.

@@ -15,7 +15,7 @@ internal sealed class WatchSet : IDisposable
     private readonly Dictionary<long, Watch> _byId = [];
     private readonly RangeIndex<Watch> _byKeys = new();
     private readonly HashSet<Watch> _behind = [];
-    private readonly List<Watch> _found = [];
+    private readonly List<HashSet<Watch>> _found = [];
     private long _nextId; // Never goes back, as in etcd.
 
     public WatchSet(V3Part member, V3Options options)
@@ -86,8 +86,8 @@ internal sealed class WatchSet : IDisposable
         return true;
     }
 
-    /// <summary>The watches that a key belongs to; valid until the next call.</summary>
-    public List<Watch> Find(ReadOnlySpan<byte> key)
+    /// <summary>The watches that a key belongs to, by their ranges; valid until the next call.</summary>
+    public List<HashSet<Watch>> Find(ReadOnlySpan<byte> key)
     {
         _found.Clear();
         _byKeys.Find(key, _found);

@@ -21,6 +21,9 @@ internal sealed class WatchStream(
     private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As an end it means: none.
 
     private readonly List<Watch> _told = []; // The watches that want something of the revision at hand.
+    private readonly Queue<Watch> _pass = []; // The watches that have not had their turn at the history yet.
+    private long _readsOfEach;
+    private long _queuedInPass;
     private long _next = revisions.CurrentRevision + 1; // The first revision that live watches have not been told of.
     private bool _owesProgress;
 
@@ -46,13 +49,17 @@ internal sealed class WatchStream(
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            await TellAsync(cancellationToken);
+            await TellChangesAsync(watches.TakeChanges());
+            await CatchUpAsync(cancellationToken);
 
             // Progress and the flush belong to each round: beside a steady writer there may never be a round without changes.
             if (_owesProgress && watches.Behind.Count == 0)
             {
                 _owesProgress = false;
-                await answers.ProgressOfAllAsync(_next - 1);
+                if (watches.All.All(IsUpToDate))
+                {
+                    await answers.ProgressOfAllAsync(_next - 1);
+                }
             }
 
             if (interval.IsCompleted)
@@ -125,29 +132,33 @@ internal sealed class WatchStream(
         await answers.CreatedAsync(id, current);
     }
 
-    /// <summary>Tells new changes to the live watches, and brings each other watch closer to them.</summary>
-    private async Task TellAsync(CancellationToken cancellationToken)
+    /// <summary>Brings some of the watches that are behind closer to the others. A pass through all of them may take many rounds.</summary>
+    private async Task CatchUpAsync(CancellationToken cancellationToken)
     {
-        var batch = watches.TakeChanges();
-        await TellChangesAsync(batch);
-
-        // More history than was queued: the gap shrinks in each round, as long as the client keeps up with the writers.
-        var reads = 1 + (batch.Revisions.Count / options.WatchRevisionsAtOnceMax);
-        foreach (var watch in watches.Behind.ToArray())
+        if (_pass.Count == 0)
         {
-            for (var i = 0; i < reads && watch.IsBehind; i++)
+            // More history than was queued: the gap shrinks in each pass, as long as the client keeps up with the writers.
+            (_readsOfEach, _queuedInPass) = (1 + (_queuedInPass / options.WatchRevisionsAtOnceMax), 0);
+            foreach (var behind in watches.Behind)
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                await TellHistoryAsync(watch);
+                _pass.Enqueue(behind);
+            }
+        }
+
+        for (var turns = 0; turns < options.WatchesCaughtUpAtOnceMax && _pass.TryDequeue(out var watch); turns++)
+        {
+            for (var i = 0; i < _readsOfEach && watch.IsBehind; i++)
+            {
+                await TellHistoryAsync(watch, cancellationToken);
             }
         }
     }
 
     /// <summary>Tells one watch what happened before the place where the others are.</summary>
-    private async Task TellHistoryAsync(Watch watch)
+    private async Task TellHistoryAsync(Watch watch, CancellationToken cancellationToken)
     {
         answers.Flush(); // The watches of other streams may come first.
-        if (await past.ReadAsync(watch) is not { } history)
+        if (await past.ReadAsync(watch, cancellationToken) is not { } history)
         {
             await EndCompactedAsync(watch);
             return;
@@ -177,7 +188,10 @@ internal sealed class WatchStream(
             var revision = changes[0].Record.Revision.Main;
             foreach (var change in changes)
             {
-                Sort(change, revision);
+                foreach (var ofRange in watches.Find(change.Record.Key))
+                {
+                    Sort(change, revision, ofRange);
+                }
             }
 
             foreach (var watch in _told)
@@ -190,6 +204,7 @@ internal sealed class WatchStream(
         }
 
         _next = batch.Next;
+        _queuedInPass += batch.Revisions.Count;
         if (batch.FirstMissed is { } missed && missed < _next)
         {
             foreach (var watch in watches.All.Where(watch => !watch.IsBehind && watch.Next < _next))
@@ -201,9 +216,9 @@ internal sealed class WatchStream(
     }
 
     /// <summary>Notes a change for all live watches that want it.</summary>
-    private void Sort(KeyChange change, long revision)
+    private void Sort(KeyChange change, long revision, HashSet<Watch> ofRange)
     {
-        foreach (var watch in watches.Find(change.Record.Key))
+        foreach (var watch in ofRange)
         {
             if (watch.IsBehind || watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
             {
@@ -225,9 +240,12 @@ internal sealed class WatchStream(
         await answers.CompactedAsync(watch.Id, revisions.CompactedRevision);
     }
 
+    /// <summary>Clients go on from the revision of a progress: one before the start of a watch would have them see events twice.</summary>
+    private bool IsUpToDate(Watch watch) => !watch.IsBehind && watch.Next <= _next;
+
     private async Task TellProgressAsync()
     {
-        foreach (var watch in watches.All.Where(static watch => watch.WantsProgress && !watch.IsBehind))
+        foreach (var watch in watches.All.Where(watch => watch.WantsProgress && IsUpToDate(watch)))
         {
             if (!watch.WasTold)
             {

@@ -55,7 +55,7 @@ internal sealed class HistoryRead(RevisionData data, RevisionView view, KeyRange
         {
             if (record.Main != last && (seen > ChangesSeenMax || revisions == revisionsMax || bytes > BytesMax))
             {
-                return new KeyChanges(changes, record.Main, view.Current);
+                return UpTo(record.Main, changes);
             }
 
             seen++;
@@ -77,5 +77,7 @@ internal sealed class HistoryRead(RevisionData data, RevisionView view, KeyRange
         return changes[^1].StoredBytes;
     }
 
-    private KeyChanges UpToNow(List<KeyChange> changes) => new(changes, Math.Max(from, view.Current + 1), view.Current);
+    private KeyChanges UpToNow(List<KeyChange> changes) => UpTo(Math.Max(from, view.Current + 1), changes);
+
+    private KeyChanges UpTo(long next, List<KeyChange> changes) => new(changes.ConvertAll(static change => change.Copy()), next, view.Current);
 }

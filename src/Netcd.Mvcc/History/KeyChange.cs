@@ -8,4 +8,7 @@ namespace Netcd.Mvcc.History;
 public readonly record struct KeyChange(KeyRecord Record, KeyRecord? Previous)
 {
     internal int StoredBytes => Record.Stored.Length + (Previous?.Stored.Length ?? 0);
+
+    /// <summary>For a change that may wait for a slow client: the stored one would keep its whole block from being freed.</summary>
+    internal KeyChange Copy() => new(Record.Copy(), Previous?.Copy());
 }

@@ -14,7 +14,10 @@ internal sealed class ChangeFeeds
     private const int ChangeBytes = 160;
 
     private readonly List<KeyRecord> _written = [];
+    private readonly HashSet<HashSet<ChangeFeed>> _ranges = [];
     private readonly HashSet<ChangeFeed> _concerned = [];
+    private KeyRecord _lowest;
+    private KeyRecord _highest;
 
     /// <summary>Guards all feeds, and is held while the current revision moves: a feed has all up to that one.</summary>
     public Lock Gate { get; } = new();
@@ -23,10 +26,25 @@ internal sealed class ChangeFeeds
 
     public RangeIndex<ChangeFeed> ByKeys { get; } = new();
 
+    private bool HasTooManyChanges => _written.Count > ChangesMax;
+
     /// <summary>Notes a change of the next revision. Driver thread.</summary>
     public void Note(KeyRecord change)
     {
-        if (_written.Count <= ChangesMax)
+        if (_written.Count == 0)
+        {
+            (_lowest, _highest) = (change, change);
+        }
+        else if (change.Key.SequenceCompareTo(_highest.Key) > 0)
+        {
+            _highest = change;
+        }
+        else if (change.Key.SequenceCompareTo(_lowest.Key) < 0)
+        {
+            _lowest = change;
+        }
+
+        if (!HasTooManyChanges)
         {
             _written.Add(change);
         }
@@ -35,25 +53,14 @@ internal sealed class ChangeFeeds
     /// <summary>Hands on the noted changes, which are the current revision of the view. Driver thread, with the gate.</summary>
     public void Publish(RevisionView view)
     {
-        if (_written.Count > ChangesMax)
+        if (!ByKeys.IsEmpty && FindConcerned())
         {
-            MissFrom(view.Current);
-        }
-        else if (!ByKeys.IsEmpty)
-        {
-            foreach (var change in _written)
-            {
-                ByKeys.Find(change.Key, _concerned);
-            }
-
-            if (_concerned.Count > 0)
-            {
-                Deliver(view);
-                _concerned.Clear();
-            }
+            Deliver(view);
+            _concerned.Clear();
         }
 
         _written.Clear();
+        (_lowest, _highest) = (default, default); // They would keep their blocks.
     }
 
     /// <summary>Tells all feeds that the revisions from this one on are in the history only. With the gate.</summary>
@@ -65,13 +72,35 @@ internal sealed class ChangeFeeds
         }
     }
 
+    /// <summary>Ranges first, then their feeds: many changes in one range that many feeds follow must not cost the product of the two.</summary>
+    private bool FindConcerned()
+    {
+        if (HasTooManyChanges)
+        {
+            ByKeys.Find(_lowest.Key, _highest.Key, _ranges);
+        }
+        else
+        {
+            foreach (var change in _written)
+            {
+                ByKeys.Find(change.Key, _ranges);
+            }
+        }
+
+        foreach (var feeds in _ranges)
+        {
+            _concerned.UnionWith(feeds);
+        }
+
+        _ranges.Clear();
+        return _concerned.Count > 0;
+    }
+
     private void Deliver(RevisionView view)
     {
         var changes = _written.ConvertAll(change => new KeyChange(change, view.Before(change)));
         var bytes = changes.Sum(static change => (long)change.StoredBytes + ChangeBytes);
-
-        // Copies, or a change that waits for a slow client would keep its whole block from being freed.
-        var copies = bytes > BytesMax ? null : changes.ConvertAll(static change => new KeyChange(change.Record.Copy(), change.Previous?.Copy()));
+        var copies = HasTooManyChanges || bytes > BytesMax ? null : changes.ConvertAll(static change => change.Copy());
         foreach (var feed in _concerned)
         {
             if (copies is null || !feed.TryQueue(copies, bytes))

@@ -38,25 +38,25 @@ public sealed class RangeIndex<T>
         return true;
     }
 
-    /// <summary>Adds each item to <paramref name="found"/>, once for each of its ranges that contains the key.</summary>
-    public void Find(ReadOnlySpan<byte> key, ICollection<T> found) => Find(_root, key, found);
+    /// <summary>Adds the items of each range that contains the key to <paramref name="found"/>: always the same set for one range.</summary>
+    public void Find(ReadOnlySpan<byte> key, ICollection<HashSet<T>> found) => Find(_root, key, key, found);
 
-    private static void Find(Node? node, ReadOnlySpan<byte> key, ICollection<T> found)
+    /// <summary>The same for all keys from <paramref name="lowest"/> to <paramref name="highest"/>, both included.</summary>
+    public void Find(ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<HashSet<T>> found) => Find(_root, lowest, highest, found);
+
+    private static void Find(Node? node, ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<HashSet<T>> found)
     {
-        for (; node is not null && IsBefore(key, node.FarthestEnd); node = node.Right)
+        for (; node is not null && IsBefore(lowest, node.FarthestEnd); node = node.Right)
         {
-            Find(node.Left, key, found);
-            if (key.SequenceCompareTo(node.First.Span) < 0)
+            Find(node.Left, lowest, highest, found);
+            if (highest.SequenceCompareTo(node.First.Span) < 0)
             {
                 return;
             }
 
-            if (IsBefore(key, node.End))
+            if (IsBefore(lowest, node.End))
             {
-                foreach (var item in node.Items)
-                {
-                    found.Add(item);
-                }
+                found.Add(node.Items);
             }
         }
     }

@@ -48,8 +48,10 @@ public sealed class ChangeFeedTests : IDisposable
         Assert.Equal(("5.0 aa=1 (5 5 v1)", null, 6), Take());
     }
 
-    [Fact]
-    public void A_revision_with_very_many_changes_is_left_to_the_history()
+    [Theory]
+    [InlineData("z", 1503L)]
+    [InlineData("a", null)]
+    public void A_revision_with_very_many_changes_is_left_to_the_history_if_it_reaches_the_keys(string end, long? missed)
     {
         for (var i = 0; i < 1500; i++)
         {
@@ -58,9 +60,9 @@ public sealed class ChangeFeedTests : IDisposable
 
         _store.Apply(Text.Put("a", "1"));
         Take();
-        _store.Apply(Text.Delete("0", "z"));
+        _store.Apply(Text.Delete("0", end));
 
-        Assert.Equal(("", 1503, 1504), Take());
+        Assert.Equal(("", missed, 1504), Take());
     }
 
     [Fact]

@@ -29,9 +29,11 @@ public sealed class RangeIndexTests
                 all.Add((key, end, step));
             }
 
-            var (asked, found) = (Text.Bytes(Key()), new List<int>());
+            var (asked, found) = (Text.Bytes(Key()), new List<HashSet<int>>());
             _index.Find(asked, found);
-            Assert.Equal(all.Where(one => Text.Range(one.Key, one.End).Contains(asked)).Select(static one => one.Item), found.Order());
+            Assert.Equal(
+                all.Where(one => Text.Range(one.Key, one.End).Contains(asked)).Select(static one => one.Item),
+                found.SelectMany(static items => items).Order());
         }
 
         string Key() => random.GetString("abc\u00ff", random.Next(1, 4));

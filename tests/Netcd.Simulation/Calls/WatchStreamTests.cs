@@ -91,6 +91,40 @@ public sealed class WatchStreamTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task No_progress_is_told_from_before_the_start_of_a_watch()
+    {
+        await PutAsync("a", count: 1);
+        Create(new WatchCreateRequest { Key = Text("later"), WatchId = 1, StartRevision = 100, ProgressNotify = true });
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 2, ProgressNotify = true });
+        AskProgress();
+
+        var answers = await ReadUntilAsync(IsProgress, async _ =>
+        {
+            _running.Clock.Advance(V3Calls.Options.ProgressInterval);
+            await _running.Member.TurnAsync();
+        });
+
+        Assert.Equal(2, answers[^1].WatchId);
+    }
+
+    [Fact]
+    public async Task A_live_watch_does_not_wait_until_all_others_have_read_their_history()
+    {
+        await PutAsync("a", count: 1);
+        Create(new WatchCreateRequest { Key = Text("live"), WatchId = 9 });
+        for (var id = 1; id <= 5; id++)
+        {
+            Create(new WatchCreateRequest { Key = Text("a"), WatchId = id, StartRevision = 2 });
+        }
+
+        AskProgress();
+
+        var answers = await ReadUntilAsync(IsProgress, answer => PutAsync("live", count: answer is { Created: false, WatchId: 1 } ? 1 : 0));
+
+        Assert.Equal([1, 2, 9, 3, 4, 5], answers.Where(static answer => answer.Events.Count > 0).Select(static answer => answer.WatchId));
+    }
+
+    [Fact]
     public async Task Watches_beyond_the_limit_are_refused_and_cancelled_ones_leave_the_others_alone()
     {
         for (var id = 1; id <= V3Calls.Options.WatchesPerStreamMax + 1; id++)

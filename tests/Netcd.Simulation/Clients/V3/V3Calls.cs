@@ -11,7 +11,8 @@ namespace Netcd.Simulation.Clients.V3;
 internal sealed class V3Calls
 {
     /// <summary>Runs are short: with the usual limits no watch would need a second batch to catch up, and no queue would fill.</summary>
-    public static readonly V3Options Options = new() { WatchRevisionsAtOnceMax = 3, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
+    public static readonly V3Options Options =
+        new() { WatchRevisionsAtOnceMax = 3, WatchesCaughtUpAtOnceMax = 2, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
 
     private readonly Member _member;
     private readonly AnswerHeaders _headers;

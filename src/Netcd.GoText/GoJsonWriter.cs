@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Netcd.GoText;
@@ -26,23 +27,34 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     public readonly long BytesWritten => _handedOver + _used;
 
     /// <summary>Copies text that is JSON already.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)] // A literal becomes a few stores. The native compiler has no profile to tell it so.
     public void Raw(scoped ReadOnlySpan<byte> text)
     {
-        while (text.Length > _free.Length - _used)
+        if (text.TryCopyTo(_free[_used..]))
         {
-            var fits = _free.Length - _used;
-            text[..fits].CopyTo(_free[_used..]);
-            _used += fits;
-            text = text[fits..];
-            Reserve(PieceBytes);
+            _used += text.Length;
         }
-
-        text.CopyTo(_free[_used..]);
-        _used += text.Length;
+        else
+        {
+            RawInPieces(text);
+        }
     }
 
     /// <summary>A string in quotes. Each byte that is not valid UTF-8 becomes <c>\ufffd</c>.</summary>
-    public void Text(scoped ReadOnlySpan<byte> text) => CutText(text, long.MaxValue);
+    public void Text(scoped ReadOnlySpan<byte> text)
+    {
+        var free = _free[_used..];
+        if (text.Length > free.Length - 2 || text.ContainsAnyExcept(Plain))
+        {
+            CutText(text, long.MaxValue);
+            return;
+        }
+
+        free[0] = (byte)'"';
+        text.CopyTo(free[1..]);
+        free[text.Length + 1] = (byte)'"';
+        _used += text.Length + 2;
+    }
 
     /// <summary>A string in quotes, cut to <paramref name="bytesMax"/> between them; no character or escape is split.</summary>
     /// <returns>Whether something was left out.</returns>
@@ -105,6 +117,21 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     {
         HandOver();
         _free = default;
+    }
+
+    private void RawInPieces(scoped ReadOnlySpan<byte> text)
+    {
+        while (text.Length > _free.Length - _used)
+        {
+            var fits = _free.Length - _used;
+            text[..fits].CopyTo(_free[_used..]);
+            _used += fits;
+            text = text[fits..];
+            Reserve(PieceBytes);
+        }
+
+        text.CopyTo(_free[_used..]);
+        _used += text.Length;
     }
 
     // Both return how many bytes of the text they wrote.

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 
 namespace Netcd.Disk.Backend;
@@ -10,7 +11,10 @@ internal sealed class BoltTree(BoltPages pages)
 
     private readonly BoltNode _leaf = new(BoltLayout.LeafFlag);
     private readonly List<Child> _leaves = [];
-    private byte[] _first = [];
+
+    /// <summary>The first keys of all leaves. With an array for each, the collector stops all writes for 40 ms at a million keys.</summary>
+    private readonly ArrayBufferWriter<byte> _keys = new();
+    private Range _first;
 
     public void Add(uint flags, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -21,7 +25,8 @@ internal sealed class BoltTree(BoltPages pages)
 
         if (_leaf.Count == 0)
         {
-            _first = key.ToArray();
+            _first = _keys.WrittenCount..(_keys.WrittenCount + key.Length);
+            _keys.Write(key);
         }
 
         _leaf.AddPair(flags, key, value);
@@ -65,26 +70,28 @@ internal sealed class BoltTree(BoltPages pages)
     {
         var branch = new BoltNode(BoltLayout.BranchFlag);
         var branches = new List<Child>();
+        var keys = _keys.WrittenSpan;
         var first = children[0].Key;
         for (var i = 0; i < children.Count; i++)
         {
-            var (key, page) = children[i];
+            var key = keys[children[i].Key];
 
             // The last one would be alone in its branch, which bbolt never leaves so.
-            var isBeforeLast = i == children.Count - 2 && !branch.HasRoomFor(key.Length + BoltLayout.ElementBytes + children[i + 1].Key.Length);
+            var isBeforeLast = i == children.Count - 2
+                && !branch.HasRoomFor(key.Length + BoltLayout.ElementBytes + keys[children[i + 1].Key].Length);
             if (branch.Count > 1 && (isBeforeLast || !branch.HasRoomFor(key.Length)))
             {
                 branches.Add(new Child(first, pages.Add(branch)));
                 branch.Clear();
-                first = key;
+                first = children[i].Key;
             }
 
-            branch.AddChild(key, page);
+            branch.AddChild(key, children[i].Page);
         }
 
         branches.Add(new Child(first, pages.Add(branch)));
         return branches;
     }
 
-    private readonly record struct Child(byte[] Key, ulong Page);
+    private readonly record struct Child(Range Key, ulong Page);
 }

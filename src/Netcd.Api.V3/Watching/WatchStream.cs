@@ -49,8 +49,11 @@ internal sealed class WatchStream(
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            await TellChangesAsync(watches.TakeChanges());
-            await CatchUpAsync(cancellationToken);
+            var batch = watches.TakeChanges();
+            await TellChangesAsync(batch);
+
+            // With a miss in each pass there would be no moment at which all watches are up to date, as a progress needs them.
+            await CatchUpAsync(inOneRound: _owesProgress && batch.FirstMissed is not null, cancellationToken);
 
             // Progress and the flush belong to each round: beside a steady writer there may never be a round without changes.
             if (_owesProgress && watches.Behind.Count == 0)
@@ -133,19 +136,20 @@ internal sealed class WatchStream(
     }
 
     /// <summary>Brings some of the watches that are behind closer to the others. A pass through all of them may take many rounds.</summary>
-    private async Task CatchUpAsync(CancellationToken cancellationToken)
+    private async Task CatchUpAsync(bool inOneRound, CancellationToken cancellationToken)
     {
-        if (_pass.Count == 0)
+        if (_pass.Count == 0 || inOneRound)
         {
             // More history than was queued: the gap shrinks in each pass, as long as the client keeps up with the writers.
             (_readsOfEach, _queuedInPass) = (1 + (_queuedInPass / options.WatchRevisionsAtOnceMax), 0);
+            _pass.Clear();
             foreach (var behind in watches.Behind)
             {
                 _pass.Enqueue(behind);
             }
         }
 
-        for (var turns = 0; turns < options.WatchesCaughtUpAtOnceMax && _pass.TryDequeue(out var watch); turns++)
+        for (var left = inOneRound ? _pass.Count : options.WatchesCaughtUpAtOnceMax; left > 0 && _pass.TryDequeue(out var watch); left--)
         {
             for (var i = 0; i < _readsOfEach && watch.IsBehind; i++)
             {

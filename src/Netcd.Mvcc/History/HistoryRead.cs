@@ -79,5 +79,9 @@ internal sealed class HistoryRead(RevisionData data, RevisionView view, KeyRange
 
     private KeyChanges UpToNow(List<KeyChange> changes) => UpTo(Math.Max(from, view.Current + 1), changes);
 
-    private KeyChanges UpTo(long next, List<KeyChange> changes) => new(changes.ConvertAll(static change => change.Copy()), next, view.Current);
+    /// <summary>A huge revision is not copied: all its readers share the blocks.</summary>
+    private KeyChanges UpTo(long next, List<KeyChange> changes) => new(
+        changes.Sum(static change => (long)change.StoredBytes) > 2 * BytesMax ? changes : changes.ConvertAll(static change => change.Copy()),
+        next,
+        view.Current);
 }

@@ -56,7 +56,7 @@ internal sealed class ChangeFeeds
         if (!ByKeys.IsEmpty && FindConcerned())
         {
             Deliver(view);
-            _concerned.Clear();
+            Empty(_concerned);
         }
 
         _written.Clear();
@@ -92,8 +92,19 @@ internal sealed class ChangeFeeds
             _concerned.UnionWith(feeds);
         }
 
-        _ranges.Clear();
+        Empty(_ranges);
         return _concerned.Count > 0;
+    }
+
+    /// <summary>Clearing takes as long as the set has room, so room that one revision needed is not kept for all later ones.</summary>
+    private static void Empty<T>(HashSet<T> set)
+    {
+        var hasSpareRoom = set.Capacity > ChangesMax + (4 * set.Count);
+        set.Clear();
+        if (hasSpareRoom)
+        {
+            set.TrimExcess();
+        }
     }
 
     private void Deliver(RevisionView view)

@@ -125,6 +125,24 @@ public sealed class WatchStreamTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Progress_is_told_though_the_queue_overflows_again_and_again()
+    {
+        for (var id = 1; id <= 5; id++)
+        {
+            Create(new WatchCreateRequest { Key = Text($"{id}"), WatchId = id });
+        }
+
+        AskProgress();
+        var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[V3Calls.Options.WatchQueueBytesMax]) };
+
+        var answers = await ReadUntilAsync(
+            IsProgress, answer => answer.WatchId == 1 ? _calls.Keys.PutAsync(large, CancellationToken.None).AsTask() : Task.CompletedTask);
+
+        Assert.True(IsProgress(answers[^1]));
+        Assert.Equal(RevisionsOf(answers, id: 1)[^1], answers[^1].Header.Revision);
+    }
+
+    [Fact]
     public async Task Watches_beyond_the_limit_are_refused_and_cancelled_ones_leave_the_others_alone()
     {
         for (var id = 1; id <= V3Calls.Options.WatchesPerStreamMax + 1; id++)

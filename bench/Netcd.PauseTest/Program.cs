@@ -34,6 +34,7 @@ Report("beside checkpoints", writer.Run(seconds, beside: () =>
 store.Compact(store.CurrentRevision - versions / 8);
 Report("beside a compaction", writer.Run(seconds, beside: null));
 Console.WriteLine($"{GC.GetTotalMemory(forceFullCollection: true) >> 20:N0} MB in use");
+GC.KeepAlive(store);
 
 static void Report(string what, Pauses pauses) => Console.WriteLine(
     $"{what} | {pauses.LongestWrite.TotalMilliseconds:F1} ms | {pauses.SlowWrite.TotalMicroseconds:F0} us | {pauses.Collector.TotalMilliseconds:F0} ms, {pauses.LongestCollection.TotalMilliseconds:F0} ms");

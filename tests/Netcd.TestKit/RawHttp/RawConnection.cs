@@ -145,7 +145,11 @@ public sealed class RawConnection : IDisposable
     {
         var length = Number((await ReadLineAsync()).Split(';')[0], NumberStyles.HexNumber);
         var text = await ReadTextAsync(length);
-        await ReadLineAsync();
+        while (await ReadLineAsync() is { Length: > 0 } && length == 0)
+        {
+            // Trailers follow the last chunk, up to an empty line.
+        }
+
         return length == 0 ? null : text;
     }
 

@@ -26,6 +26,8 @@ internal sealed class LeaderTime(RaftNode node, SteadyClock clock, TaskCreationO
     /// <summary>A leader that tells no time for so many ticks is an etcd.</summary>
     private const int SilentTicksMax = 3;
 
+    private const long StepBackNsMax = 100_000_000;
+
     private readonly TaskCompletionSource _known = new(waiting);
     private long _knownSince;
     private int _silentTicks;
@@ -79,7 +81,12 @@ internal sealed class LeaderTime(RaftNode node, SteadyClock clock, TaskCreationO
             && ToldBy(message) is { } told)
         {
             clock.Follow(told);
-            BecomeKnown();
+
+            // A time far behind this system's may have waited in a queue while the member was down. Fresh ones come within the silent ticks.
+            if (clock.SteppedNs > -StepBackNsMax)
+            {
+                BecomeKnown();
+            }
         }
     }
 

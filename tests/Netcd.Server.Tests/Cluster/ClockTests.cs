@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Netcd.Disk;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
@@ -148,6 +149,30 @@ public class ClockTests
         Assert.All(cluster.Members, member => Assert.Equal("x", RunningCluster.Read(member, "/k")));
         await cluster.TickAsync(40);
         Assert.All(cluster.Members, member => Assert.Null(RunningCluster.Read(member, "/k")));
+    }
+
+    [Fact]
+    public async Task A_heartbeat_that_waited_while_the_member_was_down_shortens_no_TTL()
+    {
+        await using var cluster = await RunningCluster.FoundAsync(Names);
+        var leader = await cluster.LeaderAsync();
+        var name = Names.First(name => cluster[name] != leader);
+        var id = cluster[name].Id;
+        await cluster.CrashAsync(name, CrashKind.KillProcess);
+        var stale = new byte[2 * sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(stale.AsSpan(sizeof(long)), leader.Clock.NowNs());
+        await cluster.TickAsync(50);
+
+        cluster.Network.Changes = message => message.Type == MessageType.Heartbeat && message.To == id ? message with { Context = stale } : message;
+        var back = await cluster.RestartAsync(name);
+        await cluster.TickUntilAsync(() => back.Clock.NowNs() < leader.Clock.NowNs() - 1_000_000_000L, "the stale heartbeat");
+        cluster.Network.Changes = static message => message;
+        await PutAsync(cluster, back, "/k", seconds: 3);
+
+        await cluster.TickUntilAsync(() => cluster.Clock.GetUtcNow() > _putAt + TimeSpan.FromSeconds(2.8), "the key to be nearly due");
+        Assert.Equal("x", RunningCluster.Read(leader, "/k"));
+        await cluster.TickAsync(15);
+        Assert.Null(RunningCluster.Read(leader, "/k"));
     }
 
     private async Task PutAsync(RunningCluster cluster, Member member, string key, int seconds)

@@ -69,7 +69,9 @@ public class ClockTests
             name => TimeSpan.FromHours(name switch { "a" => 1, "b" => -2, _ => 0 }),
             "a", "b", "c");
         await cluster.LeaderAsync();
-        await cluster.TickAsync(1);
+
+        // The three puts must be of one moment, and a member whose clock was set back holds writes with a TTL for some ticks.
+        await cluster.TickAsync(5);
         for (var terms = 0; terms < 3; terms++)
         {
             foreach (var member in cluster.Members)

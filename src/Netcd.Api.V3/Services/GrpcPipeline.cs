@@ -27,7 +27,9 @@ internal sealed class GrpcPipeline : ConnectionHandler, IAsyncDisposable
     public GrpcPipeline(ApiCalls calls, V3Options options)
     {
         (_calls, _options) = (calls, options);
-        _application = new Lazy<Task<WebApplication>>(StartAsync);
+
+        // On the pool: the thread that read the preface serves other connections, too.
+        _application = new Lazy<Task<WebApplication>>(() => Task.Run(StartAsync));
     }
 
     public override async Task OnConnectedAsync(ConnectionContext connection)

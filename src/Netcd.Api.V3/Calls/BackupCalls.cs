@@ -18,7 +18,9 @@ internal sealed class BackupCalls(Member member)
     {
         var image = await member.V3.FreezeBackendAsync();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var left = await Task.Run(image.Measure, cancellationToken);
+        await LongWork.Always;
+        cancellationToken.ThrowIfCancellationRequested();
+        var left = image.Measure();
         var blobs = Channel.CreateBounded<ByteString>(new BoundedChannelOptions(BlobsWaitingMax) { SingleReader = true, SingleWriter = true });
 
         // On a thread of its own, since a store is written without awaiting.
@@ -33,6 +35,7 @@ internal sealed class BackupCalls(Member member)
                 sum.AppendData(blob.Span);
                 left -= blob.Length;
                 await sendAsync(new SnapshotResponse { RemainingBytes = (ulong)left, Blob = blob });
+                await Task.Yield(); // A client that is as fast as the writer would keep this thread to the end.
             }
 
             await sendAsync(new SnapshotResponse { Blob = ByteString.CopyFrom(sum.GetHashAndReset()) });

@@ -17,8 +17,9 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken)
     {
         RequestCheck.Check(request);
-        var answer = KeyAnswers.Of(
-            await FindAsync(KeyRequestCodec.DecodeRange(request.ToByteArray()), request.Serializable, cancellationToken));
+        var found = await FindAsync(KeyRequestCodec.DecodeRange(request.ToByteArray()), request.Serializable, cancellationToken);
+        await LongWork.ToAnswer(found);
+        var answer = KeyAnswers.Of(found);
         headers.Complete(answer.Header);
         return answer;
     }
@@ -35,6 +36,8 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
             await MissNoWriteAsync(cancellationToken);
         }
 
+        await LongWork.ToRead(member.V3.Revisions.CountAtMost(request.Keys));
+        cancellationToken.ThrowIfCancellationRequested();
         var found = Accepted<KeyResult.Found>(member.V3.Revisions.Range(request));
         member.V3.KeyCounts.Count(found);
         return found;
@@ -63,7 +66,9 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CancellationToken cancellationToken)
     {
         RequestCheck.Check(request);
-        var answer = KeyAnswers.Of(await ProposeAsync<KeyResult.Deleted>(RequestField.DeleteRange, request, cancellationToken));
+        var deleted = await ProposeAsync<KeyResult.Deleted>(RequestField.DeleteRange, request, cancellationToken);
+        await LongWork.ToAnswer(deleted);
+        var answer = KeyAnswers.Of(deleted);
         headers.Complete(answer.Header);
         return answer;
     }
@@ -85,10 +90,14 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
                 await MissNoWriteAsync(cancellationToken);
             }
 
-            result = Accepted<KeyResult.Txn>(member.V3.Revisions.Read(KeyRequestCodec.DecodeTxn(request.ToByteArray())));
+            var reads = KeyRequestCodec.DecodeTxn(request.ToByteArray());
+            await LongWork.ToRead(member.V3.Revisions.CountAtMost(reads));
+            cancellationToken.ThrowIfCancellationRequested();
+            result = Accepted<KeyResult.Txn>(member.V3.Revisions.Read(reads));
             member.V3.KeyCounts.Count(result);
         }
 
+        await LongWork.ToAnswer(result);
         var answer = KeyAnswers.Of(result);
         headers.Complete(answer.Header);
         return answer;

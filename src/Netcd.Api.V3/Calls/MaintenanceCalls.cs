@@ -40,8 +40,10 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
         return new(answer);
     }
 
-    public ValueTask<HashKVResponse> HashKeysAsync(HashKVRequest request, CancellationToken cancellationToken)
+    public async ValueTask<HashKVResponse> HashKeysAsync(HashKVRequest request, CancellationToken cancellationToken)
     {
+        await LongWork.Always;
+        cancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         if (member.V3.Revisions.Hash(request.Revision, out var error) is not { } hash)
         {
@@ -56,7 +58,7 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
             CompactRevision = hash.Compacted,
         };
         headers.Complete(answer.Header);
-        return new(answer);
+        return answer;
     }
 
     /// <summary>Sums up all that this member stores. Other members have the same sum at the same revision.</summary>
@@ -64,7 +66,9 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
     {
         var startedAt = member.Clock.GetTimestamp();
         var image = await member.V3.FreezeBackendAsync();
-        var hash = await Task.Run(image.Hash, cancellationToken);
+        await LongWork.Always;
+        cancellationToken.ThrowIfCancellationRequested();
+        var hash = image.Hash();
         member.V3.KeyCounts.Times.Hashed(member.Clock.GetElapsedTime(startedAt));
         return new HashResponse { Header = HeaderOfNow(), Hash = hash };
     }

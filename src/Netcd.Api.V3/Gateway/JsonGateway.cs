@@ -103,6 +103,7 @@ internal sealed class JsonGateway : IHttpHandler
             return;
         }
 
+        await SocketThread.LeaveAsync();
         using var deadline = RequestOrigin.DeadlineOf(origin, exchange.Aborted);
         var cancellationToken = deadline?.Token ?? exchange.Aborted;
         try
@@ -155,7 +156,7 @@ internal sealed class JsonGateway : IHttpHandler
             await EndAsync(RequestOrigin.TooLate);
         }
 
-        Task SendAsync(IMessage answer)
+        async Task SendAsync(IMessage answer)
         {
             if (!hasBegun)
             {
@@ -164,7 +165,8 @@ internal sealed class JsonGateway : IHttpHandler
             }
 
             GatewayAnswers.WriteLine(exchange.Body, answer);
-            return exchange.FlushAsync().AsTask();
+            await exchange.FlushAsync();
+            await SocketThread.LeaveAsync();
         }
 
         ValueTask EndAsync(Status? error)

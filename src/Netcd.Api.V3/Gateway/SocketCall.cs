@@ -72,6 +72,7 @@ internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
             // Before the call begins: only this method can say what is wrong with them.
             if (await ReadTextAsync(ending.Token) is { } text)
             {
+                await SocketThread.LeaveAsync();
                 var first = MessageReader.ReadAll(method.Request, text.Span);
                 await callAsync(ReadAsync(method.Request, first, ending), deadline?.Token ?? ending.Token);
             }
@@ -122,6 +123,7 @@ internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
                 yield break;
             }
 
+            await SocketThread.LeaveAsync();
             try
             {
                 requests = MessageReader.ReadAll(type, text.Span);
@@ -176,5 +178,6 @@ internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
         }
 
         await _socket!.SendAsync(line, WebSocketMessageType.Text, endOfMessage: true, cancellationToken);
+        await SocketThread.LeaveAsync();
     }
 }

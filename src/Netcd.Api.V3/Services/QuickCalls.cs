@@ -17,7 +17,7 @@ namespace Netcd.Api.V3.Services;
 /// unusual about a call, and all that is to be refused before it is carried out, is left to the framework for gRPC. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A client ends a call itself when its deadline has passed. No wait here is longer than a few seconds, so deadlines need no timers.
+/// A client ends a call itself when its deadline has passed. Each wait here ends by itself, so deadlines need no timers.
 /// </remarks>
 internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders headers, V3Options options)
 {
@@ -49,7 +49,8 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         using var call = new QuickCall(context, _ranges);
         try
         {
-            var found = await keys.FindAsync(request, isSerializable, CancellationToken.None);
+            // A large range may wait behind others, and is not read for a client that has given up. Asking for the token has its cost.
+            var found = await keys.FindAsync(request, isSerializable, request.Keys.IsOneKey ? CancellationToken.None : context.RequestAborted);
             await context.Response.StartAsync();
             await StoredAnswers.WriteAsync(context.Response.BodyWriter, headers, found);
             call.Succeed();
@@ -57,6 +58,10 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         catch (RpcException refused)
         {
             call.Refuse(refused.Status);
+        }
+        catch (OperationCanceledException) when (!context.Response.HasStarted)
+        {
+            call.Refuse(Status.DefaultCancelled);
         }
     }
 

@@ -1,0 +1,102 @@
+using Google.Protobuf;
+using Netcd.Api.V3;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Messages;
+using Netcd.Server;
+using Netcd.Server.Tests;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Simulation.Calls;
+
+/// <summary>All threads for long work are held here, so a call that is answered was carried out on a shared thread.</summary>
+public sealed class LongWorkTests : IAsyncLifetime
+{
+    private static readonly ByteString First = ByteString.CopyFromUtf8("k");
+    private static readonly ByteString End = ByteString.CopyFromUtf8("l");
+
+    private readonly TaskCompletionSource _release = new();
+    private RunningMember _running = null!; // Started before each test.
+    private ApiCalls _calls = null!;
+
+    private static RangeRequest All => new() { Key = First, RangeEnd = End, Serializable = true };
+
+    public async Task InitializeAsync()
+    {
+        _running = await RunningMember.StartAsync(
+            new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
+        _calls = new ApiCalls(_running.Member, new V3Options(), writeAudit: null, static (_, _, _) => { });
+        for (var i = 0; i < LongWork.ThreadsMax; i++)
+        {
+            var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            LongWork.Always.OnCompleted(() =>
+            {
+                held.SetResult();
+                _release.Task.Wait();
+            });
+            await held.Task;
+        }
+    }
+
+    public async Task DisposeAsync()
+    {
+        _release.TrySetResult();
+        await _running.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Reads_of_many_keys_wait_for_a_thread_of_their_own_and_small_ones_pass_them()
+    {
+        await PutAsync(LongWork.BriefKeysMax + 1, bytes: 1);
+
+        var counting = _calls.Keys.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None).AsTask();
+        Task[] large =
+        [
+            counting,
+            _calls.Keys.TxnAsync(new TxnRequest { Compare = { new Compare { Key = First, RangeEnd = End } } }, CancellationToken.None).AsTask(),
+            _calls.Maintenance.HashKeysAsync(new HashKVRequest(), CancellationToken.None).AsTask(),
+        ];
+        var small = _calls.Keys.RangeAsync(new RangeRequest(All) { RangeEnd = ByteString.CopyFromUtf8("k1") }, CancellationToken.None).AsTask();
+
+        Assert.True(small.IsCompletedSuccessfully);
+        Assert.All(large, static call => Assert.False(call.IsCompleted));
+        _release.SetResult();
+        await Task.WhenAll(large);
+        Assert.Equal(LongWork.BriefKeysMax + 1, (await counting).Count);
+    }
+
+    [Fact]
+    public async Task An_answer_of_few_large_values_waits_for_one_too()
+    {
+        await PutAsync(count: 3, bytes: LongWork.BriefBytesMax / 2);
+
+        var range = _calls.Keys.RangeAsync(All, CancellationToken.None).AsTask();
+        var txn = _calls.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = All } } }, CancellationToken.None).AsTask();
+
+        Assert.False(range.IsCompleted || txn.IsCompleted);
+        _release.SetResult();
+        Assert.Equal((3, 3), ((await range).Kvs.Count, (await txn).Responses[0].ResponseRange.Kvs.Count));
+    }
+
+    [Fact]
+    public async Task Nothing_is_read_for_a_client_that_left_while_it_waited()
+    {
+        await PutAsync(LongWork.BriefKeysMax + 1, bytes: 1);
+        using var leaving = new CancellationTokenSource();
+        var range = _calls.Keys.RangeAsync(All, leaving.Token).AsTask();
+
+        await leaving.CancelAsync();
+        _release.SetResult();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => range);
+    }
+
+    private async Task PutAsync(int count, int bytes)
+    {
+        var value = ByteString.CopyFrom(new byte[bytes]);
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(100))
+        {
+            await Task.WhenAll(numbers.Select(number => _calls.Keys.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value }, CancellationToken.None).AsTask()));
+        }
+    }
+}

@@ -15,10 +15,7 @@ internal static class RangeOrder
     {
         if (request.Target != SortTarget.Key)
         {
-            var sign = request.Order == SortOrder.Descending ? -1 : 1;
-            keys.Sort((left, right) => Compare(request.Target, left.Fields, right.Fields) is var order && order != 0
-                ? order * sign
-                : left.Key.SequenceCompareTo(right.Key));
+            Sort(keys, request.Target, sign: request.Order == SortOrder.Descending ? -1 : 1);
         }
         else if (request.Order == SortOrder.Descending)
         {
@@ -37,12 +34,42 @@ internal static class RangeOrder
     private static bool IsWithin(long revision, long min, long max) =>
         (min == 0 || revision >= min) && (max == 0 || revision <= max);
 
-    private static int Compare(SortTarget target, in KeyFields left, in KeyFields right) => target switch
+    /// <summary>Equal keys keep their order. Each is decoded once, which takes far longer than a comparison.</summary>
+    private static void Sort(List<KeyRecord> keys, SortTarget target, int sign)
     {
-        SortTarget.Version => left.Version.CompareTo(right.Version),
-        SortTarget.CreateRevision => left.CreateRevision.CompareTo(right.CreateRevision),
-        SortTarget.ModRevision => left.ModRevision.CompareTo(right.ModRevision),
-        SortTarget.Value => left.Value.SequenceCompareTo(right.Value),
-        _ => 0, // Refused before it gets into the log; etcd ends itself over it.
-    };
+        var unsorted = keys.ToArray();
+        var ranks = new Rank[unsorted.Length];
+        for (var place = 0; place < ranks.Length; place++)
+        {
+            ranks[place] = RankOf(unsorted[place], place, target);
+        }
+
+        Array.Sort(ranks, (left, right) =>
+        {
+            var order = target == SortTarget.Value ? ValueOf(left).SequenceCompareTo(ValueOf(right)) : left.Number.CompareTo(right.Number);
+            return order == 0 ? left.Place - right.Place : order * sign;
+        });
+        for (var place = 0; place < ranks.Length; place++)
+        {
+            keys[place] = unsorted[ranks[place].Place];
+        }
+
+        ReadOnlySpan<byte> ValueOf(Rank rank) => unsorted[rank.Place].Stored.Slice(rank.ValueStart, rank.ValueBytes);
+    }
+
+    private static Rank RankOf(KeyRecord record, int place, SortTarget target)
+    {
+        var fields = record.Fields;
+        var number = target switch
+        {
+            SortTarget.Version => fields.Version,
+            SortTarget.CreateRevision => fields.CreateRevision,
+            SortTarget.ModRevision => fields.ModRevision,
+            _ => 0,
+        };
+        record.Stored.Overlaps(fields.Value, out var valueStart); // 0 for an empty value.
+        return new Rank(number, place, valueStart, fields.Value.Length);
+    }
+
+    private readonly record struct Rank(long Number, int Place, int ValueStart, int ValueBytes);
 }

@@ -15,6 +15,9 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
 {
     private const int AnswerBytesMax = 1024 * 1024;
 
+    /// <summary>Such an answer may name all keys of a lease.</summary>
+    private const int LeaseAnswerBytesMax = 1024 * 1024 * 1024;
+
     /// <summary>Lines about one question to one member that may pass every 30 s.</summary>
     private const int LinesMax = 3;
 
@@ -60,7 +63,8 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
                 _ => null,
             },
             timeout,
-            cancellationToken);
+            cancellationToken,
+            LeaseAnswerBytesMax);
 
     public async Task<bool> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -100,7 +104,8 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         HttpContent? question,
         Func<HttpResponseMessage, byte[], T?> read,
         TimeSpan timeout,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        int answerBytesMax = AnswerBytesMax)
         where T : class
     {
         using var deadline = new CancellationTokenSource(timeout, time);
@@ -113,7 +118,8 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
                 using var request = new HttpRequestMessage(method, new Uri(url, path));
                 request.Content = question;
                 using var response = await _http.SendAsync(request, either.Token);
-                return read(response, await ReadBodyAsync(response, either.Token));
+                await response.Content.LoadIntoBufferAsync(answerBytesMax, either.Token);
+                return read(response, await response.Content.ReadAsByteArrayAsync(either.Token));
             }
             catch (Exception failure) when (Failures.IsOfThePeer(failure))
             {
@@ -141,14 +147,6 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         {
             Log.InquiryFailed(_logger, path, peerUrl, reason, new HeldLines(held));
         }
-    }
-
-    private static async Task<byte[]> ReadBodyAsync(HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        var bytes = new byte[AnswerBytesMax];
-        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        var length = await body.ReadAtLeastAsync(bytes, AnswerBytesMax, throwOnEndOfStream: false, cancellationToken);
-        return bytes[..length];
     }
 
     private static RemoteCluster ReadMembers(HttpResponseMessage response, byte[] body)

@@ -78,4 +78,22 @@ public sealed class ClusterTests : IAsyncLifetime, IDisposable
             Assert.DoesNotContain("TTL", await member.PostAsync(new LeaseKeepAliveRequest { ID = Lease + 1 }), StringComparison.Ordinal);
         }
     }
+
+    [Fact]
+    public async Task Each_member_lists_keys_of_a_lease_that_take_megabytes()
+    {
+        await _members[0].CallAsync(new LeaseGrantRequest { ID = Lease, TTL = LeaseSeconds });
+        ByteString[] keys = [.. "abc".Select(static letter => ByteString.CopyFromUtf8(new string(letter, 800_000)))];
+        foreach (var key in keys)
+        {
+            await _members[0].CallAsync(new PutRequest { Key = key, Lease = Lease });
+        }
+
+        await Task.WhenAll(_members.Select(static member => member.CallAsync(new AlarmRequest()))); // All have applied the puts then.
+        foreach (var member in _members)
+        {
+            var time = await member.CallAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true });
+            Assert.All(keys, key => Assert.Contains($"\"{key.ToBase64()}\"", time, StringComparison.Ordinal));
+        }
+    }
 }

@@ -58,11 +58,6 @@ public class RevisionReader
     /// <summary>How many keys a read of a range looks at, at most. Far quicker than the read.</summary>
     public long CountAtMost(KeyRange keys) => keys.IsOneKey ? 1 : Data.Index.CountAtMost(keys);
 
-    /// <summary>The same for a transaction that only reads.</summary>
-    public long CountAtMost(TxnRequest request) =>
-        request.Compares.Sum(compare => CountAtMost(compare.Keys))
-        + request.Success.Concat(request.Failure).Sum(range => CountAtMost(((RangeRequest)range).Keys));
-
     /// <summary>Reads keys.</summary>
     public KeyResult Range(RangeRequest request)
     {

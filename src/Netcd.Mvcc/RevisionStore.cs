@@ -96,12 +96,13 @@ public sealed class RevisionStore : RevisionReader
             return new KeyResult.Refused(Alarms.Has(AlarmKind.Corrupt) ? KeyError.Corrupt : KeyError.LeaseNotFound);
         }
 
-        foreach (var key in Leases.KeysOf(id))
+        var keys = Leases.KeysOf(id);
+        Leases.Remove(id); // First, or each key would be taken off it one by one.
+        foreach (var key in keys)
         {
             Delete(KeyRange.Of(key), deleted: null);
         }
 
-        Leases.Remove(id);
         Commit();
         return new KeyResult.Done(CurrentRevision);
     }

@@ -18,7 +18,7 @@ internal sealed class BackupCalls(Member member)
     {
         var image = await member.V3.FreezeBackendAsync();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await LongWork.Always;
+        await KeyWork.ToReadAll(member.V3.Revisions);
         cancellationToken.ThrowIfCancellationRequested();
         var left = image.Measure();
         var blobs = Channel.CreateBounded<ByteString>(new BoundedChannelOptions(BlobsWaitingMax) { SingleReader = true, SingleWriter = true });

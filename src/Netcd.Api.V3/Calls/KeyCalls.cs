@@ -18,7 +18,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     {
         RequestCheck.Check(request);
         var found = await FindAsync(KeyRequestCodec.DecodeRange(request.ToByteArray()), request.Serializable, cancellationToken);
-        await LongWork.ToAnswer(found);
+        await KeyWork.ToAnswer(found);
         var answer = KeyAnswers.Of(found);
         headers.Complete(answer.Header);
         return answer;
@@ -36,7 +36,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
             await MissNoWriteAsync(cancellationToken);
         }
 
-        await LongWork.ToRead(member.V3.Revisions.CountAtMost(request.Keys));
+        await KeyWork.ToRead(member.V3.Revisions, request);
         cancellationToken.ThrowIfCancellationRequested();
         var found = Accepted<KeyResult.Found>(member.V3.Revisions.Range(request));
         member.V3.KeyCounts.Count(found);
@@ -67,7 +67,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     {
         RequestCheck.Check(request);
         var deleted = await ProposeAsync<KeyResult.Deleted>(RequestField.DeleteRange, request, cancellationToken);
-        await LongWork.ToAnswer(deleted);
+        await KeyWork.ToAnswer(deleted);
         var answer = KeyAnswers.Of(deleted);
         headers.Complete(answer.Header);
         return answer;
@@ -91,13 +91,13 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
             }
 
             var reads = KeyRequestCodec.DecodeTxn(request.ToByteArray());
-            await LongWork.ToRead(member.V3.Revisions.CountAtMost(reads));
+            await KeyWork.ToRead(member.V3.Revisions, reads);
             cancellationToken.ThrowIfCancellationRequested();
             result = Accepted<KeyResult.Txn>(member.V3.Revisions.Read(reads));
             member.V3.KeyCounts.Count(result);
         }
 
-        await LongWork.ToAnswer(result);
+        await KeyWork.ToAnswer(result);
         var answer = KeyAnswers.Of(result);
         headers.Complete(answer.Header);
         return answer;

@@ -3,6 +3,7 @@ using Netcd.Api.V3.Answers;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
+using Netcd.Server.Scheduling;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -59,6 +60,7 @@ internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken)
     {
         var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, cancellationToken) ?? throw Refusals.NoLeader();
+        await LongWork.ToAnswer(time.Keys.Count, bytes: 0);
         var answer = new LeaseTimeToLiveResponse
         {
             Header = HeaderAt(member.V3.Revisions.CurrentRevision),
@@ -70,14 +72,16 @@ internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls 
         return answer;
     }
 
-    public ValueTask<LeaseLeasesResponse> ListAsync(LeaseLeasesRequest request, CancellationToken cancellationToken)
+    public async ValueTask<LeaseLeasesResponse> ListAsync(LeaseLeasesRequest request, CancellationToken cancellationToken)
     {
+        await LongWork.ToAnswer(member.V3.Revisions.Leases.Count, bytes: 0);
+        cancellationToken.ThrowIfCancellationRequested();
         var answer = new LeaseLeasesResponse { Header = HeaderAt(member.V3.Revisions.CurrentRevision) };
         var leases = member.V3.LeaseClocks.IsRunning
             ? member.V3.LeaseClocks.List()
             : member.V3.Revisions.Leases.List().Select(static lease => lease.Id);
         answer.Leases.AddRange(leases.Select(static id => new LeaseStatus { ID = id }));
-        return new(answer);
+        return answer;
     }
 
     private ResponseHeader HeaderAt(long revision)

@@ -42,7 +42,7 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
 
     public async ValueTask<HashKVResponse> HashKeysAsync(HashKVRequest request, CancellationToken cancellationToken)
     {
-        await LongWork.Always;
+        await KeyWork.ToReadAll(member.V3.Revisions);
         cancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         if (member.V3.Revisions.Hash(request.Revision, out var error) is not { } hash)
@@ -66,7 +66,7 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
     {
         var startedAt = member.Clock.GetTimestamp();
         var image = await member.V3.FreezeBackendAsync();
-        await LongWork.Always;
+        await KeyWork.ToReadAll(member.V3.Revisions);
         cancellationToken.ThrowIfCancellationRequested();
         var hash = image.Hash();
         member.V3.KeyCounts.Times.Hashed(member.Clock.GetElapsedTime(startedAt));

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Api.V3.Answers;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc.History;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
@@ -88,6 +89,7 @@ internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, Watc
             while (next < changes.Count
                 && !(watch.TakesFragments && bytes + EventAnswers.BytesOf(changes[next], watch.WithPrevious) >= bytesMax));
 
+            await LongWork.ToAnswer(next - first, bytes);
             var answer = ArrayPool<byte>.Shared.Rent(NumbersBytesMax + bytes + ((next - first) * EventHeadBytesMax));
             try
             {

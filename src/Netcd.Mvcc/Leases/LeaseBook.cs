@@ -9,6 +9,17 @@ public sealed class LeaseBook
     private readonly Lock _gate = new();
     private readonly Dictionary<long, Entry> _leases = [];
 
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _leases.Count;
+            }
+        }
+    }
+
     public bool TryFind(long id, [NotNullWhen(true)] out Lease? lease)
     {
         lock (_gate)
@@ -19,11 +30,13 @@ public sealed class LeaseBook
     }
 
     /// <summary>All leases, in the order of their IDs.</summary>
-    public IReadOnlyList<Lease> List()
+    public IReadOnlyList<Lease> List() => [.. Copy().OrderBy(static lease => lease.Id)];
+
+    public int CountKeysOf(long id)
     {
         lock (_gate)
         {
-            return [.. _leases.Values.Select(static entry => entry.Lease).OrderBy(static lease => lease.Id)];
+            return _leases.GetValueOrDefault(id)?.Keys?.Count ?? 0;
         }
     }
 

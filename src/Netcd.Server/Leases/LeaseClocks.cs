@@ -89,10 +89,13 @@ public sealed class LeaseClocks
     /// <summary>All leases, the soonest to end first.</summary>
     public IReadOnlyList<long> List()
     {
+        KeyValuePair<long, long>[] ends;
         lock (_gate)
         {
-            return [.. _ends.OrderBy(static lease => lease.Value).Select(static lease => lease.Key)];
+            ends = [.. _ends]; // The driver needs the lock in each turn, so they are sorted outside.
         }
+
+        return [.. ends.OrderBy(static lease => lease.Value).Select(static lease => lease.Key)];
     }
 
     /// <summary>Starts the clocks of all leases, because this member leads now. Driver thread, as all that follows.</summary>

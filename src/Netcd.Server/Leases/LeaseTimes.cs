@@ -3,6 +3,7 @@ using Netcd.Raft;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Leases;
@@ -76,11 +77,25 @@ public sealed class LeaseTimes
         ?? (await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && !_revisions.Leases.TryFind(lease, out _) ? LeaseTime.Gone : null);
 
     /// <summary>Tells how long a lease has to live if this member leads; else null.</summary>
-    private ValueTask<LeaseTime?> ReadHereAsync(long lease, bool withKeys, CancellationToken cancellationToken) => FindAsync(
-        () => !_revisions.Leases.TryFind(lease, out var found) ? LeaseTime.Gone
-            : _clocks.SecondsLeft(lease) is { } left ? new LeaseTime(left, found.TtlSeconds, withKeys ? _revisions.Leases.KeysOf(lease) : [])
-            : null, // The lease lives and has no clock: this member has just lost the lead.
-        cancellationToken);
+    private async ValueTask<LeaseTime?> ReadHereAsync(long lease, bool withKeys, CancellationToken cancellationToken)
+    {
+        if (withKeys && _clocks.IsRunning)
+        {
+            await LongWork.ToAnswer(_revisions.Leases.CountKeysOf(lease), bytes: 0);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return await FindAsync(Find, cancellationToken);
+
+        // The keys first: a lease that is still there afterwards had them.
+        LeaseTime? Find()
+        {
+            var keys = withKeys ? _revisions.Leases.KeysOf(lease) : [];
+            return !_revisions.Leases.TryFind(lease, out var found) ? LeaseTime.Gone
+                : _clocks.SecondsLeft(lease) is { } left ? new LeaseTime(left, found.TtlSeconds, keys)
+                : null; // The lease lives and has no clock: this member has just lost the lead.
+        }
+    }
 
     /// <summary>
     /// A lease that is not found may have been granted at another member, which was quicker to apply it, and a member that was frozen may
@@ -120,6 +135,7 @@ public sealed class LeaseTimes
 
             if (await AskLeaderAsync(path, question, cancellationToken) is { } answer)
             {
+                await LongWork.ToAnswer(items: 0, answer.Length);
                 return answer.Length == 0 ? LeaseTime.Gone : read(answer);
             }
 

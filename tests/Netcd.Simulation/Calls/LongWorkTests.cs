@@ -3,14 +3,18 @@ using Netcd.Api.V3;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Server;
+using Netcd.Server.Scheduling;
 using Netcd.Server.Tests;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Calls;
 
-/// <summary>All threads for long work are held here, so a call that is answered was carried out on a shared thread.</summary>
+/// <summary>While all threads for long work are held, a call that is answered was carried out on a shared thread.</summary>
 public sealed class LongWorkTests : IAsyncLifetime
 {
+    private const int ManyKeys = 21_000;
+    private const long Lease = 7;
+
     private static readonly ByteString First = ByteString.CopyFromUtf8("k");
     private static readonly ByteString End = ByteString.CopyFromUtf8("l");
 
@@ -25,16 +29,6 @@ public sealed class LongWorkTests : IAsyncLifetime
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
         _calls = new ApiCalls(_running.Member, new V3Options(), writeAudit: null, static (_, _, _) => { });
-        for (var i = 0; i < LongWork.ThreadsMax; i++)
-        {
-            var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            LongWork.Always.OnCompleted(() =>
-            {
-                held.SetResult();
-                _release.Task.Wait();
-            });
-            await held.Task;
-        }
     }
 
     public async Task DisposeAsync()
@@ -46,7 +40,8 @@ public sealed class LongWorkTests : IAsyncLifetime
     [Fact]
     public async Task Reads_of_many_keys_wait_for_a_thread_of_their_own_and_small_ones_pass_them()
     {
-        await PutAsync(LongWork.BriefKeysMax + 1, bytes: 1);
+        await PutAsync(ManyKeys, bytes: 64);
+        await HoldAsync(10, 100, 1000);
 
         var counting = _calls.Keys.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None).AsTask();
         Task[] large =
@@ -54,6 +49,7 @@ public sealed class LongWorkTests : IAsyncLifetime
             counting,
             _calls.Keys.TxnAsync(new TxnRequest { Compare = { new Compare { Key = First, RangeEnd = End } } }, CancellationToken.None).AsTask(),
             _calls.Maintenance.HashKeysAsync(new HashKVRequest(), CancellationToken.None).AsTask(),
+            _calls.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true }, CancellationToken.None).AsTask(),
         ];
         var small = _calls.Keys.RangeAsync(new RangeRequest(All) { RangeEnd = ByteString.CopyFromUtf8("k1") }, CancellationToken.None).AsTask();
 
@@ -61,13 +57,14 @@ public sealed class LongWorkTests : IAsyncLifetime
         Assert.All(large, static call => Assert.False(call.IsCompleted));
         _release.SetResult();
         await Task.WhenAll(large);
-        Assert.Equal(LongWork.BriefKeysMax + 1, (await counting).Count);
+        Assert.Equal(ManyKeys, (await counting).Count);
     }
 
     [Fact]
     public async Task An_answer_of_few_large_values_waits_for_one_too()
     {
-        await PutAsync(count: 3, bytes: LongWork.BriefBytesMax / 2);
+        await PutAsync(count: 3, bytes: 500_000);
+        await HoldAsync(10, 100, 1000);
 
         var range = _calls.Keys.RangeAsync(All, CancellationToken.None).AsTask();
         var txn = _calls.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = All } } }, CancellationToken.None).AsTask();
@@ -80,7 +77,8 @@ public sealed class LongWorkTests : IAsyncLifetime
     [Fact]
     public async Task Nothing_is_read_for_a_client_that_left_while_it_waited()
     {
-        await PutAsync(LongWork.BriefKeysMax + 1, bytes: 1);
+        await PutAsync(ManyKeys, bytes: 64);
+        await HoldAsync(10, 100, 1000);
         using var leaving = new CancellationTokenSource();
         var range = _calls.Keys.RangeAsync(All, leaving.Token).AsTask();
 
@@ -90,13 +88,42 @@ public sealed class LongWorkTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => range);
     }
 
+    [Fact]
+    public async Task A_page_does_not_wait_for_whole_lists()
+    {
+        await PutAsync(ManyKeys, bytes: 64);
+        await HoldAsync(100, 1000);
+        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsOfLaneMax).Select(_ => _calls.Keys.RangeAsync(All, CancellationToken.None).AsTask())];
+
+        var page = await _calls.Keys.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(10, page.Kvs.Count);
+        Assert.All(lists, static list => Assert.False(list.IsCompleted));
+    }
+
+    /// <summary>Takes all threads for work of these lengths.</summary>
+    private async Task HoldAsync(params int[] lengthsMs)
+    {
+        foreach (var ms in lengthsMs.SelectMany(static ms => Enumerable.Repeat(ms, LongWork.ThreadsOfLaneMax)))
+        {
+            var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            new LongWork(ms * 1_000_000L).OnCompleted(() =>
+            {
+                held.SetResult();
+                _release.Task.Wait();
+            });
+            await held.Task;
+        }
+    }
+
     private async Task PutAsync(int count, int bytes)
     {
+        await _calls.Leases.GrantAsync(new LeaseGrantRequest { ID = Lease, TTL = 60 }, CancellationToken.None);
         var value = ByteString.CopyFrom(new byte[bytes]);
         foreach (var numbers in Enumerable.Range(0, count).Chunk(100))
         {
             await Task.WhenAll(numbers.Select(number => _calls.Keys.PutAsync(
-                new PutRequest { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value }, CancellationToken.None).AsTask()));
+                new PutRequest { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value, Lease = Lease }, CancellationToken.None).AsTask()));
         }
     }
 }

@@ -9,6 +9,10 @@ namespace Netcd.Mvcc;
 /// <summary>All that a store has. What comes from a snapshot takes the place of all of it at once.</summary>
 internal sealed class RevisionData
 {
+    /// <summary>Per live key: its index slot, its tombstone without the key, and the lists that a delete builds.</summary>
+    private const long LiveKeyOverheadBytes = 112;
+
+    private long _liveKeyBytes;
     private long _current = 1;
     private long _compacted = -1;
 
@@ -45,6 +49,10 @@ internal sealed class RevisionData
         set => Volatile.Write(ref _compacted, value);
     }
 
+    public StoreSize Size => new(
+        StoreSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * StoreSize.LeaseBytes),
+        Log.AllocatedBytes + Volatile.Read(ref _liveKeyBytes) + Leases.MemoryBytes);
+
     /// <summary>How many changes were given up so far. Driver thread.</summary>
     public long CompactedChanges { get; set; }
 
@@ -60,6 +68,17 @@ internal sealed class RevisionData
     {
         var previous = place.IsFound ? Index[place] : 0;
         var address = Log.Append(previous, revision, isDeletion, fields);
+        var wasLive = place.IsFound && !Log.At(previous).IsDeletion;
+        if (wasLive == isDeletion)
+        {
+            Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + ((isDeletion ? -1 : 1) * (LiveKeyOverheadBytes + fields.Key.Length)));
+        }
+
+        if (isDeletion && revision.Main <= CompactedRevision)
+        {
+            Log.CountAsCompacted(address); // A tombstone that is loaded from a database.
+        }
+
         if (place.IsFound)
         {
             Log.Replace(previous, revision.Main);

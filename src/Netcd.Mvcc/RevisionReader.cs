@@ -39,21 +39,8 @@ public class RevisionReader
         private protected set => Volatile.Write(ref _data, value);
     }
 
-    /// <summary>How much room the changes take.</summary>
-    public StoreSize ReadSize()
-    {
-        var blocks = Data.Log.Blocks;
-        var (used, compacted, stale) = (0L, 0L, 0L);
-        for (var position = 0; position < blocks.Count; position++)
-        {
-            var block = blocks[position];
-            used += block.UsedWords;
-            compacted += block.CompactedWords;
-            stale += block.StaleWords;
-        }
-
-        return new StoreSize((used - compacted) * sizeof(long), Math.Max(used - stale, 0) * sizeof(long));
-    }
+    /// <summary>Returns the store's size, in constant time.</summary>
+    public StoreSize ReadSize() => Data.Size;
 
     /// <summary>How many keys a read of a range looks at, at most. Far quicker than the read.</summary>
     public long CountAtMost(KeyRange keys) => keys.IsOneKey ? 1 : Data.Index.CountAtMost(keys);

@@ -10,6 +10,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.Stats;
+using Netcd.Server.Storage;
 using Netcd.Store;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -26,11 +27,12 @@ public sealed class Member : IAsyncDisposable
     private readonly ClusterStatusReader _status;
     private readonly DriverLoop _loop;
     private readonly Lazy<PasswordCheck> _passwords;
+    private readonly Func<long> _measureData;
     private int _stopping;
 
-    private Member(SharedParts parts, StartPoint start)
+    private Member(SharedParts parts, StartPoint start, Func<long> measureData)
     {
-        _parts = parts;
+        (_parts, _measureData) = (parts, measureData);
         parts.State.Keys.RememberEvents(parts.Options.WatchHistory);
         AuthRecords = new AuthRecords(Store);
         _passwords = new(() => new PasswordCheck(AuthRecords, Clock));
@@ -50,6 +52,10 @@ public sealed class Member : IAsyncDisposable
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnEnded, OnFailed);
         driver.Recover();
+        if (V3.IsServed)
+        {
+            V3.Quota.Start();
+        }
     }
 
     public MemberId Id => _parts.Id;
@@ -129,10 +135,17 @@ public sealed class Member : IAsyncDisposable
     {
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
-        var directory = DataDirectory.Open(files, options.ForDirectory(instruments?.Disk), loggers.CreateLogger("wal"));
+        var directoryOptions = options.ForDirectory(instruments?.Disk);
+        var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
         IPeerTransport? peers = null;
         try
         {
+            // Without a heap limit the kernel kills the process, and this is the last line of its log.
+            if (directory.IsInitialized && MeasureData() is var dataBytes && dataBytes > options.Memory.LimitBytes / 4 * 3)
+            {
+                StorageLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
+            }
+
             var start = await new StartPoints(options, directory, inquiry, logger).FindAsync(cancellationToken);
             if (options.ServesV3 && directory.Dialect == Dialect.Etcd23)
             {
@@ -141,12 +154,12 @@ public sealed class Member : IAsyncDisposable
 
             var parts = new SharedParts(
                 options.For(directory.Dialect), directory, start, time, Connect, instruments?.Peers, inquiry, logger);
-            var member = new Member(parts, start);
+            var member = new Member(parts, start, MeasureData);
             instruments?.Observe(member);
             member.Run();
             return member;
         }
-        catch
+        catch (Exception failure)
         {
             if (peers is not null)
             {
@@ -154,8 +167,15 @@ public sealed class Member : IAsyncDisposable
             }
 
             directory.Dispose();
+            if (failure is OutOfMemoryException)
+            {
+                throw new MemberStartException(options.Memory.DescribeShortage(MeasureData()));
+            }
+
             throw;
         }
+
+        long MeasureData() => RecoverySize.Measure(files, directoryOptions);
 
         IPeerTransport Connect(TransportOptions transport, IPeerReceiver receiver) =>
             peers = connect(transport, receiver);
@@ -272,7 +292,8 @@ public sealed class Member : IAsyncDisposable
 
     private void OnFailed(Exception failure)
     {
-        Log.Failed(_parts.Logger, failure.Message);
+        var reason = failure is OutOfMemoryException ? _parts.Options.Memory.DescribeShortage(_measureData()) : failure.Message;
+        Log.Failed(_parts.Logger, reason);
         Release();
         _parts.Life.End(failure);
     }

@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Server.Compaction;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server;
 
@@ -87,8 +88,11 @@ public sealed record MemberOptions
     /// <summary>Which old revisions of its keys are given up without being asked. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
 
-    /// <summary>How much room its keys may take; 0: any. Default 2 GiB, as etcd (<c>--quota-backend-bytes</c>).</summary>
-    public long QuotaBytes { get; init; } = 2L * 1024 * 1024 * 1024;
+    /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or as much as fits into memory, negative for none.</summary>
+    public long QuotaBytes { get; init; }
+
+    /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
+    internal MemoryBudget Memory { get; init; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>How many events are remembered; fewer than the 1000 of etcd count as these.</summary>
     public int WatchHistory { get; init; } = 1000;
@@ -100,9 +104,9 @@ public sealed record MemberOptions
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// Bytes of entries after which a snapshot is taken however few they are, and which are held in memory. Default 128 MB.
+    /// Bytes of entries after which a snapshot is taken however few they are, and which are held in memory: 128 MB, or what fits.
     /// </summary>
-    internal long LogBytesMax { get; init; } = 128_000_000;
+    internal long LogBytesMax { get => Math.Min(field, Memory.LogBytesMax); init; } = 128_000_000;
 
     /// <summary>
     /// Entries kept in memory before a snapshot, for followers that are a little behind: 5000, as etcd. A simulator

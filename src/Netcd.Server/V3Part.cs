@@ -9,6 +9,7 @@ using Netcd.Server.Reads;
 using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Stats;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server;
 
@@ -25,15 +26,16 @@ public sealed class V3Part
     {
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Life);
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
-        (IsServed, QuotaBytes) = (options.ServesV3, options.QuotaBytes);
+        IsServed = options.ServesV3;
         Revisions = shared.State.Revisions;
+        Quota = new StorageQuota(id, options, Revisions, KeyCounts, shared.Proposals, shared.Logger);
         _waiting = options.Threads.Waiting;
         LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
         LeaseTimes = new LeaseTimes(
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock, options.RequestTimeout);
         if (IsServed)
         {
-            Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, clock, options.ElectionTimeout);
+            Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, Quota, clock, options.ElectionTimeout);
             LeaseExpiry = new LeaseExpiry(shared.Node, new ProvenLead(id, shared.Node), LeaseClocks, shared.RequestIds, clock);
             AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
         }
@@ -42,8 +44,8 @@ public sealed class V3Part
     /// <summary>Whether clients can use the API. Otherwise there are no keys, and requests in the log are not carried out.</summary>
     public bool IsServed { get; }
 
-    /// <summary>How much room the keys may take; 0: any.</summary>
-    public long QuotaBytes { get; }
+    /// <summary>Limits the size of keys and leases.</summary>
+    public StorageQuota Quota { get; }
 
     /// <summary>The keys, to read.</summary>
     public RevisionReader Revisions { get; }

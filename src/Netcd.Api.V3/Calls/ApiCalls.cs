@@ -22,7 +22,7 @@ internal sealed class ApiCalls
         Counts = member.V3.CallCounts;
         StreamLeader = new StreamLeader(member);
         var headers = new AnswerHeaders(member);
-        var quota = new Quota(member, options);
+        var quota = new Quota(member);
         Keys = new KeyCalls(member, headers, quota, options);
         Users = new UserCalls(member, headers, Keys, options.CertificatesName, tellRefused);
         Rules = new CallRules(member, Users, writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));

@@ -46,7 +46,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken)
     {
         RequestCheck.Check(request);
-        await quota.RequireAsync(Quota.BytesOf(request), cancellationToken);
+        using var space = await quota.ReserveAsync(KeyRequestCodec.DecodePut(request.ToByteArray()), cancellationToken);
         var answer = KeyAnswers.Of(await ProposeAsync<KeyResult.Put>(RequestField.Put, request, cancellationToken));
         headers.Complete(answer.Header);
         return answer;
@@ -54,11 +54,10 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
 
     /// <summary>Sets a key for a request that was checked. What its caller does next has to be brief.</summary>
     /// <param name="message">The request as it was sent.</param>
-    /// <param name="bytes">How long key and value are.</param>
-    public async ValueTask<KeyResult.Put> PutAsync(ReadOnlyMemory<byte> message, int bytes)
+    public async ValueTask<KeyResult.Put> PutAsync(ReadOnlyMemory<byte> message)
     {
         // Each wait ends by itself within seconds, so none has to be told that its client is gone.
-        await quota.RequireAsync(Quota.PutBytes + bytes, CancellationToken.None);
+        using var space = await quota.ReserveAsync(KeyRequestCodec.DecodePut(message), CancellationToken.None);
         return Accepted<KeyResult.Put>(await member.Proposals.ProposeRequestAsync(
             RequestField.Put, message, options.RequestBytesMax, isBriefAfter: true, CancellationToken.None));
     }
@@ -80,7 +79,7 @@ internal sealed class KeyCalls(Member member, AnswerHeaders headers, Quota quota
         KeyResult.Txn result;
         if (Array.Exists(operations, static operation => operation.RequestCase != RequestOp.RequestOneofCase.RequestRange))
         {
-            await quota.RequireAsync(Quota.BytesOf(request), cancellationToken);
+            using var space = await quota.ReserveAsync(KeyRequestCodec.DecodeTxn(request.ToByteArray()), cancellationToken);
             result = await ProposeAsync<KeyResult.Txn>(RequestField.Txn, request, cancellationToken);
         }
         else

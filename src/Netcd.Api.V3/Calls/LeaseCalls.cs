@@ -19,7 +19,7 @@ internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls 
             request = new LeaseGrantRequest { ID = Random.Shared.NextInt64(1, long.MaxValue), TTL = request.TTL };
         }
 
-        await quota.RequireForLeaseAsync(cancellationToken);
+        using var space = await quota.ReserveLeaseAsync(cancellationToken);
         var granted = await keys.ProposeAsync<KeyResult.Granted>(RequestField.LeaseGrant, request, cancellationToken);
         return new LeaseGrantResponse
         {

@@ -23,7 +23,7 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
             Header = HeaderOfNow(),
             Version = Version,
             DbSize = size.Bytes,
-            DbSizeInUse = size.BytesInUse,
+            DbSizeInUse = size.Bytes,
             Leader = progress.Leader.Value,
             RaftIndex = progress.CommitIndex,
             RaftTerm = progress.Term,

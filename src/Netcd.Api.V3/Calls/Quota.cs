@@ -1,71 +1,82 @@
-using Google.Protobuf;
-using Google.Protobuf.Collections;
-using Netcd.Api.V3.Messages;
-using Netcd.Mvcc.Commands;
+using System.Collections.Immutable;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Proposals;
+using Netcd.Server.Storage;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>
-/// Refuses what would need more room than the keys may take, and raises the alarm by which all members refuse it from then on, until
-/// an operator ends it. Thread-safe.
-/// </summary>
-/// <remarks>What is compacted gives its room back, so the answer is to compact, and then to end the alarm.</remarks>
-internal sealed class Quota(Member member, V3Options options)
+/// <summary>Admits a write only if it fits into the <see cref="StorageQuota"/>. Thread-safe.</summary>
+internal sealed class Quota(Member member)
 {
-    /// <summary>What etcd reckons with for a put besides key and value.</summary>
-    public const long PutBytes = 256;
+    /// <summary>What etcd charges for a put besides its key and value.</summary>
+    private const long PutOverheadBytes = 256;
 
-    private const long LeaseBytes = 64;
-    private const long MeasureIntervalMs = 100;
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(5);
 
-    private long _measuredAtMs = long.MinValue / 2;
-    private long _bytes;
+    /// <summary>Reserves space for the puts of a request. Hold the reservation until the proposal completes.</summary>
+    /// <exception cref="Grpc.Core.RpcException">There is no space.</exception>
+    public ValueTask<SpaceReservation> ReserveAsync(KeyRequest request, CancellationToken cancellationToken) =>
+        ReserveAsync(CostOf(request), cancellationToken);
 
-    public static long BytesOf(PutRequest put) => PutBytes + put.Key.Length + put.Value.Length;
+    /// <summary>Reserves space for a lease.</summary>
+    /// <exception cref="Grpc.Core.RpcException">There is no space.</exception>
+    public ValueTask<SpaceReservation> ReserveLeaseAsync(CancellationToken cancellationToken) =>
+        ReserveAsync(StoreSize.LeaseBytes, cancellationToken);
 
-    /// <summary>The bytes of the branch that needs more. As in etcd, nested transactions are free.</summary>
-    public static long BytesOf(TxnRequest txn) => Math.Max(BytesOf(txn.Success), BytesOf(txn.Failure));
+    private ValueTask<SpaceReservation> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
+        bytes == 0 ? default
+        : !member.V3.Quota.IsAlarmActive && member.V3.Quota.TryReserve(bytes) is { } reservation ? new(reservation)
+        : WaitForSpaceAsync(bytes, cancellationToken);
 
-    /// <summary>Whether there is room for a lease.</summary>
-    public ValueTask RequireForLeaseAsync(CancellationToken cancellationToken) => RequireAsync(LeaseBytes, cancellationToken);
-
-    /// <exception cref="Grpc.Core.RpcException">There is no room.</exception>
-    public async ValueTask RequireAsync(long bytes, CancellationToken cancellationToken)
+    private async ValueTask<SpaceReservation> WaitForSpaceAsync(long bytes, CancellationToken cancellationToken)
     {
-        if (member.V3.QuotaBytes <= 0 || bytes == 0 || HasRoom(bytes))
+        // This member may not have applied a compaction or the end of the alarm yet.
+        if (await member.Proposals.ConfirmLeadershipAsync(cancellationToken) is { } failed)
         {
-            return;
+            throw Refusals.Of(failed);
         }
 
-        var alarm = new AlarmRequest
+        var quota = member.V3.Quota;
+        var startedAt = member.Clock.GetTimestamp();
+        while (!quota.IsAlarmActive)
         {
-            Action = AlarmRequest.Types.AlarmAction.Activate,
-            MemberID = member.Id.Value,
-            Alarm = AlarmType.Nospace,
-        };
-        await member.Proposals.ProposeRequestAsync(RequestField.Alarm, alarm.ToByteArray(), options.RequestBytesMax, cancellationToken);
-        throw Refusals.Of(Mvcc.KeyError.NoSpace);
-    }
+            if (quota.TryReserve(bytes) is { } reservation)
+            {
+                return reservation;
+            }
 
-    private static long BytesOf(RepeatedField<RequestOp> operations) =>
-        operations.Sum(static operation => operation.RequestPut is { } put ? BytesOf(put) : 0);
+            if (!quota.Fits(bytes))
+            {
+                await quota.RaiseAlarmAsync(bytes).WaitAsync(cancellationToken);
+                break;
+            }
 
-    /// <summary>
-    /// To look at the whole store for each request would take longer than the request, so requests are added to its last size. That sum
-    /// may admit a request but never refuse one: it counts requests that wrote nothing, and knows of no compaction.
-    /// </summary>
-    private bool HasRoom(long bytes)
-    {
-        var nowMs = Environment.TickCount64;
-        if (nowMs - Volatile.Read(ref _measuredAtMs) < MeasureIntervalMs && Interlocked.Add(ref _bytes, bytes) < member.V3.QuotaBytes)
-        {
-            return true;
+            // Backpressure: only writes in flight are in the way, and they may write nothing.
+            if (member.Clock.GetElapsedTime(startedAt) >= member.RequestTimeout)
+            {
+                throw Refusals.Of(ProposalResult.TooManyRequests);
+            }
+
+            await Task.Delay(RetryInterval, member.Clock, cancellationToken);
         }
 
-        Volatile.Write(ref _measuredAtMs, nowMs);
-        var needed = member.V3.Revisions.ReadSize().Bytes + bytes;
-        Volatile.Write(ref _bytes, needed);
-        return needed < member.V3.QuotaBytes;
+        throw Refusals.Of(KeyError.NoSpace);
     }
+
+    /// <summary>A transaction costs as much as its larger branch. Unlike in etcd, nested transactions and kept values count.</summary>
+    private long CostOf(KeyRequest request) => request switch
+    {
+        PutRequest put => PutOverheadBytes + put.Key.Length + (put.KeepsValue ? ValueLengthOf(put.Key) : put.Value.Length),
+        TxnRequest txn => Math.Max(CostOf(txn.Success), CostOf(txn.Failure)),
+        _ => 0,
+    };
+
+    private long CostOf(ImmutableArray<KeyRequest> branch) => branch.Sum(CostOf);
+
+    private long ValueLengthOf(ReadOnlyMemory<byte> key) =>
+        member.V3.Revisions.Range(new RangeRequest(KeyRange.Of(key))) is KeyResult.Found { Keys: [var record] }
+            ? record.Fields.Value.Length
+            : 0;
 }

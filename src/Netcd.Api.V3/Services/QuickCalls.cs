@@ -68,7 +68,7 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
     private async Task PutAsync(HttpContext context, RequestDelegate others)
     {
         var body = await ReadAsync(context.Request);
-        if (!TryUnderstandPut(body, out var message, out var bytes))
+        if (!TryUnderstandPut(body, out var message))
         {
             await LeaveAsync(context, body, others);
             return;
@@ -78,7 +78,7 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         using var call = new QuickCall(context, _puts);
         try
         {
-            var put = await keys.PutAsync(message, bytes);
+            var put = await keys.PutAsync(message);
             await context.Response.StartAsync();
             await StoredAnswers.WriteAsync(context.Response.BodyWriter, headers, put);
             call.Succeed();
@@ -136,9 +136,9 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
             && request.Target is >= SortTarget.Key and <= SortTarget.Value;
     }
 
-    private bool TryUnderstandPut(in ReadOnlySequence<byte> body, out byte[] message, out int bytes)
+    private bool TryUnderstandPut(in ReadOnlySequence<byte> body, out byte[] message)
     {
-        (message, bytes) = ([], 0);
+        message = [];
         if (!TryGetMessage(body, out var sent))
         {
             return false;
@@ -148,7 +148,6 @@ internal sealed class QuickCalls(Member member, KeyCalls keys, AnswerHeaders hea
         {
             message = sent.ToArray();
             var put = KeyRequestCodec.DecodePut(message); // As the applier does: what is malformed must not get into the log.
-            bytes = put.Key.Length + put.Value.Length;
             return sent.Length <= options.MessageBytesMax && MayServe(isForLearners: false) && !put.Key.IsEmpty && !put.KeepsValue && !put.KeepsLease;
         }
         catch (WireFormatException)

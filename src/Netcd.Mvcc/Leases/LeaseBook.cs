@@ -6,8 +6,15 @@ namespace Netcd.Mvcc.Leases;
 /// <remarks>The driver thread writes, any thread reads; a lock lasts for one lease or one list of IDs.</remarks>
 public sealed class LeaseBook
 {
+    /// <summary>A lease here, in the leader's clocks and in a snapshot, with the slack of the tables.</summary>
+    private const long LeaseMemoryBytes = 400;
+
+    /// <summary>A tree node and an array header.</summary>
+    private const long KeyOverheadBytes = 96;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<long, Entry> _leases = [];
+    private long _memoryBytes;
 
     public int Count
     {
@@ -19,6 +26,9 @@ public sealed class LeaseBook
             }
         }
     }
+
+    /// <summary>An estimate of the memory of all leases and of their copies of keys.</summary>
+    internal long MemoryBytes => Volatile.Read(ref _memoryBytes);
 
     public bool TryFind(long id, [NotNullWhen(true)] out Lease? lease)
     {
@@ -54,6 +64,7 @@ public sealed class LeaseBook
         lock (_gate)
         {
             _leases.Add(lease.Id, new Entry(lease));
+            _memoryBytes += LeaseMemoryBytes;
         }
     }
 
@@ -61,7 +72,10 @@ public sealed class LeaseBook
     {
         lock (_gate)
         {
-            _leases.Remove(id);
+            if (_leases.Remove(id, out var entry))
+            {
+                _memoryBytes -= LeaseMemoryBytes + (entry.Keys?.Sum(static key => KeyOverheadBytes + key.Length) ?? 0);
+            }
         }
     }
 
@@ -87,10 +101,15 @@ public sealed class LeaseBook
         var copy = key.ToArray();
         lock (_gate)
         {
-            _leases.GetValueOrDefault(from)?.Keys?.Remove(copy);
+            if (_leases.GetValueOrDefault(from)?.Keys?.Remove(copy) == true)
+            {
+                _memoryBytes -= KeyOverheadBytes + copy.Length;
+            }
+
             if (_leases.GetValueOrDefault(to) is { } entry)
             {
                 (entry.Keys ??= new SortedSet<ReadOnlyMemory<byte>>(KeyOrder.Instance)).Add(copy);
+                _memoryBytes += KeyOverheadBytes + copy.Length;
             }
         }
     }

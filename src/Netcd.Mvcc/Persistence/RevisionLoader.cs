@@ -13,7 +13,6 @@ public sealed class RevisionLoader
 
     private readonly RevisionData _data = new();
     private Revision _last;
-    private long _compacted = -1;
 
     /// <summary>Takes one key of a bucket with its value. What is not the store's is passed over.</summary>
     /// <exception cref="StoredFormatException">It is not what etcd stores there.</exception>
@@ -32,7 +31,7 @@ public sealed class RevisionLoader
                 break;
             case StoredNames.Meta when key.SequenceEqual(StoredNames.ScheduledCompaction) || key.SequenceEqual(StoredNames.FinishedCompaction):
                 // An etcd may have been about to remove what was compacted; here that begins anew.
-                _compacted = Math.Max(_compacted, RevisionKey.Read(value, out _).Main);
+                _data.CompactedRevision = Math.Max(_data.CompactedRevision, RevisionKey.Read(value, out _).Main);
                 break;
         }
     }
@@ -40,10 +39,11 @@ public sealed class RevisionLoader
     /// <summary>The store of all that was added.</summary>
     public RevisionStore Finish()
     {
-        _data.CurrentRevision = Math.Max(Math.Max(_last.Main, _compacted), _data.CurrentRevision);
-        if (_compacted >= 0)
+        var compacted = _data.CompactedRevision;
+        _data.CurrentRevision = Math.Max(Math.Max(_last.Main, compacted), _data.CurrentRevision);
+        if (compacted >= 0)
         {
-            _data.Compact(_compacted);
+            _data.Compact(compacted);
         }
 
         return new RevisionStore(_data);

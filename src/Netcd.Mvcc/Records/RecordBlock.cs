@@ -50,7 +50,8 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
     {
         var start = _usedWords;
         record.CopyTo(_words.AsSpan(start));
-        StaleWords += record.ReplacedAt == 0 ? 0 : record.Words;
+        StaleWords += record.ReplacedAt == 0 && !record.IsDeletion ? 0 : record.Words;
+        CompactedWords += record.IsDeletion ? record.Words : 0; // Only tombstones of the compacted revision are copied.
         Finish(record.Main, record.Words);
         return start;
     }

@@ -18,8 +18,19 @@ internal sealed class RecordLog
     private RecordBlock? _last;
     private int _lastId;
     private long _stale;
+    private long _uncompactedWords;
+    private long _allocatedWords;
 
     public BlockList Blocks => Volatile.Read(ref _blocks);
+
+    /// <summary>
+    /// The bytes of all records that no compaction has discarded. Tombstones of the compacted revision stay for watches but do not
+    /// count: under NOSPACE there may be no later revision to compact.
+    /// </summary>
+    public long UncompactedBytes => Volatile.Read(ref _uncompactedWords) * sizeof(long);
+
+    /// <summary>The memory of all blocks.</summary>
+    public long AllocatedBytes => Volatile.Read(ref _allocatedWords) * sizeof(long);
 
     /// <summary>Adds the next change.</summary>
     /// <param name="previous">The address of the key's change before; 0 for none.</param>
@@ -44,6 +55,7 @@ internal sealed class RecordLog
             _last.StaleWords += words;
         }
 
+        AddUncompacted(words);
         return AddressOf(_last, _last.Append(previous, revision, isDeletion, fields, storedBytes));
     }
 
@@ -83,8 +95,18 @@ internal sealed class RecordLog
         var blocks = _blocks;
         for (var position = 0; position < blocks.Count && blocks[position].LastMain <= compacted; position++)
         {
-            blocks[position].CompactedWords = blocks[position].StaleWords;
+            var block = blocks[position];
+            AddUncompacted(block.CompactedWords - block.StaleWords);
+            block.CompactedWords = block.StaleWords;
         }
+    }
+
+    /// <summary>Takes the record that was just appended out of <see cref="UncompactedBytes"/>.</summary>
+    public void CountAsCompacted(long address)
+    {
+        var words = At(address).Words;
+        _last!.CompactedWords += words; // Set by Append.
+        AddUncompacted(-words);
     }
 
     /// <summary>
@@ -116,12 +138,28 @@ internal sealed class RecordLog
     {
         var block = new RecordBlock(++_lastId, words, firstMain) { StaleBefore = _stale };
         _table.Add(block);
+        Volatile.Write(ref _allocatedWords, _allocatedWords + words);
         return block;
     }
 
     /// <summary>Puts a block in the place of others. Those can still be found by addresses.</summary>
-    public void Replace(int position, int count, RecordBlock? replacement) =>
-        Volatile.Write(ref _blocks, _blocks.Replace(position, count, replacement));
+    public void Replace(int position, int count, RecordBlock? replacement)
+    {
+        var change = replacement is null ? 0L : replacement.UsedWords - replacement.CompactedWords;
+        for (var old = position; old < position + count; old++)
+        {
+            change -= _blocks[old].UsedWords - _blocks[old].CompactedWords;
+        }
 
-    public void Remove(RecordBlock block) => _table.Remove(block);
+        AddUncompacted(change);
+        Volatile.Write(ref _blocks, _blocks.Replace(position, count, replacement));
+    }
+
+    public void Remove(RecordBlock block)
+    {
+        _table.Remove(block);
+        Volatile.Write(ref _allocatedWords, _allocatedWords - block.Words);
+    }
+
+    private void AddUncompacted(long words) => Volatile.Write(ref _uncompactedWords, _uncompactedWords + words);
 }

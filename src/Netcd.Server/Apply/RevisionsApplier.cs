@@ -4,12 +4,13 @@ using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
 using Netcd.Server.Stats;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Apply;
 
 /// <summary>Carries out the requests of the v3 API on its keys. Driver thread only.</summary>
 internal sealed class RevisionsApplier(
-    AppliedState state, LeaseClocks leases, KeyCounts counts, TimeProvider time, TimeSpan electionTimeout)
+    AppliedState state, LeaseClocks leases, KeyCounts counts, StorageQuota quota, TimeProvider time, TimeSpan electionTimeout)
 {
     private readonly CommandApplier _commands = new(state.Revisions, LeaseTtlSecondsMin(electionTimeout));
 
@@ -20,6 +21,11 @@ internal sealed class RevisionsApplier(
 
     public ProposalResult Apply(LogCommand command)
     {
+        while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())
+        {
+            // A replay or a catch-up applies many entries in one iteration, and would outrun the sweep.
+        }
+
         var leased = command is LogCommand.Revocation ended ? state.Revisions.Leases.KeysOf(ended.Lease).Count : 0;
         var beganAt = time.GetTimestamp();
         var result = _commands.Apply(command);

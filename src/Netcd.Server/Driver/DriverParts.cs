@@ -51,7 +51,7 @@ internal sealed class DriverParts
             new TickWatch(options, shared.Dialect, peers, shared.Time, logger),
             shared.Clock);
         shared.Receiver.Connect(Driver, new IncomingSnapshots(
-            directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.ServesV3, logger));
+            directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.ServesV3, options.Memory, logger));
     }
 
     public MemberDriver Driver { get; }
@@ -82,6 +82,7 @@ internal sealed class DriverParts
             isSteady: () => shared.Dialect == Dialect.Etcd23 && !shared.Membership.IsAlone),
         v3.LeaseExpiry,
         v3.AutoCompaction,
+        v3.Quota,
         new LearnerWatch(
             shared.Id, shared.Options.ElectionTicks, shared.Membership, changes, shared.Peers, shared.Inquiry, shared.Logger,
             shared.Life.Ending),

@@ -5,6 +5,7 @@ using Netcd.Server.Compaction;
 using Netcd.Server.Leases;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Driver;
 
@@ -16,6 +17,7 @@ namespace Netcd.Server.Driver;
 /// <param name="expiry">Says which keys of the v2 API are due.</param>
 /// <param name="leases">Ends leases of the v3 API; null at a member that does not serve it.</param>
 /// <param name="compaction">Gives up its old revisions; null likewise.</param>
+/// <param name="quota">Raises the alarm when memory runs short, at followers too.</param>
 /// <param name="learners">Sees when they have caught up.</param>
 /// <param name="time">The time that the leader tells, which followers take over.</param>
 /// <param name="clock">By which keys expire.</param>
@@ -24,6 +26,7 @@ internal sealed class LeaderDuties(
     ExpirySweep expiry,
     LeaseExpiry? leases,
     AutoCompaction? compaction,
+    StorageQuota quota,
     LearnerWatch learners,
     LeaderTime time,
     TimeProvider clock)
@@ -49,6 +52,7 @@ internal sealed class LeaderDuties(
     public void Tick()
     {
         time.Tick();
+        quota.Tick();
         learners.Observe(node);
     }
 

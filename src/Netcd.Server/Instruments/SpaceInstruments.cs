@@ -20,21 +20,15 @@ internal static class SpaceInstruments
         Func<long?> readSize = member.V3.IsServed ? () => member.V3.Revisions.ReadSize().Bytes : () => SpaceOf(dataPath)?.Used;
         AddGauge("etcd_debugging_mvcc_db_total_size_in_bytes", Allocated, readSize);
         AddGauge("etcd_mvcc_db_total_size_in_bytes", Allocated, readSize);
-        AddGauge(
-            "etcd_mvcc_db_total_size_in_use_in_bytes",
-            "Total size of the underlying database logically in use in bytes.",
-            member.V3.IsServed ? () => member.V3.Revisions.ReadSize().BytesInUse : readSize);
+        AddGauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", readSize);
         AddGauge(
             "etcd_server_quota_backend_bytes",
             "Current backend storage quota size in bytes.",
-            member.V3.IsServed ? () => QuotaOf(member) : () => SpaceOf(dataPath) is { } space ? space.Used + space.Free : null);
+            member.V3.IsServed ? () => member.V3.Quota.Bytes : () => SpaceOf(dataPath) is { } space ? space.Used + space.Free : null);
 
         void AddGauge(string name, string help, Func<long?> read) => meter.CreateObservableGauge(
             name, () => read() is { } bytes ? [new(bytes)] : Array.Empty<Measurement<long>>(), unit: "By", help);
     }
-
-    /// <summary>As etcd a negative one where there is none: what divides by it is never too much then.</summary>
-    private static long QuotaOf(Member member) => member.V3.QuotaBytes > 0 ? member.V3.QuotaBytes : -1;
 
     /// <summary>What the files in a directory take, and what else would fit onto its device; null if that cannot be read.</summary>
     private static (long Used, long Free)? SpaceOf(string directory)

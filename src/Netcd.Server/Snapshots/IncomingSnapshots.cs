@@ -8,6 +8,7 @@ using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Store.Persistence;
 
 namespace Netcd.Server.Snapshots;
@@ -20,6 +21,7 @@ internal sealed class IncomingSnapshots(
     Task driverEnded,
     IMemberThreads threads,
     bool servesV3,
+    MemoryBudget memory,
     ILogger logger)
 {
     private const int BufferBytes = 64 * 1024;
@@ -37,17 +39,17 @@ internal sealed class IncomingSnapshots(
         ReceivedSnapshot received;
         try
         {
-            await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
+            var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
             var message = readMessage();
             var place = message.Snapshot ?? throw new IOException("the message has no snapshot");
             Log.ReceivesSnapshot(logger, place.Id.Index, message.From);
             file.Finish(place);
             if (backend is not null)
             {
-                await CopyAsync(readBackend, backend.Data);
+                bytes += await CopyAsync(readBackend, backend.Data);
             }
 
-            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, place.Id.Index));
+            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, place.Id.Index, bytes));
         }
         catch
         {
@@ -59,22 +61,24 @@ internal sealed class IncomingSnapshots(
         await HandOverAsync(received);
     }
 
-    private static async Task CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to)
+    private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to)
     {
+        var total = 0L;
         while (true)
         {
             var count = await readAsync(to.GetMemory(BufferBytes));
             await Task.Yield(); // Off the socket's thread: what follows waits for the disk, and others' heartbeats come there.
             if (count == 0)
             {
-                return;
+                return total;
             }
 
             to.Advance(count);
+            total += count;
         }
     }
 
-    private static AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, ulong snapshotIndex)
+    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, ulong snapshotIndex, long bytes)
     {
         try
         {
@@ -87,6 +91,10 @@ internal sealed class IncomingSnapshots(
 
             backend?.TakeOver(ClusterViewReader.Read(state.Keys).ToBackend());
             return state;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new IOException(memory.DescribeShortage(bytes));
         }
         catch (StoreFormatException malformed)
         {

@@ -49,7 +49,8 @@ internal sealed class SnapshotTaker(
     /// </summary>
     public bool TryLeaveOut()
     {
-        if (_leftOut >= Math.Min(_lastRevisionBytes, state.Revisions.ReadSize().Bytes) / options.LogBytesMax)
+        var storeBytes = Math.Min(_lastRevisionBytes, state.Revisions.ReadSize().Bytes) - Mvcc.StoreSize.EmptyBytes;
+        if (_leftOut >= Math.Min(storeBytes, options.Memory.ReplayBytesMax) / options.LogBytesMax)
         {
             return false;
         }

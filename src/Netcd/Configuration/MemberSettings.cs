@@ -52,7 +52,7 @@ internal static class MemberSettings
         },
         AllowV3Keys = settings.AllowV3Keys,
         ServesV3 = settings.V3 is not null,
-        QuotaBytes = settings.V3?.QuotaBytes ?? V3Flags.QuotaBytesDefault,
+        QuotaBytes = settings.V3?.QuotaBytes ?? 0,
         CompactionRule = settings.V3?.CompactionRule ?? CompactionRule.KeepAll,
         WatchHistory = settings.WatchHistory,
         Seed = (ulong)Random.Shared.NextInt64(),

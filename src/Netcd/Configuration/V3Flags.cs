@@ -8,8 +8,6 @@ namespace Netcd.Configuration;
 /// <summary>The flags of the v3 API. etcd's flags are looked at only while the API is on.</summary>
 internal static class V3Flags
 {
-    public const long QuotaBytesDefault = 2L * 1024 * 1024 * 1024;
-
     public static readonly Flag<bool> Enable = new(
         "enable-v3", "true", FlagReaders.Boolean,
         "Serve etcd's v3 API beside the v2 API: gRPC and JSON on the client port. Once it has keys, all members need it.");
@@ -18,7 +16,7 @@ internal static class V3Flags
         "enable-grpc-gateway", "true", FlagReaders.Boolean, "Serve the v3 API as JSON, too, below /v3/ and /v3beta/.");
 
     public static readonly Flag<string> Quota = Text(
-        "quota-backend-bytes", "0", "How much room the keys of the v3 API may take, 0 for 2 GiB, negative for any.");
+        "quota-backend-bytes", "0", "How much room the keys of the v3 API may take, 0 for 2 GiB or what fits into memory, negative for any.");
 
     public static readonly Flag<string> CompactionMode = Text(
         "auto-compaction-mode", "periodic", "Whether the next flag is a time (periodic) or a number of revisions (revision).");
@@ -124,12 +122,12 @@ internal static class V3Flags
         }
     }
 
-    /// <summary>How many bytes the keys may take; 0 for any number, null if the value is invalid.</summary>
+    /// <summary>The quota in bytes: 0 for the default, -1 for none, null if the value is invalid.</summary>
     public static long? QuotaOf(FlagValues flags) =>
         // Tools that make such files write large numbers as 8.589934592e+09.
         decimal.TryParse(flags.Get(Quota), NumberStyles.Float, CultureInfo.InvariantCulture, out var bytes) && bytes == decimal.Truncate(bytes)
             && bytes <= long.MaxValue
-                ? bytes == 0 ? QuotaBytesDefault : bytes < 0 ? 0 : (long)bytes
+                ? (long)Math.Max(bytes, -1)
                 : null;
 
     /// <summary>The rule for automatic compaction; null if the value is invalid.</summary>

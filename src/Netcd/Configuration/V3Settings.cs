@@ -7,7 +7,7 @@ namespace Netcd.Configuration;
 /// <summary>How the v3 API is served. Immutable.</summary>
 /// <param name="Options">Its limits.</param>
 /// <param name="HasGateway">Whether it is there as JSON, too.</param>
-/// <param name="QuotaBytes">How much room the keys may take; 0: any.</param>
+/// <param name="QuotaBytes">The quota: 0 for the default, negative for none.</param>
 /// <param name="CompactionRule">Which old revisions are given up.</param>
 internal sealed record V3Settings(V3Options Options, bool HasGateway, long QuotaBytes, CompactionRule CompactionRule)
 {
@@ -40,7 +40,7 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
                 ProgressInterval = V3Flags.TimeOf(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? usual.ProgressInterval,
             },
             flags.Get(V3Flags.Gateway),
-            V3Flags.QuotaOf(flags) ?? V3Flags.QuotaBytesDefault,
+            V3Flags.QuotaOf(flags) ?? 0,
             V3Flags.CompactionOf(flags) ?? CompactionRule.KeepAll);
     }
 }

@@ -14,34 +14,19 @@ namespace Netcd.Simulation.Calls;
 /// <summary>Calls of the v3 API in states of a cluster that real processes reach only by chance, or after a long wait.</summary>
 public sealed class ClusterCallTests : IAsyncLifetime
 {
-    private const int QuotaBytes = 100_000;
-
     private RunningCluster _cluster = null!; // Founded before each test.
     private Member _leader = null!;
     private Member[] _followers = [];
 
     public async Task InitializeAsync()
     {
-        _cluster = await RunningCluster.FoundAsync(static options => options with { ServesV3 = true, QuotaBytes = QuotaBytes }, "a", "b", "c");
+        _cluster = await RunningCluster.FoundAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
         _leader = await _cluster.LeaderAsync();
         _followers = [.. _cluster.Members.Where(member => member != _leader)];
     }
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    /// <summary>Such as transactions whose comparison fails.</summary>
-    [Fact]
-    public async Task Requests_that_write_nothing_use_up_no_quota()
-    {
-        var quota = new Quota(_leader, new V3Options());
-        for (var i = 0; i < 10; i++)
-        {
-            Assert.Equal("OK", await AnswerAsync(quota.RequireAsync(QuotaBytes / 2, CancellationToken.None).AsTask()));
-        }
-
-        Assert.Empty(_leader.V3.AlarmNames);
-    }
 
     [Fact]
     public async Task Only_the_leader_hands_over()

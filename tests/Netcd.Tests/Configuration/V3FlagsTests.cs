@@ -30,10 +30,10 @@ public sealed class V3FlagsTests
         Assert.Equal(hasGateway, Settings(flags)?.HasGateway);
 
     [Theory]
-    [InlineData("", 2_147_483_648)]
+    [InlineData("", 0)]
     [InlineData("--quota-backend-bytes=8589934592", 8_589_934_592)]
     [InlineData("--quota-backend-bytes=8.589934592e+09", 8_589_934_592)] // As some tools write it.
-    [InlineData("--quota-backend-bytes=-1", 0)]
+    [InlineData("--quota-backend-bytes=-5", -1)]
     public void The_quota_is_that_of_etcd(string flags, long bytes) =>
         Assert.Equal(bytes, Settings(flags)?.QuotaBytes);
 

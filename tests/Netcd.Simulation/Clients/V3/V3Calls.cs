@@ -20,7 +20,7 @@ internal sealed class V3Calls
     public V3Calls(Member member)
     {
         (_member, _headers) = (member, new AnswerHeaders(member));
-        var quota = new Quota(member, Options);
+        var quota = new Quota(member);
         Keys = new KeyCalls(member, _headers, quota, Options);
         Leases = new LeaseCalls(member, _headers, Keys, quota);
     }

@@ -1,0 +1,141 @@
+using System.Buffers;
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Raft.Wire;
+using Netcd.Server.Proposals;
+using Netcd.Server.Stats;
+
+namespace Netcd.Server.Storage;
+
+/// <summary>Keeps the v3 store within its quota and within memory, and raises the NOSPACE alarm. Thread-safe.</summary>
+public sealed class StorageQuota
+{
+    /// <summary>etcd's default.</summary>
+    public const long DefaultBytes = 2048 * MemoryBudget.MiB;
+
+    private readonly MemberId _self;
+    private readonly RevisionReader _store;
+    private readonly KeyCounts _counts;
+    private readonly Proposer _proposals;
+    private readonly MemoryBudget _memory;
+    private readonly ILogger _logger;
+    private readonly long _configuredBytes;
+    private readonly Lock _gate = new();
+    private Task _raising = Task.CompletedTask;
+    private long _reservedBytes;
+    private long _writesSeen;
+
+    internal StorageQuota(MemberId self, MemberOptions options, RevisionReader store, KeyCounts counts, Proposer proposals, ILogger logger)
+    {
+        (_self, _store, _counts, _proposals, _logger) = (self, store, counts, proposals, logger);
+        (_configuredBytes, _memory) = (options.QuotaBytes, options.Memory);
+    }
+
+    /// <summary>The quota in effect; negative if there is none.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
+    public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
+
+    /// <summary>Whether the store holds more memory than its share.</summary>
+    internal bool IsMemoryShort => _store.ReadSize().MemoryBytes >= _memory.StoreBytesMax;
+
+    private long Writes => _counts.Puts + _counts.GrantedLeases;
+
+    /// <summary>Whether a write fits, apart from others in flight.</summary>
+    public bool Fits(long bytes)
+    {
+        var size = _store.ReadSize();
+        return (Bytes < 0 || size.Bytes + bytes < Bytes) && size.MemoryBytes + bytes < _memory.StoreBytesMax;
+    }
+
+    /// <summary>Reserves space if the write fits together with all others in flight.</summary>
+    public SpaceReservation? TryReserve(long bytes)
+    {
+        if (Fits(Interlocked.Add(ref _reservedBytes, bytes)))
+        {
+            return new SpaceReservation(this, bytes);
+        }
+
+        Release(bytes);
+        return null;
+    }
+
+    /// <summary>Proposes the alarm. Concurrent callers share one proposal.</summary>
+    /// <param name="bytes">The size of the write that does not fit, for the log.</param>
+    public Task RaiseAlarmAsync(long bytes)
+    {
+        lock (_gate)
+        {
+            return _raising.IsCompleted ? _raising = ProposeAlarmAsync(bytes) : _raising;
+        }
+    }
+
+    internal void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
+
+    /// <summary>Chooses the quota, once the log has been replayed.</summary>
+    internal void Start()
+    {
+        _writesSeen = Writes;
+        var size = _store.ReadSize();
+        Bytes = _configuredBytes != 0 ? Math.Max(_configuredBytes, -1)
+            : size.Bytes <= _memory.QuotaBytesMax ? Math.Min(_memory.QuotaBytesMax, DefaultBytes)
+            : Math.Min(IsAlarmActive ? size.Bytes : size.Bytes / 4 * 5, DefaultBytes);
+        if (_configuredBytes == 0 && Bytes < DefaultBytes)
+        {
+            var need = _memory.DescribeNeed(DefaultBytes);
+            StorageLog.QuotaLowered(_logger, Bytes / MemoryBudget.MiB, need);
+        }
+
+        if (size.Bytes > _memory.QuotaBytesMax || size.MemoryBytes >= _memory.StoreBytesMax)
+        {
+            StorageLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), DescribeNeed(size));
+        }
+        else if (Bytes > _memory.QuotaBytesMax)
+        {
+            StorageLog.QuotaExceedsMemory(_logger, MemoryBudget.ToMiB(Bytes), _memory.DescribeNeed(Bytes));
+        }
+    }
+
+    /// <summary>Raises the alarm when writes that other members admitted fill this member's memory. Driver thread.</summary>
+    internal void Tick()
+    {
+        var hasGrown = _writesSeen != Writes;
+        _writesSeen = Writes;
+        if (hasGrown && !IsAlarmActive && IsMemoryShort)
+        {
+            _ = RaiseAlarmAsync(bytes: 0);
+        }
+    }
+
+    private string DescribeNeed(StoreSize size) => _memory.DescribeNeed(Math.Max(size.Bytes, size.MemoryBytes / 2));
+
+    private async Task ProposeAlarmAsync(long bytes)
+    {
+        var size = _store.ReadSize();
+        if (Bytes > 0 && size.Bytes + bytes >= Bytes)
+        {
+            StorageLog.QuotaReached(_logger, size.Bytes, bytes, Bytes);
+        }
+        else
+        {
+            StorageLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
+        }
+
+        await _proposals.ProposeRequestAsync(RequestField.Alarm, EncodeAlarm(), int.MaxValue, CancellationToken.None);
+    }
+
+    /// <summary>Encodes an <c>AlarmRequest</c>.</summary>
+    private ReadOnlyMemory<byte> EncodeAlarm()
+    {
+        var request = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(request);
+        writer.Varint(field: 1, (ulong)AlarmAction.Raise);
+        writer.Varint(field: 2, _self.Value);
+        writer.Varint(field: 3, (ulong)AlarmKind.NoSpace);
+        return request.WrittenMemory;
+    }
+}

@@ -145,7 +145,7 @@ public sealed class DataDirectory : IDisposable
         _fileSystem.SyncDirectory(_layout.Wal);
         if (Dialect == Dialect.Etcd34)
         {
-            PrepareBackend(snapshotId.Index);
+            PrepareBackend(snapshot, contents);
         }
 
         _segments.Release(snapshotId.Index);
@@ -258,12 +258,21 @@ public sealed class DataDirectory : IDisposable
         return bytes;
     }
 
-    /// <summary>Puts v3 keys of another directory into a new one.</summary>
-    /// <param name="index">The index in the log of the last entry that they have, at or behind the snapshot.</param>
-    /// <param name="cluster">As it is in the snapshot.</param>
+    /// <summary>Rewrites the backend without taking a snapshot. Any thread; durable on return.</summary>
+    /// <param name="index">The index of the last entry that the data includes. It must be durably committed in the log.</param>
+    /// <param name="cluster">The cluster at that index.</param>
     /// <param name="revisions">The buckets of the v3 API.</param>
-    public void SaveRevisions(ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions) =>
+    public void SaveRevisions(ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
+    {
         _backend.WriteCheckpoint(index, cluster, revisions);
+        RememberV3Data();
+    }
+
+    /// <summary>The index of the last entry that the backend includes. Any thread.</summary>
+    public ulong ReadBackendIndex() => _backend.ReadConsistentIndex();
+
+    /// <summary>Records in the backend that it has every applied v3 write. Only when nothing more is applied. Any thread.</summary>
+    public void MarkBackendCurrent() => _backend.SetCurrent(isCurrent: true);
 
     /// <summary>On the log's thread, after a snapshot is saved: gives up the segments that it replaces.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
@@ -337,9 +346,16 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
-    private void PrepareBackend(ulong snapshotIndex)
+    private void PrepareBackend(SnapshotFile? snapshot, WalContents contents)
     {
+        var snapshotIndex = snapshot?.Metadata.Id.Index ?? 0;
         _backend.Prepare();
+        if (_inspection.IsUnstartedRestore(snapshot, contents) && _backend.IsLaggingCopy())
+        {
+            Log.RestoredFromLaggingBackend(_logger, _backend.FilePath);
+        }
+
+        CheckBackendIsNotAhead(snapshotIndex, lastIndex: snapshotIndex + (ulong)contents.Entries.Count);
         if (_backend.ReadConsistentIndex() < snapshotIndex)
         {
             _backend.Adopt(snapshotIndex);
@@ -358,6 +374,27 @@ public sealed class DataDirectory : IDisposable
 
         _backend.RaiseConsistentIndex(snapshotIndex);
         RememberV3Data();
+        if (_options.ServesV3)
+        {
+            _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
+        }
+    }
+
+    private void CheckBackendIsNotAhead(ulong snapshotIndex, ulong lastIndex)
+    {
+        var index = _backend.ReadConsistentIndex();
+        if (index <= lastIndex || !_options.ServesV3)
+        {
+            return;
+        }
+
+        if (_hadV3Data.IsSet || _backend.HasV3Data() || _backend.IsCheckpoint())
+        {
+            throw DataDirectoryException.BackendAheadOfLog(_backend.FilePath, index, lastIndex);
+        }
+
+        // Only the index is ahead. A crash while adopting a snapshot without v3 data leaves that, and so do etcd's backups.
+        _backend.Rewind(snapshotIndex);
     }
 
     private void RememberV3Data()

@@ -134,7 +134,10 @@ internal sealed class DirectoryInspection(
         Log.V3KeysKept(logger, backend.FilePath);
     }
 
-    /// <summary>A server that was started would have gone on to a second term, and have written something behind the snapshot.</summary>
+    /// <summary>Whether the log is as a restore leaves it. A server would have begun a second term and appended entries.</summary>
+    public bool IsUnstartedRestore(SnapshotFile? snapshot, WalContents contents) =>
+        contents.Entries.Count == 0 && contents.State.Term == 1 && snapshot?.Metadata.Id.Index == backend.ReadConsistentIndex();
+
     private bool FindRestoredCheckpoint()
     {
         if (!backend.WasCheckpoint())
@@ -144,7 +147,7 @@ internal sealed class DirectoryInspection(
 
         var reader = new RecoveryReader(fileSystem, layout.Snapshots, segments.Held, NullLogger.Instance) { RenamesBroken = false };
         var (snapshot, contents) = reader.Read();
-        return contents.Entries.Count == 0 && contents.State.Term == 1 && snapshot?.Metadata.Id.Index == backend.ReadConsistentIndex();
+        return IsUnstartedRestore(snapshot, contents);
     }
 
     /// <summary>Only etcd 3.4 pads frames, so a backend that is missing there was lost.</summary>

@@ -87,4 +87,10 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1020, Level = LogLevel.Information, Message = "Adopted the snapshot {Snapshot} of a leader.")]
     public static partial void AdoptedSnapshot(ILogger logger, EntryId snapshot);
+
+    [LoggerMessage(EventId = 1022, Level = LogLevel.Warning,
+        Message = "{File} was restored from a copy of member/snap/db of a netcd that was running or had crashed. That file lags behind " +
+            "the log, so the newest v3 writes may be missing here. To get them, stop this member and run \"netcdctl restore " +
+            "--data-dir OLD --output-dir NEW\" on the old member's whole data directory.")]
+    public static partial void RestoredFromLaggingBackend(ILogger logger, string file);
 }

@@ -16,4 +16,8 @@ public sealed record Recovery(
     SnapshotMetadata? Snapshot,
     Func<IEnumerable<ReadOnlyMemory<byte>>>? OpenSnapshotData,
     HardState State,
-    IReadOnlyList<Entry> Entries);
+    IReadOnlyList<Entry> Entries)
+{
+    /// <summary>The index of the last entry, or of the snapshot if no entry follows it.</summary>
+    public ulong LastIndex => (Snapshot?.Id.Index ?? 0) + (ulong)Entries.Count;
+}

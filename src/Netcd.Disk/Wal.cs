@@ -103,6 +103,9 @@ public sealed class Wal : IDisposable
         Sync();
     }
 
+    /// <summary>Makes the last saved commit index durable.</summary>
+    public void SyncCommitIndex() => SaveSynced(_state);
+
     /// <summary>Marks that the log up to here is, or is about to be, in a snapshot.</summary>
     /// <param name="id">The place.</param>
     /// <param name="isApplied">

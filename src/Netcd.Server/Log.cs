@@ -111,6 +111,11 @@ internal static partial class Log
             + "free space on the disk of the data directory")]
     public static partial void SnapshotFailed(ILogger logger, ulong index, string reason);
 
+    [LoggerMessage(EventId = 3200, Level = LogLevel.Warning,
+        Message = "could not update {File}: {Reason} The log has all writes, but a copy of that file alone does not; "
+            + "check the disk of the data directory")]
+    public static partial void CheckpointFailed(ILogger logger, string file, string reason);
+
     [LoggerMessage(EventId = 3023, Level = LogLevel.Information, Message = "compacted raft log at {Index}")]
     public static partial void Compacted(ILogger logger, ulong index);
 

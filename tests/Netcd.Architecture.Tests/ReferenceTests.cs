@@ -22,10 +22,7 @@ public sealed class ReferenceTests
         ["Netcd.Disk"] = ["Netcd.Raft"],
         ["Netcd.Transport"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
 
-        // Level 2: the tools for a cluster from outside, and for data directories without a server.
-        ["Netcd.Ctl"] = ["Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk"],
-
-        // One member, without HTTP.
+        // Level 2: one member, without HTTP.
         ["Netcd.Server"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport"],
 
         // The console, in front of whatever API.
@@ -35,7 +32,10 @@ public sealed class ReferenceTests
         ["Netcd.Api"] =
             ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server"],
 
-        // The v3 API, beside it.
+        // The tools for a cluster from outside, and for data directories, whose log they replay with the server's applier.
+        ["Netcd.Ctl"] = ["Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk", "Netcd.Server"],
+
+        // The v3 API.
         ["Netcd.Api.V3"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
 
         // Level 4: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.

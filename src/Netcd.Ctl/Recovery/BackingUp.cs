@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
@@ -6,7 +5,8 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Reading;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
+using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
 
 namespace Netcd.Ctl.Recovery;
 
@@ -23,7 +23,7 @@ internal static class BackingUp
             await CopyAsync(call).ConfigureAwait(false);
             return ExitCode.Done;
         }
-        catch (Exception problem) when (problem is IOException or WireFormatException)
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
             throw new CommandException(ExitCode.BadArguments, LogLine(problem.Message));
         }
@@ -54,37 +54,39 @@ internal static class BackingUp
         var (stored, found) = source.ReadWithRevisions();
         using var revisions = found;
         var content = stored.Content;
-        var v3Start = revisions is null || dialect == Dialect.Etcd23 ? null : V3Keys.FindStart(content, revisions);
+        var v3Start = revisions is null || dialect == Dialect.Etcd23 ? null : V3Entries.FindStart(content, revisions);
         using var backend = withV3 && v3Start is null ? await HoldAsync(call, source.Backend).ConfigureAwait(false) : null;
         if (backend is not null)
         {
-            (v3Start, content) = (0, source.Read().Content); // Once more, for the backend must not be ahead of the log.
+            (v3Start, content) = (backend.Index ?? 0, source.Read().Content); // Again: the log must not end before the backend.
         }
         else if (v3Start is null && (revisions is null ? File.Exists(source.Backend) : revisions.Buckets.Count > 0))
         {
             Tell($"ignoring v3 keys in {Shown(source.Backend)}");
         }
 
-        var log = new KeptLog(content, content.Snapshot?.Id ?? EntryId.Zero, v3Start, dialect, Tell);
-        var member = new NewMember(new WalMetadata(new MemberId(NewMember.NewId()), new ClusterId(NewMember.NewId())), log)
+        var copy = new DataCopy(content, founders: [], dialect, v3Start) { V3Buckets = v3Start is null ? [] : revisions?.Buckets ?? [] };
+        foreach (var omission in content.Entries.Select(entry => DescribeOmission(entry, withV3: v3Start is not null)).OfType<string>())
         {
-            Snapshot = content.Snapshot,
-            Revisions = v3Start is null ? null : revisions,
-            WriteStore = output => Copy(content, dialect, output),
-        };
-        member.WriteTo(to, call.Console);
-        backend?.CopyTo(target.Backend, log.IndexOf);
+            Tell(omission);
+        }
+
+        copy.WriteTo(to, new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId())), call.Console);
+        if (backend is { Index: not null }) // Without an index, all its data is in the copied entries.
+        {
+            backend.CopyTo(target.Backend, copy.SnapshotIndex);
+        }
 
         void Tell(string reason) => call.Console.Errors.WriteLine(LogLine(reason));
     }
 
-    private static void Copy(Disk.Recovery content, Dialect dialect, IBufferWriter<byte> output)
-    {
-        foreach (var chunk in OldVersion.PutInto(content.OpenSnapshotData?.Invoke() ?? [], dialect))
-        {
-            output.Write(chunk.Span);
-        }
-    }
+    /// <summary>etcdctl's line for an entry whose effect is not in the backup; null for all others.</summary>
+    private static string? DescribeOmission(Entry entry, bool withV3) =>
+        entry.Type == EntryType.ConfChange ? "ignoring EntryConfChange raft entry"
+        : V3Entries.IsV3(entry) ? withV3 ? null : "ignoring v3 raft entry"
+        : KeyCommandCodec.Decode(entry.Data.Span) is { Method: KeyMethod.Put } put && ClusterKeys.TryParseAttributes(put.Path, out _)
+            ? $"ignoring member attribute update on {put.Path}"
+        : null;
 
     private static DataDirectoryOptions Options(Invocation call, string directory, string wal) => new()
     {

@@ -1,9 +1,8 @@
-using System.Buffers;
 using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk.Backend;
-using Netcd.GoText;
 using Netcd.Raft;
+using Netcd.Server.Membership;
 using Netcd.Store;
 
 namespace Netcd.Ctl.Recovery;
@@ -11,11 +10,7 @@ namespace Netcd.Ctl.Recovery;
 /// <summary>A member of a restored cluster.</summary>
 internal sealed record Founder(string Name, IReadOnlyList<string> PeerUrls)
 {
-    private static readonly KeyPath Members = KeySpaces.Cluster.Append("members"u8);
-    private static readonly KeyPath RemovedMembers = KeySpaces.Cluster.Append("removed_members"u8);
-    private static readonly KeyPath Version = KeySpaces.Cluster.Append("version"u8);
-
-    public MemberId Id { get; } = new(NewMember.NewId());
+    public MemberId Id { get; } = new(DataCopy.NewId());
 
     /// <summary>Reads <c>--initial-cluster</c>; a member with several URLs stands there several times.</summary>
     /// <exception cref="CommandException">It describes no cluster.</exception>
@@ -51,42 +46,36 @@ internal sealed record Founder(string Name, IReadOnlyList<string> PeerUrls)
     /// <summary>Puts these members where the store has those of its cluster.</summary>
     public static void Replace(KeyStore store, IReadOnlyList<Founder> founders)
     {
-        foreach (var old in new[] { Members, RemovedMembers })
+        foreach (var old in new[] { ClusterKeys.Members, ClusterKeys.RemovedMembers })
         {
             store.Delete(old, directory: true, recursive: true, nowNs: 0);
         }
 
         foreach (var founder in founders)
         {
-            var place = Members.Append(Encoding.ASCII.GetBytes(founder.Id.ToString()));
-            Create(place.Append("raftAttributes"u8), $"{{{founder.PeerUrlsJson}}}");
-            Create(place.Append("attributes"u8), $"{{{founder.NameJson}}}");
+            Create(ClusterKeys.RaftAttributes(founder.Id), MemberJson.WriteRaftAttributes(founder.Record));
+            Create(ClusterKeys.Attributes(founder.Id), MemberJson.WriteAttributes(founder.Name, clientUrls: []));
         }
 
-        void Create(KeyPath path, string json) =>
-            store.Create(path, directory: false, Encoding.UTF8.GetBytes(json), inOrder: false, Expiration.None, nowNs: 0);
+        void Create(KeyPath path, byte[] json) => store.Create(path, directory: false, json, inOrder: false, Expiration.None, nowNs: 0);
+    }
+
+    /// <summary>Lowers the cluster version: etcd 2.3 refuses a store whose cluster was 3.0 or later.</summary>
+    public static void DowngradeTo23(KeyStore store)
+    {
+        if (store.Peek(ClusterKeys.Version)?.Value is [>= (byte)'3', ..])
+        {
+            store.Set(ClusterKeys.Version, directory: false, "2.3.0"u8.ToArray(), Expiration.None, nowNs: 0);
+        }
     }
 
     /// <summary>The cluster as etcd 3 has it beside the store.</summary>
     public static BackendCluster ClusterOf(KeyStore store, IReadOnlyList<Founder> founders) => new(
-        founders.ToDictionary(
-            founder => founder.Id,
-            founder => Encoding.UTF8.GetBytes($"{{\"id\":{founder.Id.Value},{founder.PeerUrlsJson},{founder.NameJson}}}")),
+        founders.ToDictionary(founder => founder.Id, founder => MemberJson.WriteContext(founder.Record)),
         Removed: [],
-        store.Peek(Version)?.Value is { } version ? Encoding.UTF8.GetString(version) : null);
+        store.Peek(ClusterKeys.Version)?.Value is { } version ? Encoding.UTF8.GetString(version) : null);
 
-    private string PeerUrlsJson => $"\"peerURLs\":[{string.Join(',', PeerUrls.Select(Json))}]";
-
-    private string NameJson => $"\"name\":{Json(Name)}";
-
-    private static string Json(string text)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var json = new GoJsonWriter(output);
-        json.Text(Encoding.UTF8.GetBytes(text));
-        json.Flush();
-        return Encoding.UTF8.GetString(output.WrittenSpan);
-    }
+    private MemberRecord Record => new() { Id = Id, Name = Name, PeerUrls = [.. PeerUrls] };
 
     private static CommandException Refuse(string problem) => new(ExitCode.BadArguments, $"Error:  --initial-cluster: {problem}");
 }

@@ -11,6 +11,8 @@ internal sealed record LoggedRequest(string Method, string Path)
     private const byte FirstByteOfRequest = 1 << 3;
     private const int V3Put = 4;
     private const int V3Transaction = 6;
+    private const int V3LeaseGrant = 8;
+    private const int V3Alarm = 10;
 
     public byte[] Value { get; private init; } = [];
 
@@ -38,16 +40,21 @@ internal sealed record LoggedRequest(string Method, string Path)
         return null;
     }
 
-    /// <summary>Whether an entry writes keys of the v3 API.</summary>
+    /// <summary>Whether an entry may create a key, a lease or an alarm of the v3 API.</summary>
     /// <exception cref="WireFormatException">It holds no request at all.</exception>
-    public static bool WritesV3Keys(ReadOnlySpan<byte> data)
+    public static bool CreatesV3Data(ReadOnlySpan<byte> data)
     {
         var reader = new ProtoReader(data);
         while (reader.Next() && reader.Field != MethodOrRequest)
         {
-            if (reader.Field is V3Put or V3Transaction)
+            if (reader.Field is V3Put or V3Transaction or V3LeaseGrant)
             {
                 return true;
+            }
+
+            if (reader.Field == V3Alarm)
+            {
+                return reader.Bytes() is [1 << 3, 1, ..]; // Field 1 is the action, and 1 activates.
             }
 
             reader.Skip();

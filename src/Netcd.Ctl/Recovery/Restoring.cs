@@ -3,10 +3,6 @@ using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft;
-using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
-using Netcd.Store;
-using Netcd.Store.Persistence;
 
 namespace Netcd.Ctl.Recovery;
 
@@ -40,18 +36,18 @@ internal static class Restoring
         {
             var (content, found) = source is null ? ReadSaved(call, saved!) : Read(call, source); // One of them is given.
             using var revisions = found;
-            var v3Start = revisions is null ? null : V3Keys.FindStart(content, revisions);
+            var v3Start = revisions is null ? null : V3Entries.FindStart(content, revisions);
             if (v3Start is not null && dialect == Dialect.Etcd23)
             {
                 throw Refuse("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
             }
 
-            var cluster = new ClusterId(NewMember.NewId());
-            var member = Prepare(content, founders, cluster, dialect, v3Start) with { Revisions = v3Start is null ? null : revisions };
+            var cluster = new ClusterId(DataCopy.NewId());
+            var copy = new DataCopy(content, founders, dialect, v3Start) { V3Buckets = revisions?.Buckets ?? [] };
             isBegun = true;
             foreach (var (founder, place) in founders.Zip(places))
             {
-                (member with { Identity = new WalMetadata(founder.Id, cluster) }).WriteTo(place, call.Console);
+                copy.WriteTo(place, new WalMetadata(founder.Id, cluster), call.Console);
                 ResultPrinter.Tell(call, $"{place.Path}: member {founder.Id} of cluster {cluster}", json =>
                 {
                     json.WriteString("directory", place.Path);
@@ -73,7 +69,7 @@ internal static class Restoring
 
             return Task.FromResult(ExitCode.Done);
         }
-        catch (Exception problem) when (problem is IOException or WireFormatException or StoreFormatException)
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
             throw new CommandException(
                 ExitCode.BadArguments,
@@ -117,7 +113,7 @@ internal static class Restoring
         }
 
         var (stored, revisions) = reader.ReadWithRevisions();
-        return revisions is not null || !(reader.HasV3Keys() || V3Keys.AreWrittenIn(stored.Content, after: 0))
+        return revisions is not null || !(reader.HasV3Keys() || V3Entries.CreateData(stored.Content, after: 0))
             ? (stored.Content, revisions)
             : throw Refuse(
                 $"{source.Path} also has keys of the v3 API, which an etcd wrote and netcd takes over from version "
@@ -127,22 +123,6 @@ internal static class Restoring
 
     private static CommandException Refuse(string reason) =>
         new(ExitCode.BadArguments, $"Error:  {reason}. Nothing was changed.");
-
-    /// <summary>A snapshot with the new members in place of the old, and the log after it.</summary>
-    private static NewMember Prepare(
-        Disk.Recovery content, IReadOnlyList<Founder> founders, ClusterId cluster, Dialect dialect, ulong? v3Start)
-    {
-        var store = content.OpenSnapshotData is { } open ? KeyStore.Load(OldVersion.PutInto(open(), dialect)) : new KeyStore();
-        Founder.Replace(store, founders);
-        var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // A log can't begin with a snapshot of nothing.
-        return new NewMember(
-            new WalMetadata(founders[0].Id, cluster), new KeptLog(content, start, v3Start, dialect, _ => { }))
-        {
-            Snapshot = new SnapshotMetadata { Id = start, Voters = [.. founders.Select(founder => founder.Id).Order()] },
-            Cluster = Founder.ClusterOf(store, founders),
-            WriteStore = store.Freeze().WriteTo,
-        };
-    }
 
     private static void Explain(Invocation call, IReadOnlyList<Founder> founders, DataDirectoryOptions[] places)
     {

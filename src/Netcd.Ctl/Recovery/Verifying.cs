@@ -19,7 +19,7 @@ internal static class Verifying
     {
         var options = Source.Of(call);
         var reader = Source.ReaderOf(call, options);
-        var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var start) + CheckBackend(call, reader, start);
+        var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var log) + CheckBackend(call, reader, log);
         var result = faults == 0
             ? $"{options.Path} is whole."
             : $"{options.Path} has {(faults == 1 ? "a fault" : $"{faults} faults")}. Nothing was changed.";
@@ -69,15 +69,16 @@ internal static class Verifying
     /// <param name="call">The command, whose output takes the result.</param>
     /// <param name="reader">Reads the data directory.</param>
     /// <param name="options">The paths of the data directory.</param>
-    /// <param name="start">The snapshot that a start would begin with.</param>
-    private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out EntryId start)
+    /// <param name="log">The snapshot and entries that a start would use; null if they cannot be read.</param>
+    private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out Disk.Recovery? log)
     {
-        start = EntryId.Zero;
+        log = null;
         try
         {
             var stored = reader.Read();
             var (content, faults) = (stored.Content, 0);
-            start = content.Snapshot?.Id ?? EntryId.Zero;
+            log = content;
+            var start = content.Snapshot?.Id ?? EntryId.Zero;
             foreach (var entry in content.Entries)
             {
                 faults += CheckEntry(call, reader, entry);
@@ -124,13 +125,20 @@ internal static class Verifying
         }
     }
 
-    private static int CheckBackend(Invocation call, DirectoryReader reader, EntryId start)
+    private static int CheckBackend(Invocation call, DirectoryReader reader, Disk.Recovery? log)
     {
+        var start = log?.Snapshot?.Id ?? EntryId.Zero;
         try
         {
             if (reader.CheckBackend() is not { } index)
             {
                 return 0;
+            }
+
+            // Read the log again: a running member may have appended to it and rewritten its db meanwhile.
+            if (index > log?.LastIndex && reader.Read().Content.LastIndex is var last && index > last)
+            {
+                return Report(call, DataDirectoryException.BackendAheadOfLog(reader.Backend, index, last));
             }
 
             if (index < start.Index)

@@ -73,13 +73,13 @@ public static class BackendCheckpoint
 
     /// <summary>All buckets of a file with the v3 keys that the log gave up to an index, and a mark that says so.</summary>
     internal static IReadOnlyList<BucketSource> BucketsOf(
-        ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
+        ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions, bool isCurrent = false)
     {
         var mark = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(mark, index);
         return
         [
-            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? Marked(bucket, mark) : bucket),
+            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? Marked(bucket, mark, isCurrent) : bucket),
             .. cluster.ToBuckets().Select(BucketSource.Of),
         ];
     }
@@ -96,15 +96,16 @@ public static class BackendCheckpoint
     }
 
     /// <summary>The builder sorts this bucket.</summary>
-    private static BucketSource Marked(BucketSource meta, byte[] mark) => new(meta.Name, take =>
+    private static BucketSource Marked(BucketSource meta, byte[] mark, bool isCurrent) => new(meta.Name, take =>
     {
         meta.Read((key, value) =>
         {
-            if (!key.SequenceEqual(MarkKey))
+            if (!key.SequenceEqual(MarkKey) && !key.SequenceEqual(CurrentFlag.Key))
             {
                 take(key, value);
             }
         });
         take(MarkKey, mark);
+        take(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
     });
 }

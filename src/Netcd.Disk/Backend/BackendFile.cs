@@ -38,10 +38,43 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public bool HasV3Data()
     {
         using var file = fileSystem.Open(_path, FileUse.Read);
-        return HasV3Data(new BoltReader(file));
+        return HasV3Data(file, new BoltReader(file));
     }
 
-    public static bool HasV3Data(BoltReader reader) => BoltLayout.V3Buckets.Any(bucket => reader.HasKeys(bucket) == true);
+    public static bool HasV3Data(IFile file, BoltReader reader) =>
+        BoltLayout.V3Buckets.Any(bucket => reader.HasKeys(bucket) == true)
+
+        // When all keys are deleted and compacted, only this key still has the store's revision.
+        || (reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is { Bytes: >= sizeof(ulong) } compaction
+            && Read(file, compaction.Offset) > 1);
+
+    /// <summary>Whether the file comes from a netcd that was running or had crashed, and another program has changed it.</summary>
+    public bool IsLaggingCopy()
+    {
+        using var file = fileSystem.Open(_path, FileUse.Read);
+        var reader = new BoltReader(file);
+        return !reader.IsAsWritten && !(CurrentFlag.Read(file, reader) ?? FindMark(reader) is null);
+    }
+
+    /// <summary>Records whether the file has every v3 write of the log; durable when it returns.</summary>
+    public void SetCurrent(bool isCurrent)
+    {
+        using var raising = _raising.EnterScope();
+        using var file = fileSystem.Open(_path, FileUse.Edit);
+        CurrentFlag.Write(file, isCurrent);
+    }
+
+    /// <summary>Lowers the consistent index of a file without v3 data.</summary>
+    public void Rewind(ulong index)
+    {
+        List<BackendBucket> buckets;
+        using (var file = fileSystem.Open(_path, FileUse.Read))
+        {
+            buckets = new BoltReader(file).ReadBuckets();
+        }
+
+        Replace(BackendBuilder.Build(buckets, index));
+    }
 
     /// <summary>Whether netcd wrote the file with all v3 keys that the log gave up to its index, and nobody has changed it since.</summary>
     /// <exception cref="DataDirectoryException">It did, and the file is damaged.</exception>
@@ -101,7 +134,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     {
         if (!Exists)
         {
-            Replace(BackendBuilder.Build(buckets: [], consistentIndex: 0));
+            Replace(BackendBuilder.Build([CurrentFlag.Cleared], consistentIndex: 0));
             Log.WroteBackend(logger, _path);
             return;
         }
@@ -124,7 +157,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
             buckets = reader.ReadBuckets();
         }
 
-        Replace(BackendBuilder.Build(buckets, consistentIndex: 0));
+        Replace(BackendBuilder.Build([.. buckets, CurrentFlag.Cleared], consistentIndex: 0));
         Log.WroteBackend(logger, _path);
     }
 
@@ -226,9 +259,10 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         _isSynced = true;
     }
 
-    /// <summary>Whether <c>etcdctl backup</c> made the file, which puts nothing into it but the consistent index.</summary>
+    /// <summary>Whether a v2 backup made the file: etcd 3.4's has only the consistent index, and 3.5's adds the cluster.</summary>
     private static bool IsOfBackup(BoltReader reader) =>
-        reader.ReadBuckets() is [{ Name: BoltLayout.MetaBucket, Pairs.Count: 1 }];
+        reader.Buckets.Except(BackendCluster.Buckets).SequenceEqual([BoltLayout.MetaBucket])
+        && reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is null;
 
     private void Replace(byte[] content)
     {

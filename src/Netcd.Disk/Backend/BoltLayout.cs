@@ -29,6 +29,7 @@ internal static class BoltLayout
     public const string MetaBucket = "meta";
     public const string KeyBucket = "key";
     public const string ConsistentIndexKey = "consistent_index";
+    public const string CompactionKey = "scheduledCompactRev";
 
     /// <summary>
     /// In a file with v3 keys that netcd wrote: the consistent index once more. Other programs that write to the file

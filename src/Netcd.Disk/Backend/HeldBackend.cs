@@ -21,6 +21,9 @@ public sealed class HeldBackend : IDisposable
         _consistentIndex = reader.Find(BoltLayout.MetaBucket, BoltLayout.ConsistentIndexKey) is { Bytes: sizeof(ulong) } place ? place.Offset : null;
     }
 
+    /// <summary>The index of the last entry that the file includes; null if etcd has not written it yet.</summary>
+    public ulong? Index => _consistentIndex is null ? null : BackendFile.ReadConsistentIndex(_file);
+
     /// <summary>Null while a server has it.</summary>
     /// <exception cref="DataDirectoryException">The file is cut short or damaged.</exception>
     public static HeldBackend? TryHold(IFileSystem fileSystem, string path)
@@ -45,8 +48,8 @@ public sealed class HeldBackend : IDisposable
 
     /// <summary>Copies it without what it says of the cluster; durable on return.</summary>
     /// <param name="path">The new file.</param>
-    /// <param name="indexOf">The index in the copied log of an entry of the old one.</param>
-    public void CopyTo(string path, Func<ulong, ulong> indexOf)
+    /// <param name="newIndex">Its consistent index in the new log.</param>
+    public void CopyTo(string path, ulong newIndex)
     {
         using var copy = _fileSystem.Open(path, FileUse.CreatePrivate);
         var buffer = new byte[ChunkBytes];
@@ -64,8 +67,7 @@ public sealed class HeldBackend : IDisposable
         if (_consistentIndex is { } place)
         {
             Span<byte> index = stackalloc byte[sizeof(ulong)];
-            copy.Read(place, index);
-            BinaryPrimitives.WriteUInt64BigEndian(index, indexOf(BinaryPrimitives.ReadUInt64BigEndian(index)));
+            BinaryPrimitives.WriteUInt64BigEndian(index, newIndex);
             copy.Write(place, index);
         }
 

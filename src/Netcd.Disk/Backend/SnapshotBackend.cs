@@ -27,6 +27,11 @@ public static class SnapshotBackend
         }
     }
 
+    /// <summary>Writes the file for <c>etcdctl snapshot save</c>, which has every write up to <paramref name="index"/>.</summary>
+    public static void WriteBackup(
+        ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions, IBufferWriter<byte> output) =>
+        BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(index, cluster, revisions, isCurrent: true), index, output);
+
     /// <summary>etcd's sum of all keys and values in such a file but for the consistent index, which each member has its own of.</summary>
     public static uint Hash(BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
     {

@@ -57,9 +57,24 @@ public sealed class StoredRevisions : IDisposable
         try
         {
             PageSums.Check(file, reader);
-            return reader.IsAsWritten && BackendFile.IsCheckpoint(file, reader) && BackendFile.HasV3Data(reader) ? Read(file)
-                : reader.HasKeys(BoltLayout.KeyBucket) == true ? null
-                : new StoredRevisions(file, IndexOf(file, reader), buckets: []);
+            var hasV3Data = BackendFile.HasV3Data(file, reader);
+            if (reader.IsAsWritten && BackendFile.IsCheckpoint(file, reader) && hasV3Data)
+            {
+                return Read(file);
+            }
+
+            if (reader.HasKeys(BoltLayout.KeyBucket) == true)
+            {
+                return null;
+            }
+
+            // Leases, alarms or users without keys. Copy them now: an etcd may be writing to the file.
+            var hasUsers = reader.IsAsWritten && BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true);
+            var buckets = hasV3Data || hasUsers ? reader.ReadBuckets() : [];
+            return new StoredRevisions(
+                file,
+                IndexOf(file, reader),
+                [.. buckets.Where(bucket => !BackendCluster.Buckets.Contains(bucket.Name)).Select(BucketSource.Of)]);
         }
         catch (DataDirectoryException) when (!reader.IsAsWritten)
         {

@@ -72,6 +72,11 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             try
             {
                 var member = Read();
+                if (revisions is { Buckets.Count: > 0 } && revisions.Index > member.Content.LastIndex)
+                {
+                    throw DataDirectoryException.BackendAheadOfLog(Backend, revisions.Index, member.Content.LastIndex);
+                }
+
                 var isSame = revisions?.Index == before; // If not, the member has just taken a snapshot.
                 if (revisions is null || revisions.Index >= (member.Content.Snapshot?.Id.Index ?? 0)
                     || (isSame && revisions.Buckets.Count == 0)) // An etcd may leave out the index where all keys are of the v2 API.
@@ -134,7 +139,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             reader.ReadPairs(bucket, static (_, _) => { });
         }
 
-        return BackendFile.IsCheckpoint(file, reader) && BackendFile.HasV3Data(reader) ? BackendFile.ReadConsistentIndex(file) : null;
+        return BackendFile.IsCheckpoint(file, reader) && BackendFile.HasV3Data(file, reader)
+            ? BackendFile.ReadConsistentIndex(file)
+            : null;
     });
 
     /// <summary>Whether etcd 3's backend has keys of the v3 API.</summary>

@@ -6,7 +6,7 @@ using Netcd.Store;
 namespace Netcd.Server.Apply;
 
 /// <summary>Carries out the commands of the v2 API on its keys. Driver thread only.</summary>
-internal sealed class KeysApplier(KeyStore store, ClusterMembership membership, VersionGate versions)
+internal sealed class KeysApplier(KeyStore store, ClusterMembership membership, VersionGate? versions)
 {
     /// <param name="command">What the log says.</param>
     /// <param name="nowNs">The clock, for the remaining time shown in results; no stored state depends on it.</param>
@@ -61,7 +61,7 @@ internal sealed class KeysApplier(KeyStore store, ClusterMembership membership, 
         }
         else if (command.Path == ClusterKeys.Version)
         {
-            versions.Check(command.Value);
+            versions?.Check(command.Value); // An offline replay accepts any version.
             membership.ApplyVersion(command.Value);
         }
 

@@ -60,6 +60,11 @@ internal sealed class MemberDriver(
             _end ??= MemberEnd.Stopped;
         }
 
+        if (_end is not null)
+        {
+            snapshots.CheckpointAtStop();
+        }
+
         return _end;
     }
 
@@ -90,6 +95,11 @@ internal sealed class MemberDriver(
         if (snapshots.IsDue && !installer.IsBehind && !snapshots.TryLeaveOut())
         {
             log.TryWrite(snapshots.Take);
+        }
+
+        if (batch.Tick && !log.IsDiskFull)
+        {
+            snapshots.CheckpointIfDue(time);
         }
 
         snapshots.LimitLog();
@@ -271,6 +281,10 @@ internal sealed class MemberDriver(
         else if (command is { Method: KeyMethod.Sync })
         {
             duties.Apply(command);
+        }
+        else if (command is null && !entry.Data.IsEmpty)
+        {
+            snapshots.OnV3Entry(entry.Index);
         }
     }
 

@@ -5,7 +5,7 @@ using Netcd.Store;
 namespace Netcd.Server.Membership;
 
 /// <summary>Where the membership stands in the store, in a key space that no client can reach.</summary>
-internal static class ClusterKeys
+public static class ClusterKeys
 {
     public static readonly KeyPath Members = KeySpaces.Cluster.Append("members"u8);
     public static readonly KeyPath RemovedMembers = KeySpaces.Cluster.Append("removed_members"u8);

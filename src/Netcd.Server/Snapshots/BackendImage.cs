@@ -19,7 +19,7 @@ public sealed class BackendImage
     internal static BackendImage Of(ulong appliedIndex, AppliedState state) =>
         new(appliedIndex, ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze().Revisions);
 
-    public void Write(IBufferWriter<byte> output) => SnapshotBackend.Write(_index, _cluster, _revisions, output);
+    public void Write(IBufferWriter<byte> output) => SnapshotBackend.WriteBackup(_index, _cluster, _revisions, output);
 
     /// <summary>etcd's sum of all that is in it.</summary>
     public uint Hash() => SnapshotBackend.Hash(_cluster, _revisions);

@@ -19,6 +19,7 @@ internal sealed class SnapshotTaker(
     MemberOptions options,
     ILogger logger)
 {
+    private readonly Checkpointer _checkpointer = new(directory, state, logger);
     private EntryId _last;
     private long _lastBytes; // Of its file; 0 while that is not known.
     private long _lastRevisionBytes; // Of the v3 keys in it; 0 as well.
@@ -76,10 +77,32 @@ internal sealed class SnapshotTaker(
         };
         directory.MarkSnapshot(id);
         var frozen = state.Freeze();
+        _checkpointer.Reset();
         StartFrom(id);
         _lastRevisionBytes = state.Revisions.ReadSize().Bytes;
         var cluster = ClusterViewReader.Read(state.Keys).ToBackend();
         _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
+    }
+
+    /// <inheritdoc cref="Checkpointer.OnV3Entry"/>
+    public void OnV3Entry(ulong index) => _checkpointer.OnV3Entry(index);
+
+    /// <summary>Starts a checkpoint if one is due and nothing else is being written. Call it at each tick.</summary>
+    public void CheckpointIfDue(TimeProvider time)
+    {
+        if (options.ServesV3 && _checkpointer.IsDue(time) && _saving.IsCompleted)
+        {
+            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: false));
+        }
+    }
+
+    /// <summary>Starts the checkpoint of a clean stop. <see cref="Saving"/> completes when it is written.</summary>
+    public void CheckpointAtStop()
+    {
+        if (options.ServesV3)
+        {
+            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: true));
+        }
     }
 
     /// <summary>Keeps the log in memory within its bytes.</summary>
@@ -87,6 +110,12 @@ internal sealed class SnapshotTaker(
 
     /// <summary>Ends when no snapshot is being written.</summary>
     public Task Saving => _saving;
+
+    private async Task RunAfterAsync(Task previous, Action job)
+    {
+        await previous;
+        await options.Threads.Run(job);
+    }
 
     private void Save(SnapshotMetadata metadata, BackendCluster cluster, FrozenState frozen)
     {

@@ -57,20 +57,43 @@ public class BackendTests
         Assert.Equal(before.Select(bucket => bucket.Name), after.Select(bucket => bucket.Name));
         foreach (var (old, now) in before.Zip(after))
         {
-            Assert.Equal(old.Pairs, now.Pairs.Where(pair => !IsIndex(pair)), (left, right) =>
+            Assert.Equal(old.Pairs, now.Pairs.Where(pair => !IsIndex(pair) && !pair.Key.SequenceEqual(CurrentFlag.Key)), (left, right) =>
                 left.Key.AsSpan().SequenceEqual(right.Key) && left.Value.AsSpan().SequenceEqual(right.Value));
         }
 
         Assert.Equal(9ul, backend.ReadConsistentIndex());
     }
 
-    [Fact]
-    public void A_backend_that_etcdctl_backup_made_is_known_to_have_no_v3_keys()
+    [Theory]
+    [InlineData("etcd-3.4.23-backup.db.gz")]
+    [InlineData("etcd-3.5.30-backup.db.gz")]
+    public void A_backend_that_etcdctl_backup_made_is_known_to_have_no_v3_keys(string fixture)
     {
         var (disk, backend) = NewBackend();
-        disk.WriteAll(backend.FilePath, Unpack("etcd-3.4.23-backup.db.gz"));
+        disk.WriteAll(backend.FilePath, Unpack(fixture));
 
         Assert.False(backend.HasV3Keys(isOfMember: true));
+    }
+
+    [Fact]
+    public void The_current_flag_changes_in_place_at_every_alignment_and_keeps_the_checksums_valid()
+    {
+        for (var padding = 1; padding <= sizeof(ulong); padding++)
+        {
+            var (disk, backend) = NewBackend();
+            backend.Prepare();
+            var meta = new BackendBucket("meta", [("a"u8.ToArray(), new byte[padding])]);
+            backend.WriteCheckpoint(index: 2, BackendCluster.Empty, [BucketSource.Of(meta)]);
+            var lagging = disk.ReadAll(backend.FilePath);
+
+            backend.SetCurrent(isCurrent: true);
+
+            BackendCheckpoint.Read(disk, backend.FilePath, buckets: [], (_, _, _) => { }); // Throws if a checksum differs.
+            var changed = disk.ReadAll(backend.FilePath).Index().Where(at => at.Item != lagging[at.Index]);
+            Assert.Single(changed.Select(at => at.Index / sizeof(ulong)).Distinct());
+            backend.SetCurrent(isCurrent: false);
+            Assert.Equal(lagging, disk.ReadAll(backend.FilePath));
+        }
     }
 
     [Fact]
@@ -110,7 +133,7 @@ public class BackendTests
         Assert.Equal(PairsOf(written, "members"), PairsOf(now, "members"));
         Assert.Equal(PairsOf(written, "cluster"), PairsOf(now, "cluster"));
         Assert.Equal(("2a", "removed"), Assert.Single(PairsOf(now, "members_removed")));
-        Assert.Single(PairsOf(now, "meta"));
+        Assert.Equal(["consistent_index", "netcd_current"], PairsOf(now, "meta").Select(pair => pair.Item1));
         Assert.Equal(9ul, backend.ReadConsistentIndex());
     }
 

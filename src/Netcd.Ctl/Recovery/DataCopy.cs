@@ -1,0 +1,87 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+using Netcd.Server.Apply;
+using Netcd.Server.Startup;
+using Netcd.Store.Persistence;
+
+namespace Netcd.Ctl.Recovery;
+
+/// <summary>A member's data for a new cluster: the whole v2 store as a snapshot, and the v3 entries that its <c>db</c> lacks.</summary>
+/// <remarks>
+/// Every entry counts as committed. The old cluster may have committed and acknowledged it before this member learned of that.
+/// </remarks>
+internal sealed class DataCopy
+{
+    private const int EntriesPerSave = 1000;
+
+    private readonly SnapshotMetadata _snapshot;
+    private readonly StoreSnapshot _v2Store;
+    private readonly BackendCluster _cluster;
+    private readonly Entry[] _v3Entries;
+    private readonly HardState _state;
+
+    /// <param name="content">The old snapshot and log.</param>
+    /// <param name="founders">The members that replace the old ones; none for a backup.</param>
+    /// <param name="dialect">The format of the copy.</param>
+    /// <param name="v3After">The index after which v3 entries are copied; null to drop them.</param>
+    public DataCopy(Disk.Recovery content, IReadOnlyList<Founder> founders, Dialect dialect, ulong? v3After)
+    {
+        // Replay first: changing the members advances the store's index, which later writes may compare with.
+        var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+        Founder.Replace(store, founders);
+        if (dialect == Dialect.Etcd23)
+        {
+            Founder.DowngradeTo23(store);
+        }
+
+        var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
+        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. founders.Select(founder => founder.Id).Order()] };
+        _v2Store = store.Freeze();
+        _cluster = Founder.ClusterOf(store, founders);
+        _v3Entries =
+        [
+            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry))
+                .Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } }),
+        ];
+        _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);
+    }
+
+    /// <summary>The index of the snapshot, and the consistent index of the <c>db</c> beside it.</summary>
+    public ulong SnapshotIndex => _snapshot.Id.Index;
+
+    /// <summary>The v3 data that is not in the copied entries.</summary>
+    public IReadOnlyList<BucketSource> V3Buckets { get; init; } = [];
+
+    /// <summary>A random member or cluster ID, never zero.</summary>
+    public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
+
+    /// <summary>Whether an exception reports an unreadable source or an unwritable target.</summary>
+    public static bool IsDataError(Exception error) =>
+        error is IOException or WireFormatException or StoreFormatException or EntryNotUnderstoodException or MemberStartException;
+
+    /// <summary>Creates a data directory; durable on return.</summary>
+    public void WriteTo(DataDirectoryOptions target, WalMetadata identity, Terminal console)
+    {
+        using var directory = DataDirectory.Open(Source.Files, target, NullLogger.Instance);
+        directory.Create(identity);
+        directory.MarkSnapshot(_snapshot.Id);
+        directory.SaveSnapshot(_snapshot, _cluster, V3Buckets.Count > 0 ? V3Buckets : null, _v2Store.WriteTo);
+        using var progress = new Progress(console, _v3Entries.Length);
+        var written = 0;
+        foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
+        {
+            directory.Wal.Save(default, entries);
+            progress.Show(written += entries.Length);
+        }
+
+        directory.Wal.Save(_state, []);
+        directory.CloseCleanly();
+    }
+}

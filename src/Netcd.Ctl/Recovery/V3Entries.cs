@@ -1,0 +1,20 @@
+using Netcd.Disk.Backend;
+using Netcd.Raft.Log;
+using Netcd.Server.Proposals;
+
+namespace Netcd.Ctl.Recovery;
+
+/// <summary>Finds a directory's v3 data: it is in <c>db</c> up to some entry, and in the log after it.</summary>
+internal static class V3Entries
+{
+    public static bool IsV3(Entry entry) =>
+        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && KeyCommandCodec.Decode(entry.Data.Span) is null;
+
+    /// <summary>The index after which v3 entries belong in a copy; null if there is no v3 data.</summary>
+    public static ulong? FindStart(Disk.Recovery content, StoredRevisions backend) =>
+        backend.Buckets.Count > 0 || CreateData(content, backend.Index) ? backend.Index : null;
+
+    /// <summary>Whether an entry after this index creates a key, a lease or an alarm.</summary>
+    public static bool CreateData(Disk.Recovery content, ulong after) => content.Entries.Any(
+        entry => entry.Index > after && entry.Type == EntryType.Normal && LoggedRequest.CreatesV3Data(entry.Data.Span));
+}

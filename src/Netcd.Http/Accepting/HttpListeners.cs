@@ -63,12 +63,6 @@ public sealed class HttpListeners : IAsyncDisposable
         _server.Dispose();
     }
 
-    /// <summary>Kestrel asks for optional services only.</summary>
-    private sealed class NoServices : IServiceProvider
-    {
-        public object? GetService(Type serviceType) => null;
-    }
-
     /// <summary>Never reached: connections end in their handler.</summary>
     private sealed class NoApplication : IHttpApplication<IFeatureCollection>
     {

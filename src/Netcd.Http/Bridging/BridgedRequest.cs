@@ -6,6 +6,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Netcd.Http.Http2;
 using Netcd.Http.Requests;
 
 namespace Netcd.Http.Bridging;
@@ -21,7 +22,7 @@ internal static class BridgedRequest
     /// <param name="output">Of no use after a refusal.</param>
     public static HeadProblem TryWriteHead(HttpRequest request, string? protocol, PipeWriter output)
     {
-        var target = request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var target = HeaderDecoding.UnwrapTarget(request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         var method = protocol is null ? request.Method : HttpMethods.Get;
         if (!GoToken.IsToken(Write(output, method)) || WriteTarget(output, target).ContainsAnyInRange((byte)0, (byte)' '))
         {
@@ -29,7 +30,7 @@ internal static class BridgedRequest
         }
 
         output.Write(" HTTP/1.1\r\nHost: "u8);
-        if (!GoToken.IsHeaderValue(Write(output, request.Host.Value ?? "")))
+        if (!GoToken.IsHeaderValue(Write(output, request.Headers.Host.ToString())))
         {
             return HeadProblem.MalformedHost;
         }
@@ -159,8 +160,8 @@ internal static class BridgedRequest
     /// <summary>Gives what was written, valid until more is.</summary>
     private static ReadOnlySpan<byte> Write(PipeWriter output, string text)
     {
-        var span = output.GetSpan(Encoding.UTF8.GetMaxByteCount(text.Length));
-        var bytes = Encoding.UTF8.GetBytes(text, span);
+        var span = output.GetSpan(text.Length);
+        var bytes = Encoding.Latin1.GetBytes(text, span); // As HeaderDecoding read it.
         output.Advance(bytes);
         return span[..bytes];
     }

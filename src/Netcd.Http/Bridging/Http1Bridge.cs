@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Netcd.Http.Accepting;
 using Netcd.Http.Requests;
 using Netcd.Http.Responses;
 
@@ -13,7 +12,7 @@ namespace Netcd.Http.Bridging;
 /// Has requests that come over HTTP/2 answered by what speaks HTTP/1.1, each over a connection of its own in memory. So there is one
 /// set of handlers, with the same answers and limits. A feature of each connection that has it.
 /// </summary>
-public sealed class Http1Bridge
+internal sealed class Http1Bridge
 {
     /// <summary>How long the head of a request may be; to be allowed by what speaks HTTP/2, too.</summary>
     public const int HeadBytesMax = RequestHead.BytesMax;
@@ -22,7 +21,7 @@ public sealed class Http1Bridge
     private readonly ConnectionContext _client;
     private readonly TimeProvider _time;
 
-    internal Http1Bridge(ConnectionHandler http1, ConnectionContext client, TimeProvider time) =>
+    public Http1Bridge(ConnectionHandler http1, ConnectionContext client, TimeProvider time) =>
         (_http1, _client, _time) = (http1, client, time);
 
     /// <summary>Puts this before what answers gRPC, which etcd knows by the same word.</summary>
@@ -47,8 +46,6 @@ public sealed class Http1Bridge
         }
 
         using var answered = new CancellationTokenSource();
-        var client = context.Features.Get<Http2Client>();
-        client?.BeginCall();
         Task sending = socket is null
             ? BridgedRequest.SendAsync(context.Request.BodyReader, BridgedRequest.IsChunked(context.Request), request.Writer, answered.Token)
             : request.Writer.FlushAsync(CancellationToken.None).AsTask();
@@ -75,7 +72,6 @@ public sealed class Http1Bridge
             await sending;
             await request.Writer.CompleteAsync();
             await serving; // A write goes on without its client.
-            client?.EndCall();
         }
     }
 

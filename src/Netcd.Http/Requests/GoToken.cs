@@ -21,13 +21,6 @@ internal static class GoToken
 
     public static bool IsToken(ReadOnlySpan<byte> text) => text.Length > 0 && !text.ContainsAnyExcept(TokenBytes);
 
-    /// <summary>The length of the token that <paramref name="text"/> starts with, 0 for none.</summary>
-    public static int PrefixLength(ReadOnlySpan<byte> text)
-    {
-        var end = text.IndexOfAnyExcept(TokenBytes);
-        return end < 0 ? text.Length : end;
-    }
-
     public static bool IsHost(ReadOnlySpan<byte> text) => !text.ContainsAnyExcept(HostBytes);
 
     public static bool IsHeaderValue(ReadOnlySpan<byte> text) => !text.ContainsAny(ControlsButTab);

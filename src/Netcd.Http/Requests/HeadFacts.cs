@@ -29,8 +29,6 @@ internal readonly record struct HeadFacts
     /// <summary>The client expects something unknown: 417.</summary>
     public bool ExpectsOther { get; private init; }
 
-    public bool HasBody => IsChunked || ContentLength > 0;
-
     /// <summary>Judges the fields in Go's order: framing first, then version, Host, names and values.</summary>
     public static HeadProblem TryRead(RequestHead head, out HeadFacts facts)
     {

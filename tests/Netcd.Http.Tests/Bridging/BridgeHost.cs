@@ -1,13 +1,10 @@
 using System.Net;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
+using Netcd.Http.Http2;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Tests.Bridging;
@@ -16,26 +13,15 @@ namespace Netcd.Http.Tests.Bridging;
 internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
 {
     private readonly SampleHandler _handler = new();
-    private readonly HandedConnections _handed = new();
-    private readonly WebApplication _http2;
+    private readonly Http2Server _http2 = new(new Http2Options(), static context => context.Response.WriteAsync("gRPC"));
     private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
 
     private BridgeHost()
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Listen(_handed.EndPoint, static listen => listen.Protocols = HttpProtocols.Http2);
-        });
-        builder.Services.AddSingleton<IConnectionListenerFactory>(_handed);
-        _http2 = builder.Build();
-        _http2.Use(Http1Bridge.Before);
-        _http2.Run(static context => context.Response.WriteAsync("gRPC"));
         var http1 = new HttpConnectionHandler(this, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
         Http1Url = Add(http1);
-        Http2Url = Add(new Certified(new BridgedHttp2(_handed, http1, TimeProvider.System)));
-        PlainHttp2Url = Add(new BridgedHttp2(_handed, http1, TimeProvider.System));
+        Http2Url = Add(new Certified(new BridgedHttp2(_http2, http1, TimeProvider.System)));
+        PlainHttp2Url = Add(new BridgedHttp2(_http2, http1, TimeProvider.System));
     }
 
     public Uri Http1Url { get; }
@@ -51,7 +37,6 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     public static async Task<BridgeHost> StartAsync()
     {
         var host = new BridgeHost();
-        await host._http2.StartAsync();
         await host._listeners.StartAsync(CancellationToken.None);
         return host;
     }
@@ -76,7 +61,6 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     {
         await _listeners.DisposeAsync();
         await _http2.DisposeAsync();
-        await _handed.DisposeAsync();
     }
 
     private Uri Add(ConnectionHandler handler)

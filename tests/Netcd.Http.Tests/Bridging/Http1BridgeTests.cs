@@ -27,6 +27,8 @@ public sealed class Http1BridgeTests
     [InlineData("GET", "/nothing", "")]
     [InlineData("GET", "//small", "")] // A redirect.
     [InlineData("GET", "/p/a%2Fb%FFc?d=%20", "")]
+    [InlineData("GET", "/p/a%00b", "")]
+    [InlineData("GET", "/p/a%2500b?c=%00", "")]
     [InlineData("DELETE", "/seen?x=%41", "")]
     [InlineData("POST", "/body", "whole")]
     [InlineData("PUT", "/form?ttl=5", "value=1")]

@@ -4,15 +4,15 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Netcd.Http.Accepting;
+namespace Netcd.Http.Http2;
 
-/// <summary>A connection as the second server sees it. What that one makes of it leaves the first server's view as it is.</summary>
-internal sealed class HandedConnection(ConnectionContext inner) : ConnectionContext
+/// <summary>An accepted connection as the HTTP/2 server sees it. Its features do not leak into the accepting server's view.</summary>
+internal sealed class HandoffConnection(ConnectionContext inner, IDuplexPipe transport) : ConnectionContext
 {
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Ends when the second server lets go of it.</summary>
-    public Task Ended => _ended.Task;
+    /// <summary>Completes when the HTTP/2 server disposes the connection.</summary>
+    public Task Completion => _completion.Task;
 
     public override string ConnectionId { get; set; } = inner.ConnectionId;
 
@@ -20,7 +20,7 @@ internal sealed class HandedConnection(ConnectionContext inner) : ConnectionCont
 
     public override IDictionary<object, object?> Items { get; set; } = new Dictionary<object, object?>();
 
-    public override IDuplexPipe Transport { get; set; } = new RepairedTransport(inner.Transport, inner.Features.Get<Http2Client>());
+    public override IDuplexPipe Transport { get; set; } = transport;
 
     public override CancellationToken ConnectionClosed { get; set; } = inner.ConnectionClosed;
 
@@ -28,8 +28,8 @@ internal sealed class HandedConnection(ConnectionContext inner) : ConnectionCont
 
     public override EndPoint? RemoteEndPoint { get; set; } = inner.RemoteEndPoint;
 
-    /// <summary>Has the second server end the connection in good order as soon as the first one stops.</summary>
-    public CancellationTokenRegistration ClosesWithFirstServer()
+    /// <summary>Closes the connection gracefully when the accepting server stops.</summary>
+    public CancellationTokenRegistration CloseOnShutdown()
     {
         var stopping = inner.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         return stopping.Register(() => Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose());
@@ -42,13 +42,6 @@ internal sealed class HandedConnection(ConnectionContext inner) : ConnectionCont
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        _ended.TrySetResult();
-    }
-
-    private sealed class RepairedTransport(IDuplexPipe inner, Http2Client? client) : IDuplexPipe
-    {
-        public PipeReader Input { get; } = new AuthorityRepair(inner.Input, client);
-
-        public PipeWriter Output { get; } = client is null ? inner.Output : new Http2Output(inner.Output, client);
+        _completion.TrySetResult();
     }
 }

@@ -1,0 +1,23 @@
+namespace Netcd.Http.Http2;
+
+/// <summary>The limits and counters of an <see cref="Http2Server"/>. The defaults are etcd's. Immutable.</summary>
+public sealed record Http2Options
+{
+    /// <summary>The most concurrent streams on one connection.</summary>
+    public int MaxStreams { get; init; } = int.MaxValue;
+
+    /// <summary>The least time between two pings of a client. As in etcd, it holds only for connections without TLS.</summary>
+    public TimeSpan MinClientPingInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The idle time after which the server pings a client; at least 1 s.</summary>
+    public TimeSpan PingInterval { get; init; } = TimeSpan.FromHours(2);
+
+    /// <summary>How long the server waits for the ack of its ping; at least 1 s.</summary>
+    public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Counts received bytes.</summary>
+    public Action<long> BytesReceived { get; init; } = static _ => { };
+
+    /// <summary>Counts sent bytes.</summary>
+    public Action<long> BytesSent { get; init; } = static _ => { };
+}

@@ -1,0 +1,59 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+
+namespace Netcd.Http.Http2;
+
+/// <summary>Counts the bytes that Kestrel writes, and sends <c>too_many_pings</c> once the ping policy is violated.</summary>
+/// <remarks>Kestrel cannot send that GOAWAY. It flushes whole frames only, so one more frame fits before any flush.</remarks>
+internal sealed class Http2Output(PipeWriter inner, Http2Input input, PingPolicy? pings, Action<long> countBytes) : PipeWriter
+{
+    private bool _hasSentGoAway;
+
+    public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
+
+    public override long UnflushedBytes => inner.UnflushedBytes;
+
+    private static ReadOnlySpan<byte> GoAwayHeader => [0, 0, 22, 7, 0, 0, 0, 0, 0]; // RFC 9113 §6.8.
+
+    private static ReadOnlySpan<byte> EnhanceYourCalm => [0, 0, 0, 11];
+
+    public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
+
+    public override void Advance(int bytes)
+    {
+        pings?.OnSent(bytes);
+        countBytes(bytes);
+        inner.Advance(bytes);
+    }
+
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+    {
+        if (pings is { IsViolated: true } && !_hasSentGoAway)
+        {
+            _hasSentGoAway = true;
+            WriteGoAway();
+        }
+
+        return inner.FlushAsync(cancellationToken);
+    }
+
+    public override void CancelPendingFlush() => inner.CancelPendingFlush();
+
+    public override void Complete(Exception? exception = null) => inner.Complete(exception);
+
+    public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
+
+    /// <summary>grpc-go drops the frame unless its last stream is 0 or odd, and retries the streams above it.</summary>
+    private void WriteGoAway()
+    {
+        Span<byte> lastStream = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(lastStream, input.LastStreamId);
+        inner.Write(GoAwayHeader);
+        inner.Write(lastStream);
+        inner.Write(EnhanceYourCalm);
+        inner.Write("too_many_pings"u8);
+    }
+}

@@ -1,0 +1,134 @@
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Abstractions;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Netcd.Http.Accepting;
+using Netcd.Http.Bridging;
+using Netcd.Http.Tls;
+
+namespace Netcd.Http.Http2;
+
+/// <summary>Serves HTTP/2 on connections that begin with its preface. Thread-safe.</summary>
+/// <remarks>
+/// It is a bare Kestrel without host, routing or dependency injection, so the first connection can start it in a few milliseconds.
+/// </remarks>
+public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
+{
+    /// <summary>Stands for no timeout: given an infinite one, Kestrel closes idle connections at once. Pings find dead clients.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromDays(365);
+
+    private readonly Http2Options _options;
+    private readonly HandoffListener _listener = new();
+    private readonly BlockPool _blocks = new();
+    private readonly Lazy<Task<KestrelServer>> _kestrel;
+
+    /// <param name="options">The limits.</param>
+    /// <param name="grpc">Handles every request that is not bridged to HTTP/1.1 (see <see cref="BridgedHttp2"/>).</param>
+    public Http2Server(Http2Options options, RequestDelegate grpc)
+    {
+        _options = options;
+
+        // On the pool: the thread that read the preface serves other connections, too.
+        _kestrel = new(() => Task.Run(() => StartAsync(new Http2Application(Http1Bridge.Before(grpc)))));
+    }
+
+    public override async Task OnConnectedAsync(ConnectionContext connection)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        if (connection.Features.Get<RequestWait>() is { } wait && !wait.TryServe())
+        {
+            return; // The connection limit has just evicted it.
+        }
+
+        await _kestrel.Value;
+
+        // With TLS, etcd serves gRPC through Go's HTTP server, which has no ping policy.
+        var pings = connection.Features.Get<TlsPeer>() is null ? new PingPolicy(_options.MinClientPingInterval, TimeProvider.System) : null;
+        var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived);
+        var output = new Http2Output(connection.Transport.Output, input, pings, _options.BytesSent);
+        var handoff = new HandoffConnection(connection, new Http2Transport(input, output));
+        handoff.Features.Set<IMemoryPoolFeature>(_blocks);
+        handoff.Features.Set(pings);
+        await _listener.ServeAsync(handoff);
+    }
+
+    /// <summary>Aborts the connections that are left. The listeners that accepted them close them gracefully first.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_kestrel.IsValueCreated)
+        {
+            using var kestrel = await _kestrel.Value;
+            await kestrel.StopAsync(new CancellationToken(canceled: true));
+        }
+
+        await _listener.DisposeAsync();
+        _blocks.Dispose();
+    }
+
+    private async Task<KestrelServer> StartAsync(Http2Application application)
+    {
+        var options = new KestrelServerOptions
+        {
+            ApplicationServices = new NoServices(),
+            AddServerHeader = false,
+            AllowAlternateSchemes = true, // TLS ends before a connection gets here.
+            RequestHeaderEncodingSelector = HeaderDecoding.Select,
+        };
+        SetLimits(options.Limits);
+        options.Listen(_listener.EndPoint, static listen => listen.Protocols = HttpProtocols.Http2);
+        var kestrel = new KestrelServer(Options.Create(options), _listener, NullLoggerFactory.Instance);
+        await kestrel.StartAsync(application, CancellationToken.None);
+        return kestrel;
+    }
+
+    private void SetLimits(KestrelServerLimits limits)
+    {
+        limits.MaxConcurrentConnections = null; // The port has its own limit.
+        limits.MaxRequestBodySize = null; // Streams are endless; handlers limit each message.
+        limits.MinRequestBodyDataRate = null;
+        limits.MinResponseDataRate = null;
+        limits.KeepAliveTimeout = IdleTimeout;
+
+        // A v2 key may be as long as over HTTP/1.1.
+        limits.MaxRequestBufferSize = Http1Bridge.HeadBytesMax;
+        limits.MaxRequestLineSize = Http1Bridge.HeadBytesMax;
+        limits.MaxRequestHeadersTotalSize = Http1Bridge.HeadBytesMax;
+        limits.MaxRequestHeaderCount = 10_000;
+        limits.Http2.MaxRequestHeaderFieldSize = Http1Bridge.HeadBytesMax;
+
+        limits.Http2.MaxStreamsPerConnection = _options.MaxStreams;
+        limits.Http2.KeepAlivePingDelay = _options.PingInterval;
+        limits.Http2.KeepAlivePingTimeout = _options.PingTimeout;
+    }
+
+    private sealed record Http2Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+
+    /// <summary>The state of a stream. Kestrel pools it with the stream, within one connection.</summary>
+    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings);
+
+    private sealed class Http2Application(RequestDelegate handler) : IHttpApplication<StreamState>
+    {
+        public StreamState CreateContext(IFeatureCollection contextFeatures)
+        {
+            var container = (IHostContextContainer<StreamState>)contextFeatures;
+            var stream = container.HostContext ??= new StreamState(new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
+            stream.Http.Initialize(contextFeatures);
+            stream.Pings?.OnStreamOpened();
+            return stream;
+        }
+
+        public Task ProcessRequestAsync(StreamState context) => handler(context.Http);
+
+        public void DisposeContext(StreamState context, Exception? exception)
+        {
+            context.Pings?.OnStreamClosed();
+            context.Http.Uninitialize();
+        }
+    }
+}

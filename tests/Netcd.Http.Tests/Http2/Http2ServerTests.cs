@@ -1,0 +1,134 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Netcd.Http.Http2;
+using Netcd.Http.Tests.Bridging;
+
+namespace Netcd.Http.Tests.Http2;
+
+public sealed class Http2ServerTests
+{
+    [Theory]
+    [InlineData("127.0.0.1:2379")]
+    [InlineData("http://127.0.0.1:2379")]
+    [InlineData("http://[::1]:2379/")]
+    [InlineData("127.0.0.1:2379,127.0.0.1:22379")]
+    [InlineData("#initially=[127.0.0.1:2379]")]
+    [InlineData("unix:///run/etcd.sock")]
+    [InlineData("run%2Fetcd.sock")]
+    [InlineData("\u00fc\u00ff \0")]
+    [InlineData("")]
+    public async Task No_request_is_refused_for_its_authority(string authority)
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+
+        Assert.Equal("gRPC", await client.RequestAsync(RawHttp2Client.Get(authority, "/a")));
+        Assert.Equal("gRPC", await client.RequestAsync([0x82, 0x86, 0xbf, 0xbe])); // Both from the dynamic table.
+        Assert.Equal("gRPC", await client.RequestAsync(
+            [0x82, 0x86, 0x84, 0, .. RawHttp2Client.Literal(":authority"), .. RawHttp2Client.Literal(authority)]));
+        Assert.Equal("gRPC", await client.RequestAsync(
+            [0x82, 0x86, 0x84, 0, .. RawHttp2Client.Literal("host"), .. RawHttp2Client.Literal(authority)]));
+    }
+
+    [Fact]
+    public async Task No_random_authority_is_refused()
+    {
+        const string Alphabet = "[]::..019afz%/,@";
+        var seed = Random.Shared.Next();
+        var random = new Random(seed);
+        await using var host = await BridgeHost.StartAsync();
+        for (var connection = 0; connection < 10; connection++)
+        {
+            using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+            for (var request = 0; request < 100; request++)
+            {
+                var text = new string(random.GetItems<char>(Alphabet, random.Next(6)));
+                var authority = random.GetItems([text, $"[{text}]", $"[{text}]:1", $"a:{text}"], 1)[0];
+                Assert.True(await client.RequestAsync(RawHttp2Client.Get(authority, "/a")) == "gRPC", $"seed {seed}: {authority}");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_bridged_path_keeps_every_byte()
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.Http2Url);
+        using var http1 = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = host.Http1Url };
+
+        foreach (var (sent, escaped) in new[] { ("/p/%00", "/p/%00"), ("/p/%2500", "/p/%2500"), ("/p/\u00ff", "/p/%FF") })
+        {
+            var expected = System.Text.Encoding.Latin1.GetString(await http1.GetByteArrayAsync(new Uri(escaped, UriKind.Relative)));
+            Assert.Equal(expected, await client.RequestAsync(RawHttp2Client.Get("a", sent)));
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(2, 3)]
+    public async Task Too_many_pings_get_a_GOAWAY_with_the_last_stream(int requests, byte lastStream)
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+        while (await client.ReadAsync() is not (RawHttp2Client.Settings, 1, _))
+        {
+            // Wait for the ack of the settings: bytes from the server reset the strikes.
+        }
+
+        for (var i = 0; i < requests; i++)
+        {
+            await client.RequestAsync(RawHttp2Client.Get("a", "/a"));
+        }
+
+        for (var i = 0; i < 4; i++)
+        {
+            Assert.Null(await client.PingAsync());
+        }
+
+        var (type, _, payload) = await client.ReadAsync();
+        Assert.Equal(RawHttp2Client.GoAway, type);
+        Assert.Equal([0, 0, 0, lastStream, 0, 0, 0, 11, .. "too_many_pings"u8], payload);
+    }
+
+    [Fact]
+    public async Task A_TLS_client_may_ping_at_will()
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.Http2Url);
+
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.Null(await client.PingAsync());
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(1000)]
+    public async Task Frames_are_found_however_the_bytes_are_split(int chunkBytes)
+    {
+        byte[] ping = [0, 0, 8, RawHttp2Client.Ping, 0, 0, 0, 0, 0, .. new byte[8]];
+        byte[] pingInData = [0, 0, 17, RawHttp2Client.Data, 0, 0, 0, 0, 5, .. ping];
+        byte[] headers = [0, 0, 0, RawHttp2Client.Headers, 0, 0, 0, 0, 5];
+        var (pipe, policy, counted) = (new Pipe(), new PingPolicy(TimeSpan.FromHours(1), TimeProvider.System), 0L);
+        var input = new Http2Input(pipe.Reader, policy, bytes => counted += bytes);
+
+        await FeedAsync([.. new byte[24], .. ping, .. headers, .. pingInData, .. ping, .. ping]);
+        Assert.Equal((false, 5), (policy.IsViolated, input.LastStreamId));
+        await FeedAsync(ping);
+        Assert.Equal((true, 24 + 9 + 26 + (4 * 17)), (policy.IsViolated, counted + Unread()));
+
+        long Unread() => pipe.Reader.TryRead(out var rest) ? rest.Buffer.Length : 0;
+
+        async Task FeedAsync(byte[] bytes)
+        {
+            foreach (var chunk in bytes.Chunk(chunkBytes))
+            {
+                pipe.Writer.Write(chunk);
+                await pipe.Writer.FlushAsync();
+                input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+            }
+        }
+    }
+}

@@ -4,7 +4,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Netcd.Api.V3.Calls;
-using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
 using Netcd.Server.Stats;
 
@@ -63,8 +62,6 @@ internal sealed class CallInterceptor(CallRules rules, CallCounts calls) : Inter
 
     private async Task RunAsync(MethodCounts counts, object? request, ServerCallContext context, Func<Task> runAsync)
     {
-        var client = context.GetHttpContext().Features.Get<Http2Client>();
-        client?.BeginCall();
         try
         {
             await rules.RunAsync(counts, OriginOf(context), request as IMessage, runAsync);
@@ -72,10 +69,6 @@ internal sealed class CallInterceptor(CallRules rules, CallCounts calls) : Inter
         catch (RpcException missing) when (missing.StatusCode == StatusCode.Unimplemented)
         {
             throw Refusals.NotYet(context.Method); // It came to the generated class, of which nothing overrides this method.
-        }
-        finally
-        {
-            client?.EndCall();
         }
     }
 

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Netcd.Http.Accepting;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Services;
@@ -9,15 +8,13 @@ namespace Netcd.Api.V3.Services;
 internal sealed class QuickCall : IDisposable
 {
     private readonly HttpResponse _response;
-    private readonly Http2Client? _client;
     private readonly MethodCounts _counts;
     private StatusCode _code = StatusCode.Unknown;
 
     public QuickCall(HttpContext context, MethodCounts counts)
     {
-        (_response, _client, _counts) = (context.Response, (Http2Client?)context.Features[typeof(Http2Client)], counts);
+        (_response, _counts) = (context.Response, counts);
         _response.ContentType = CallStatus.ContentType;
-        _client?.BeginCall();
         counts.Begin();
         counts.Receive();
     }
@@ -39,6 +36,5 @@ internal sealed class QuickCall : IDisposable
     public void Dispose()
     {
         _counts.End((int)_code);
-        _client?.EndCall();
     }
 }

@@ -37,7 +37,10 @@ internal static class NameSet
         string? absent = null;
         foreach (var name in OrEmpty(removed))
         {
-            absent ??= set.Remove(name) ? null : name;
+            if (!set.Remove(name))
+            {
+                absent ??= name;
+            }
         }
 
         return absent;

@@ -2,18 +2,19 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Gateway;
-using Netcd.Api.V3.Services;
+using Netcd.Api.V3.Rpc;
 using Netcd.Http;
+using Netcd.Http.Http2;
 using Netcd.Server;
 using Netcd.Server.Auth;
 
 namespace Netcd.Api.V3;
 
 /// <summary>etcd's v3 API: gRPC for connections that speak HTTP/2, and the same calls as JSON over HTTP/1.1. Thread-safe.</summary>
-/// <remarks>Both are made when the first client comes that wants them: a member that serves the v2 API alone does without.</remarks>
+/// <remarks>The handlers are built for the first request: a member that serves only v2 does not pay for them.</remarks>
 public sealed class V3Api : IAsyncDisposable
 {
-    private readonly Lazy<ConnectionHandler> _grpc; // Not by its own type, which would load all that it is made of.
+    private readonly Http2Server _http2;
 
     /// <param name="member">The member that serves the API.</param>
     /// <param name="options">The limits of the API.</param>
@@ -25,24 +26,27 @@ public sealed class V3Api : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(options);
         var calls = new Lazy<ApiCalls>(() => new ApiCalls(member, options, writeAudit, tellRefused));
-        _grpc = new(() => new GrpcPipeline(calls.Value, options));
-        Grpc = new GrpcAtFirstUse(_grpc);
+        var grpc = new Lazy<GrpcEndpoint>(() => new GrpcEndpoint(calls.Value, options));
+        var http2 = new Http2Options
+        {
+            MaxStreams = options.StreamsPerConnectionMax,
+            MinClientPingInterval = options.ClientPingIntervalMin,
+            PingInterval = options.PingInterval,
+            PingTimeout = options.PingTimeout,
+            BytesReceived = member.V3.CallCounts.Receive,
+            BytesSent = member.V3.CallCounts.Send,
+        };
+        _http2 = new Http2Server(http2, context => grpc.Value.HandleAsync(context));
         Gateway = new GatewayAtFirstUse(new(() => new JsonGateway(calls.Value, options)));
     }
 
     /// <summary>Gets connections that speak HTTP/2.</summary>
-    public ConnectionHandler Grpc { get; }
+    public ConnectionHandler Grpc => _http2;
 
     /// <summary>Answers what is asked below <c>/v3/</c> and <c>/v3beta/</c>.</summary>
     public IHttpHandler Gateway { get; }
 
-    public ValueTask DisposeAsync() =>
-        _grpc is { IsValueCreated: true, Value: IAsyncDisposable pipeline } ? pipeline.DisposeAsync() : ValueTask.CompletedTask;
-
-    private sealed class GrpcAtFirstUse(Lazy<ConnectionHandler> grpc) : ConnectionHandler
-    {
-        public override Task OnConnectedAsync(ConnectionContext connection) => grpc.Value.OnConnectedAsync(connection);
-    }
+    public ValueTask DisposeAsync() => _http2.DisposeAsync();
 
     private sealed class GatewayAtFirstUse(Lazy<IHttpHandler> gateway) : IHttpHandler
     {

@@ -113,7 +113,7 @@ public sealed class ClientApi : IHttpHandler
     private ValueTask AnswerAsync(HttpExchange exchange)
     {
         _cors.AddHeaders(exchange);
-        if (exchange.Method == RequestMethod.Options || GoMux.TryAnswer(exchange))
+        if (exchange.Method == RequestMethod.Options || _cors.TryRejectWebSocket(exchange) || GoMux.TryAnswer(exchange))
         {
             return ValueTask.CompletedTask; // etcd answers OPTIONS for every path, even one that does not exist.
         }

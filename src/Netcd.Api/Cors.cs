@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Netcd.Http;
+using Netcd.Http.Responses;
 
 namespace Netcd.Api;
 
@@ -28,6 +29,26 @@ public sealed class Cors
         {
             AddHeaders(exchange, exchange.Origin);
         }
+    }
+
+    /// <summary>Rejects a WebSocket handshake from a page of another origin. Browsers leave that check to the server.</summary>
+    public bool TryRejectWebSocket(HttpExchange exchange)
+    {
+        ArgumentNullException.ThrowIfNull(exchange);
+        if (_allowsAll || exchange.Origin is not { IsEmpty: false } origin || IsListed(origin)
+            || !Ascii.EqualsIgnoreCase(exchange.Header("Upgrade"u8), "websocket"u8))
+        {
+            return false;
+        }
+
+        var scheme = exchange.IsTls ? "https://"u8 : "http://"u8;
+        if (origin.StartsWith(scheme) && Ascii.EqualsIgnoreCase(origin[scheme.Length..], exchange.Host))
+        {
+            return false;
+        }
+
+        TextPage.Write(exchange, statusCode: 403, "the origin of this WebSocket is not allowed; add it to --cors"u8);
+        return true;
     }
 
     private static void AddHeaders(HttpExchange exchange, ReadOnlySpan<byte> origin)

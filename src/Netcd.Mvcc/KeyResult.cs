@@ -18,7 +18,11 @@ public abstract record KeyResult
     /// <param name="Count">All keys of the range, whatever filters and limit left.</param>
     /// <param name="HasMore">Whether the limit cut something off.</param>
     /// <param name="KeysOnly">Whether values are to be left out.</param>
-    public sealed record Found(long Revision, IReadOnlyList<KeyRecord> Keys, long Count, bool HasMore, bool KeysOnly) : KeyResult;
+    public sealed record Found(long Revision, IReadOnlyList<KeyRecord> Keys, long Count, bool HasMore, bool KeysOnly) : KeyResult
+    {
+        /// <summary>Stands for a range that was not read: no client waits for it, or the result is too large.</summary>
+        public static readonly Found Skipped = new(Revision: 0, Keys: [], Count: 0, HasMore: false, KeysOnly: false);
+    }
 
     /// <summary>A key was set.</summary>
     /// <param name="Revision">The one of this change.</param>
@@ -33,7 +37,11 @@ public abstract record KeyResult
     /// <param name="Revision">The newest one after it.</param>
     /// <param name="Succeeded">Whether all conditions held.</param>
     /// <param name="Results">One for each request that was carried out.</param>
-    public sealed record Txn(long Revision, bool Succeeded, ImmutableArray<KeyResult> Results) : KeyResult;
+    public sealed record Txn(long Revision, bool Succeeded, ImmutableArray<KeyResult> Results) : KeyResult
+    {
+        /// <summary>Whether ranges were skipped because they read too many keys. All writes were applied.</summary>
+        public bool IsTooLarge { get; init; }
+    }
 
     /// <summary>A lease was granted.</summary>
     public sealed record Granted(long Revision, Lease Lease) : KeyResult;

@@ -81,6 +81,7 @@ internal sealed class RevisionData
 
         if (place.IsFound)
         {
+            LinkJump(Log.At(address), previous);
             Log.Replace(previous, revision.Main);
             Index[place] = address;
         }
@@ -90,5 +91,19 @@ internal sealed class RevisionData
         }
 
         return Log.At(address);
+    }
+
+    /// <summary>Merges two consecutive jumps of equal length into one, or else starts a jump of length 1.</summary>
+    private void LinkJump(KeyRecord record, long previousAddress)
+    {
+        var previous = Log.At(previousAddress);
+        if (Log.TryFind(previous.Jump, out var target) && target.JumpLevel == previous.JumpLevel)
+        {
+            record.SetJump(target.Jump, previous.JumpLevel + 1);
+        }
+        else
+        {
+            record.SetJump(previousAddress, level: 1);
+        }
     }
 }

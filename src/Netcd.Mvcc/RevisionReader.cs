@@ -60,10 +60,18 @@ public class RevisionReader
         using var reading = data.Reads.Enter();
         var view = RevisionView.Of(data);
         var plan = TxnPlan.Make(request, view.Holds);
-        return plan.FindError(view.FindError) is { } error
-            ? new KeyResult.Refused(error)
-            : plan.Run(other => view.Range((RangeRequest)other), () => view.Current);
+        if (plan.FindError(view.FindError) is { } error)
+        {
+            return new KeyResult.Refused(error);
+        }
+
+        var budget = new TxnBudget(data.Index);
+        var result = plan.Run(range => budget.Read(view, (RangeRequest)range), () => view.Current);
+        return budget.IsExceeded ? result with { IsTooLarge = true } : result;
     }
+
+    /// <summary>Whether the compares and deletes of a transaction, which every member executes, cover few enough keys.</summary>
+    public bool IsWithinScanLimit(TxnRequest request) => new TxnBudget(Data.Index).TryChargeWrites(request);
 
     /// <summary>Reads the changes of some keys.</summary>
     /// <param name="keys">The range whose changes are read.</param>
@@ -89,7 +97,7 @@ public class RevisionReader
         using var reading = data.Reads.Enter();
         var view = RevisionView.Of(data);
         error = revision > view.Current ? KeyError.FutureRevision : KeyError.Compacted;
-        if (revision > 0 && (revision > view.Current || revision <= view.Compacted))
+        if (revision > 0 && (revision > view.Current || revision < view.Compacted))
         {
             return null;
         }

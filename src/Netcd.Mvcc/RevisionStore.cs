@@ -48,8 +48,10 @@ public sealed class RevisionStore : RevisionReader
         }
     }
 
-    /// <summary>Carries out a request, all of it or nothing.</summary>
-    public KeyResult Apply(KeyRequest request)
+    /// <summary>Applies a request atomically.</summary>
+    /// <param name="request">A range, put, delete or transaction.</param>
+    /// <param name="hasWaiter">Whether a client waits for the result. If not, no range is read and no previous value is collected.</param>
+    public KeyResult Apply(KeyRequest request, bool hasWaiter = true)
     {
         if (FindAlarm(request) is { } alarm)
         {
@@ -59,8 +61,8 @@ public sealed class RevisionStore : RevisionReader
         var result = request switch
         {
             PutRequest put => (FindMissingLease(put) ?? FindMissingKey(put)) is { } error ? new KeyResult.Refused(error) : Put(put),
-            TxnRequest txn => Apply(txn),
-            _ => CarryOut(request),
+            TxnRequest txn => ApplyTxn(txn, hasWaiter),
+            _ => Execute(request, hasWaiter ? new TxnBudget(Data.Index) : null),
         };
         Commit();
         return result;
@@ -141,8 +143,9 @@ public sealed class RevisionStore : RevisionReader
     /// <returns>Whether to go on at once. False when all is done, and when readers have to leave first.</returns>
     public bool ContinueCompaction() => Data.Sweep.Continue();
 
-    /// <summary>Raises an alarm, which decides what is refused from now on. Nothing if it is there.</summary>
-    public void Raise(Alarm alarm) => Alarms.Raise(alarm);
+    /// <summary>Activates an alarm, unless it is active already.</summary>
+    /// <returns>False if the alarm has no known type, and is ignored.</returns>
+    public bool Raise(Alarm alarm) => Alarms.Raise(alarm);
 
     /// <summary>Ends an alarm.</summary>
     /// <returns>False if there is none.</returns>
@@ -153,13 +156,20 @@ public sealed class RevisionStore : RevisionReader
         : Alarms.Has(AlarmKind.NoSpace) && request is (PutRequest or TxnRequest { HasPuts: true }) ? KeyError.NoSpace
         : null;
 
-    private KeyResult Apply(TxnRequest request)
+    private KeyResult ApplyTxn(TxnRequest request, bool hasWaiter)
     {
         var before = Now;
         var plan = TxnPlan.Make(request, before.Holds);
         var error = plan.FindError(other => other is PutRequest put ? FindMissingKey(put) ?? FindMissingLease(put) : null)
             ?? plan.FindError(before.FindError);
-        return error is { } refused ? new KeyResult.Refused(refused) : plan.Run(CarryOut, () => Now.Current);
+        if (error is { } refused)
+        {
+            return new KeyResult.Refused(refused);
+        }
+
+        var budget = hasWaiter ? new TxnBudget(Data.Index) : null;
+        var result = plan.Run(operation => Execute(operation, budget), () => Now.Current);
+        return budget is { IsExceeded: true } ? result with { IsTooLarge = true } : result;
     }
 
     private KeyError? FindMissingKey(PutRequest put) =>
@@ -168,16 +178,17 @@ public sealed class RevisionStore : RevisionReader
     private KeyError? FindMissingLease(PutRequest put) =>
         put.Lease != 0 && !Leases.TryFind(put.Lease, out _) ? KeyError.LeaseNotFound : null;
 
-    private KeyResult CarryOut(KeyRequest request)
+    /// <summary>Executes one operation. Without a budget, no client waits for its result.</summary>
+    private KeyResult Execute(KeyRequest request, TxnBudget? budget)
     {
         switch (request)
         {
             case PutRequest put:
                 return Put(put);
             case RangeRequest range:
-                return Now.Range(range);
+                return budget?.Read(Now, range) ?? KeyResult.Found.Skipped;
             case DeleteRangeRequest delete:
-                var deleted = delete.WithPrevious ? new List<KeyRecord>() : null;
+                var deleted = delete.WithPrevious && budget is not null ? new List<KeyRecord>() : null;
                 var count = Delete(delete.Keys, deleted);
                 return new KeyResult.Deleted(Now.Current, count, deleted ?? []);
             default:

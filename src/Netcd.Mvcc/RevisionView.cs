@@ -34,7 +34,7 @@ internal readonly record struct RevisionView(RevisionData Data, long Current, lo
         var revision = request.Revision <= 0 ? Current : request.Revision;
 
         // As etcd, which then also sorts only these.
-        var isCutFirst = request.Order == SortOrder.None && !request.IsFiltered && request.Limit > 0;
+        var isCutFirst = request.Order == SortOrder.None && !request.IsFiltered && request.Limit is > 0 and < long.MaxValue;
         var wanted = request.CountOnly ? 0 : isCutFirst ? request.Limit + 1 : long.MaxValue;
         var found = new List<KeyRecord>(CapacityFor(request, wanted)); // To grow would copy all of it again and again.
         var count = 0L;
@@ -60,6 +60,11 @@ internal readonly record struct RevisionView(RevisionData Data, long Current, lo
         }
 
         var hasMore = RangeOrder.Apply(request, found);
+        if (found.Capacity > Math.Max(2 * found.Count, 4))
+        {
+            found.Capacity = found.Count; // A transaction holds many results at once.
+        }
+
         return new KeyResult.Found(Current, found, count, hasMore, request.KeysOnly);
 
         void Add(KeyRecord record)
@@ -83,12 +88,24 @@ internal readonly record struct RevisionView(RevisionData Data, long Current, lo
         _ => null,
     };
 
+    /// <summary>Evaluates a compare: every key of its range must satisfy it.</summary>
     public bool Holds(Compare compare)
     {
-        var keys = (KeyResult.Found)Range(new RangeRequest(compare.Keys));
-        return keys.Keys.Count == 0
-            ? compare.Target != CompareTarget.Value && compare.Holds(default)
-            : keys.Keys.All(record => compare.Holds(record.Fields));
+        var hasKeys = false;
+        var walk = new KeyWalk(Data.Index, compare.Keys.Key.Span);
+        while (walk.MoveNext() && walk.Current is var newest && compare.Keys.EndsAfter(newest.Key))
+        {
+            if (TryFindAt(newest, Current, out var record))
+            {
+                hasKeys = true;
+                if (!compare.Holds(record.Fields))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return hasKeys || (compare.Target != CompareTarget.Value && compare.Holds(default));
     }
 
     /// <summary>Finds a key as it is at a revision.</summary>
@@ -105,7 +122,12 @@ internal readonly record struct RevisionView(RevisionData Data, long Current, lo
         record = later;
         while (record.Main > revision)
         {
-            if (!Data.Log.TryFind(Volatile.Read(ref record.Previous), out record))
+            // A compaction moves only records at or below the compacted revision, so a target above the revision is in place.
+            if (Data.Log.TryFind(record.Jump, out var older) && older.Main > revision)
+            {
+                record = older;
+            }
+            else if (!Data.Log.TryFind(Volatile.Read(ref record.Previous), out record))
             {
                 return false;
             }

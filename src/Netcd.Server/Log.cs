@@ -81,6 +81,10 @@ internal static partial class Log
         Message = "the log holds requests of the v3 API (first: entry {Index}); netcd passes over them")]
     public static partial void V3RequestsPassedOver(ILogger logger, ulong index);
 
+    [LoggerMessage(EventId = 3091, Level = LogLevel.Warning,
+        Message = "entry {Index} is a malformed {Kind} request and changes nothing, on every member: {Reason}")]
+    public static partial void MalformedRequestSkipped(ILogger logger, ulong index, Mvcc.Commands.RequestField kind, string reason);
+
     [LoggerMessage(EventId = 3013, Level = LogLevel.Warning,
         Message = "rejecting request to add a member at {PeerUrls}: {Reason}: {Explanation}. A request with "
             + "?force=true, or --strict-reconfig-check=false, adds it all the same")]

@@ -120,7 +120,7 @@ internal sealed class Recovery(Simulation simulation)
     {
         try
         {
-            await new V3Calls(member).Keys.PutAsync(
+            await new V3Calls(member).PutAsync(
                 new PutRequest { Key = ByteString.CopyFromUtf8("probe"), Value = ByteString.CopyFromUtf8(host.Name) }, CancellationToken.None);
             return true;
         }

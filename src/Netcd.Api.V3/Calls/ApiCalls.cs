@@ -1,57 +1,39 @@
 using System.Net;
-using Netcd.Api.V3.Answers;
-using Netcd.Api.V3.Services;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Watching;
 using Netcd.Server;
 using Netcd.Server.Auth;
-using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>All that can be called, by whatever way. Thread-safe.</summary>
+/// <summary>Wires the handlers of one member to the method table and the dispatcher. Thread-safe.</summary>
 internal sealed class ApiCalls
 {
     /// <param name="member">The member that serves the calls.</param>
-    /// <param name="options">The limits of the calls.</param>
-    /// <param name="writeAudit">Takes lines of the audit log; null if none is kept.</param>
-    /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
+    /// <param name="options">The limits of the API.</param>
+    /// <param name="writeAudit">Writes a line of the audit log; null if there is none.</param>
+    /// <param name="logRefusedLogin">Logs the address, user name and status of a failed login.</param>
     public ApiCalls(
-        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
+        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logRefusedLogin)
     {
-        MessageBytesMax = options.MessageBytesMax;
-        Counts = member.V3.CallCounts;
-        StreamLeader = new StreamLeader(member);
-        var headers = new AnswerHeaders(member);
-        var quota = new Quota(member);
-        Keys = new KeyCalls(member, headers, quota, options);
-        Users = new UserCalls(member, headers, Keys, options.CertificatesName, tellRefused);
-        Rules = new CallRules(member, Users, writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));
-        Quick = new QuickCalls(member, Keys, headers, options);
+        var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, options), new Quota(member));
+        Keys = new KeyCalls(member, headers, raft, quota, options);
         Watches = new WatchCalls(member, headers, options);
-        Leases = new LeaseCalls(member, headers, Keys, quota);
-        Cluster = new ClusterCalls(member, headers);
-        Maintenance = new MaintenanceCalls(member, headers, Keys);
+        Leases = new LeaseCalls(member, headers, raft, quota);
+        Cluster = new ClusterCalls(member, headers, raft);
+        Maintenance = new MaintenanceCalls(member, headers, raft);
         Backups = new BackupCalls(member);
+        Users = new UserCalls(member, headers, raft, options.CertificatesName, logRefusedLogin);
+        Methods = new MethodTable(this, headers, member.V3.CallCounts);
+        Dispatcher = new CallDispatcher(member, Users, writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));
     }
 
-    /// <summary>How long a request may be.</summary>
-    public int MessageBytesMax { get; }
+    public MethodTable Methods { get; }
 
-    /// <summary>The counts of calls, for metrics.</summary>
-    public CallCounts Counts { get; }
-
-    /// <summary>The rules for all calls.</summary>
-    public CallRules Rules { get; }
-
-    /// <summary>Ends streams that insist on a leader when there is none.</summary>
-    public StreamLeader StreamLeader { get; }
-
-    public UserCalls Users { get; }
+    public CallDispatcher Dispatcher { get; }
 
     public KeyCalls Keys { get; }
-
-    /// <summary>The most usual calls, without the framework for gRPC.</summary>
-    public QuickCalls Quick { get; }
 
     public WatchCalls Watches { get; }
 
@@ -62,4 +44,6 @@ internal sealed class ApiCalls
     public MaintenanceCalls Maintenance { get; }
 
     public BackupCalls Backups { get; }
+
+    public UserCalls Users { get; }
 }

@@ -12,10 +12,9 @@ internal sealed class BackupCalls(Member member)
     private const int BlobsWaitingMax = 8;
 
     /// <summary>Sends it in pieces, and then its SHA-256.</summary>
-    /// <param name="sendAsync">Sends a piece; waits for a slow client.</param>
-    /// <param name="cancellationToken">Says that the client is gone.</param>
-    public async Task SendAsync(Func<SnapshotResponse, Task> sendAsync, CancellationToken cancellationToken)
+    public async Task SendAsync(V3Call call)
     {
+        var cancellationToken = call.CancellationToken;
         var image = await member.V3.FreezeBackendAsync();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await KeyWork.ToReadAll(member.V3.Revisions);
@@ -34,11 +33,11 @@ internal sealed class BackupCalls(Member member)
             {
                 sum.AppendData(blob.Span);
                 left -= blob.Length;
-                await sendAsync(new SnapshotResponse { RemainingBytes = (ulong)left, Blob = blob });
+                await call.SendAndFlushAsync(new SnapshotResponse { RemainingBytes = (ulong)left, Blob = blob });
                 await Task.Yield(); // A client that is as fast as the writer would keep this thread to the end.
             }
 
-            await sendAsync(new SnapshotResponse { Blob = ByteString.CopyFrom(sum.GetHashAndReset()) });
+            await call.SendAndFlushAsync(new SnapshotResponse { Blob = ByteString.CopyFrom(sum.GetHashAndReset()) });
         }
         finally
         {

@@ -1,12 +1,9 @@
 using System.Buffers;
 using System.Text;
-using Google.Protobuf;
-using Google.Protobuf.Collections;
 using Grpc.Core;
-using Netcd.Api.V3.Messages;
 using Netcd.GoText;
+using Netcd.Mvcc.Requests;
 using Netcd.Server;
-using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -19,26 +16,22 @@ internal sealed class CallAudit(TimeProvider time, Action<string> write)
     private const int TextBytesMax = 1024; // As for the v2 API.
     private const int KeysMax = 128; // As many as a list of a transaction has.
 
-    /// <summary>Notes a call that has ended.</summary>
-    /// <param name="method">The method that was called.</param>
-    /// <param name="origin">The caller's address and certificate.</param>
-    /// <param name="names">The caller of a call that is for root; null for other calls.</param>
-    /// <param name="request">What was asked for; null if that came in a stream.</param>
-    /// <param name="code">The status that the call ended with.</param>
-    public void Write(MethodCounts method, CallOrigin origin, CallerNames? names, IMessage? request, StatusCode code)
+    /// <summary>Logs a call that ended with <paramref name="code"/>.</summary>
+    public void Write(V3Call call, StatusCode code)
     {
+        var (origin, request) = (call.Origin, call.Request);
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
         json.Raw("{\"time\":"u8);
         json.Time(time.NowNs());
         json.Raw(",\"remote\":"u8);
         json.Text(Encoding.UTF8.GetBytes(origin.Remote?.ToString() ?? ""));
-        var login = request as AuthenticateRequest;
+        var login = request as Messages.AuthenticateRequest;
         var isCut = WriteName(ref json, ",\"commonName\":"u8, origin.CommonName)
-            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login.Name : names?.User)
-            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name ?? names?.RefusedUser);
+            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login.Name : call.User)
+            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name ?? call.RefusedUser);
         json.Raw(",\"method\":\"POST\",\"path\":"u8);
-        json.Text(Encoding.UTF8.GetBytes($"/{method.Service}/{method.Method}"));
+        json.Text(Encoding.UTF8.GetBytes(call.Method.Path));
         isCut |= WriteKeys(ref json, request);
         json.Raw(isCut ? ",\"truncated\":true,\"status\":"u8 : ",\"status\":"u8);
         json.Number((long)HttpStatus.Of(code));
@@ -66,9 +59,9 @@ internal sealed class CallAudit(TimeProvider time, Action<string> write)
     }
 
     /// <returns>Whether something was left out.</returns>
-    private static bool WriteKeys(ref GoJsonWriter json, IMessage? request)
+    private static bool WriteKeys(ref GoJsonWriter json, object? request)
     {
-        ByteString[] keys = [.. KeysOf(request).Take(KeysMax + 1)];
+        ReadOnlyMemory<byte>[] keys = [.. KeysOf(request).Take(KeysMax + 1)];
         if (keys.Length == 0)
         {
             return false;
@@ -86,15 +79,12 @@ internal sealed class CallAudit(TimeProvider time, Action<string> write)
         return isCut;
     }
 
-    private static IEnumerable<ByteString> KeysOf(IMessage? request) => request switch
+    private static IEnumerable<ReadOnlyMemory<byte>> KeysOf(object? request) => request switch
     {
-        RangeRequest range => [range.Key],
+        RangeRequest range => [range.Keys.Key],
         PutRequest put => [put.Key],
-        DeleteRangeRequest deletion => [deletion.Key],
-        TxnRequest txn => KeysOf(txn.Success).Concat(KeysOf(txn.Failure)),
+        DeleteRangeRequest delete => [delete.Keys.Key],
+        TxnRequest txn => txn.Success.Concat(txn.Failure).SelectMany(KeysOf),
         _ => [],
     };
-
-    private static IEnumerable<ByteString> KeysOf(RepeatedField<RequestOp> operations) => operations.SelectMany(static operation => KeysOf(
-        operation.RequestRange ?? operation.RequestPut ?? operation.RequestDeleteRange ?? (IMessage?)operation.RequestTxn));
 }

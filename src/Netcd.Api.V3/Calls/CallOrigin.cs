@@ -15,6 +15,8 @@ internal sealed record CallOrigin
     /// <summary>When the client gives up (UTC).</summary>
     public DateTime Deadline { get; init; } = DateTime.MaxValue;
 
+    public bool IsPastDeadline => Deadline != DateTime.MaxValue && Deadline <= DateTime.UtcNow;
+
     /// <summary>The client's address.</summary>
     public EndPoint? Remote { get; init; }
 

@@ -1,5 +1,6 @@
+using Google.Protobuf;
 using Google.Protobuf.Collections;
-using Netcd.Api.V3.Answers;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.GoText;
 using Netcd.Raft;
@@ -13,45 +14,50 @@ namespace Netcd.Api.V3.Calls;
 /// As with the v2 API a new member has no vote until it has caught up, and then gets one by itself. A change that was asked for may
 /// still be made after its client is gone.
 /// </remarks>
-internal sealed class ClusterCalls(Member member, AnswerHeaders headers)
+internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftRequests raft)
 {
-    public ValueTask<MemberListResponse> ListAsync(MemberListRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> ListAsync(MemberListRequest request, V3Call call)
     {
+        if (request.Linearizable)
+        {
+            await raft.WaitForReadIndexAsync(call);
+        }
+
         var answer = new MemberListResponse { Header = Header() };
         answer.Members.AddRange(All());
-        return new(answer);
+        return answer;
     }
 
-    public async ValueTask<MemberAddResponse> AddAsync(MemberAddRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> AddAsync(MemberAddRequest request, V3Call call)
     {
         var urls = UrlsOf(request.PeerURLs);
         var added = Done(request.IsLearner
-            ? await member.Changes.AddLearnerAsync(urls, cancellationToken)
-            : await member.Changes.AddAsync(urls, isForced: false, cancellationToken));
+            ? await member.Changes.AddLearnerAsync(urls, call.CancellationToken)
+            : await member.Changes.AddAsync(urls, isForced: false, call.CancellationToken));
         var answer = new MemberAddResponse { Header = Header(), Member = Of(added) };
         answer.Members.AddRange(All());
         return answer;
     }
 
-    public async ValueTask<MemberRemoveResponse> RemoveAsync(MemberRemoveRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> RemoveAsync(MemberRemoveRequest request, V3Call call)
     {
-        Done(await member.Changes.RemoveAsync(new MemberId(request.ID), isForced: false, cancellationToken));
+        Done(await member.Changes.RemoveAsync(new MemberId(request.ID), isForced: false, call.CancellationToken));
         var answer = new MemberRemoveResponse { Header = Header() };
         answer.Members.AddRange(All());
         return answer;
     }
 
-    public async ValueTask<MemberUpdateResponse> UpdateAsync(MemberUpdateRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> UpdateAsync(MemberUpdateRequest request, V3Call call)
     {
         Done(await member.Changes.UpdateAsync(
-            new MemberId(request.ID), UrlsOf(request.PeerURLs), isForced: false, cancellationToken));
+            new MemberId(request.ID), UrlsOf(request.PeerURLs), isForced: false, call.CancellationToken));
         var answer = new MemberUpdateResponse { Header = Header() };
         answer.Members.AddRange(All());
         return answer;
     }
 
     /// <summary>A learner that has caught up is promoted unasked, so one that is still there has not.</summary>
-    public ValueTask<MemberPromoteResponse> PromoteAsync(MemberPromoteRequest request, CancellationToken cancellationToken)
+    public ValueTask<IMessage> PromoteAsync(MemberPromoteRequest request, V3Call call)
     {
         if (!member.Cluster.Members.TryGetValue(new MemberId(request.ID), out var known))
         {
@@ -87,12 +93,7 @@ internal sealed class ClusterCalls(Member member, AnswerHeaders headers)
     };
 
     /// <summary>Without a revision, as in etcd.</summary>
-    private ResponseHeader Header()
-    {
-        var header = new ResponseHeader();
-        headers.Complete(header);
-        return header;
-    }
+    private ResponseHeader Header() => headers.At(revision: 0);
 
     private IEnumerable<Messages.Member> All() => member.Cluster.Members.Values.Select(Of);
 

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Netcd.Api.V3.Answers;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
@@ -9,9 +9,9 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Grants leases, and has them live on or end. Thread-safe.</summary>
-internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls keys, Quota quota)
+internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, Quota quota)
 {
-    public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> GrantAsync(LeaseGrantRequest request, V3Call call)
     {
         if (request.ID == 0)
         {
@@ -19,51 +19,47 @@ internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls 
             request = new LeaseGrantRequest { ID = Random.Shared.NextInt64(1, long.MaxValue), TTL = request.TTL };
         }
 
-        using var space = await quota.ReserveLeaseAsync(cancellationToken);
-        var granted = await keys.ProposeAsync<KeyResult.Granted>(RequestField.LeaseGrant, request, cancellationToken);
+        using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
+        var granted = await raft.ProposeAsync<KeyResult.Granted>(RequestField.LeaseGrant, request, call);
         return new LeaseGrantResponse
         {
-            Header = HeaderAt(granted.Revision),
+            Header = headers.At(granted.Revision),
             ID = granted.Lease.Id,
             TTL = granted.Lease.TtlSeconds,
         };
     }
 
-    public async ValueTask<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
-        var done = await keys.ProposeAsync<KeyResult.Done>(RequestField.LeaseRevoke, request, cancellationToken);
-        return new LeaseRevokeResponse { Header = HeaderAt(done.Revision) };
+        var done = await raft.ProposeAsync<KeyResult.Done>(RequestField.LeaseRevoke, request, call);
+        return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
 
-    /// <summary>Answers each request of a stream.</summary>
-    /// <param name="requests">Which leases are to live on.</param>
-    /// <param name="sendAsync">Sends an answer.</param>
-    /// <param name="cancellationToken">Says that the client is gone.</param>
-    public async Task KeepAliveAsync(
-        IAsyncEnumerable<LeaseKeepAliveRequest> requests, Func<LeaseKeepAliveResponse, Task> sendAsync, CancellationToken cancellationToken)
+    /// <summary>Renews a lease for each request of the stream.</summary>
+    public async Task KeepAliveAsync(V3Call call)
     {
-        await foreach (var request in requests.WithCancellation(cancellationToken))
+        await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(call.CancellationToken))
         {
-            await sendAsync(await KeepAliveAsync(request, cancellationToken));
+            await call.SendAndFlushAsync(await RenewAsync(request, call));
         }
     }
 
     /// <summary>A lease that is gone has a TTL of 0, and is no error.</summary>
-    private async ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CancellationToken cancellationToken)
+    private async ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, V3Call call)
     {
-        var header = HeaderAt(member.V3.Revisions.CurrentRevision);
-        var time = await member.V3.LeaseTimes.RenewAsync(request.ID, cancellationToken) ?? throw Refusals.NoLeader();
+        var header = headers.AtCurrentRevision();
+        var time = await member.V3.LeaseTimes.RenewAsync(request.ID, call.CancellationToken) ?? throw Refusals.NoLeader();
         return new LeaseKeepAliveResponse { Header = header, ID = request.ID, TTL = time.IsGone ? 0 : time.SecondsLeft };
     }
 
     /// <summary>A lease that is gone has a TTL of -1, and is no error.</summary>
-    public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> TimeToLiveAsync(LeaseTimeToLiveRequest request, V3Call call)
     {
-        var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, cancellationToken) ?? throw Refusals.NoLeader();
+        var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw Refusals.NoLeader();
         await LongWork.ToAnswer(time.Keys.Count, bytes: 0);
         var answer = new LeaseTimeToLiveResponse
         {
-            Header = HeaderAt(member.V3.Revisions.CurrentRevision),
+            Header = headers.AtCurrentRevision(),
             ID = request.ID,
             TTL = time.SecondsLeft,
             GrantedTTL = time.GrantedSeconds,
@@ -72,22 +68,15 @@ internal sealed class LeaseCalls(Member member, AnswerHeaders headers, KeyCalls 
         return answer;
     }
 
-    public async ValueTask<LeaseLeasesResponse> ListAsync(LeaseLeasesRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> ListAsync(LeaseLeasesRequest request, V3Call call)
     {
         await LongWork.ToAnswer(member.V3.Revisions.Leases.Count, bytes: 0);
-        cancellationToken.ThrowIfCancellationRequested();
-        var answer = new LeaseLeasesResponse { Header = HeaderAt(member.V3.Revisions.CurrentRevision) };
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var answer = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
         var leases = member.V3.LeaseClocks.IsRunning
             ? member.V3.LeaseClocks.List()
             : member.V3.Revisions.Leases.List().Select(static lease => lease.Id);
         answer.Leases.AddRange(leases.Select(static id => new LeaseStatus { ID = id }));
         return answer;
-    }
-
-    private ResponseHeader HeaderAt(long revision)
-    {
-        var header = new ResponseHeader { Revision = revision };
-        headers.Complete(header);
-        return header;
     }
 }

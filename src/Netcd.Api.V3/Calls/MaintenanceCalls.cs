@@ -1,4 +1,5 @@
-using Netcd.Api.V3.Answers;
+using Google.Protobuf;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
@@ -9,18 +10,20 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Tells how a member is doing, and looks after its alarms. Thread-safe.</summary>
-internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, KeyCalls keys)
+internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, RaftRequests raft)
 {
+    private const int AlarmsMax = 1024; // A client may name any member ID.
+
     /// <summary>The etcd whose answers these are; clients decide by it what they ask for.</summary>
     private const string Version = "3.4.23";
 
-    public ValueTask<StatusResponse> StatusAsync(StatusRequest request, CancellationToken cancellationToken)
+    public ValueTask<IMessage> StatusAsync(StatusRequest request, V3Call call)
     {
         var progress = member.Progress;
         var size = member.V3.Revisions.ReadSize();
         var answer = new StatusResponse
         {
-            Header = HeaderOfNow(),
+            Header = headers.AtCurrentRevision(),
             Version = Version,
             DbSize = size.Bytes,
             DbSizeInUse = size.Bytes,
@@ -40,10 +43,10 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
         return new(answer);
     }
 
-    public async ValueTask<HashKVResponse> HashKeysAsync(HashKVRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> HashKeysAsync(HashKVRequest request, V3Call call)
     {
         await KeyWork.ToReadAll(member.V3.Revisions);
-        cancellationToken.ThrowIfCancellationRequested();
+        call.CancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         if (member.V3.Revisions.Hash(request.Revision, out var error) is not { } hash)
         {
@@ -53,43 +56,50 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
         member.V3.KeyCounts.Times.HashedKeys(member.Clock.GetElapsedTime(startedAt));
         var answer = new HashKVResponse
         {
-            Header = new ResponseHeader { Revision = hash.Revision },
+            Header = headers.At(hash.Revision),
             Hash = hash.Hash,
             CompactRevision = hash.Compacted,
         };
-        headers.Complete(answer.Header);
         return answer;
     }
 
     /// <summary>Sums up all that this member stores. Other members have the same sum at the same revision.</summary>
-    public async ValueTask<HashResponse> HashAsync(HashRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> HashAsync(HashRequest request, V3Call call)
     {
         var startedAt = member.Clock.GetTimestamp();
         var image = await member.V3.FreezeBackendAsync();
         await KeyWork.ToReadAll(member.V3.Revisions);
-        cancellationToken.ThrowIfCancellationRequested();
+        call.CancellationToken.ThrowIfCancellationRequested();
         var hash = image.Hash();
         member.V3.KeyCounts.Times.Hashed(member.Clock.GetElapsedTime(startedAt));
-        return new HashResponse { Header = HeaderOfNow(), Hash = hash };
+        return new HashResponse { Header = headers.AtCurrentRevision(), Hash = hash };
     }
 
     /// <summary>Has no header, as in etcd.</summary>
-    public async ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> AlarmAsync(AlarmRequest request, V3Call call)
     {
         IEnumerable<Alarm> alarms;
         if (request.Action == AlarmRequest.Types.AlarmAction.Get)
         {
             // Not through the log, as in etcd: health checks ask for it, and members of older versions would stop there.
-            await keys.MissNoWriteAsync(cancellationToken);
+            await raft.WaitForReadIndexAsync(call);
             alarms = member.V3.Revisions.Alarms.List((AlarmKind)request.Alarm);
         }
         else if (!Enum.IsDefined(request.Action))
         {
             throw Refusals.InvalidAlarmAction(); // In the log it would end each etcd that applies it.
         }
+        else if (request is { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: not (AlarmType.Nospace or AlarmType.Corrupt) })
+        {
+            alarms = []; // Ignored, and not proposed: older members would store it.
+        }
+        else if (request.Action == AlarmRequest.Types.AlarmAction.Activate && member.V3.AlarmNames.Count() >= AlarmsMax)
+        {
+            throw Refusals.TooManyAlarms();
+        }
         else
         {
-            alarms = (await keys.ProposeAsync<KeyResult.Alarms>(RequestField.Alarm, request, cancellationToken)).List;
+            alarms = (await raft.ProposeAsync<KeyResult.Alarms>(RequestField.Alarm, request, call)).List;
         }
 
         var answer = new AlarmResponse();
@@ -99,7 +109,7 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
     }
 
     /// <summary>Has another member lead. The answer has no header, as in etcd.</summary>
-    public async ValueTask<MoveLeaderResponse> MoveLeaderAsync(MoveLeaderRequest request, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> MoveLeaderAsync(MoveLeaderRequest request, V3Call call)
     {
         var successor = new MemberId(request.TargetID);
         if (member.Progress.Leader != member.Id)
@@ -116,13 +126,6 @@ internal sealed class MaintenanceCalls(Member member, AnswerHeaders headers, Key
     }
 
     /// <summary>There is nothing to do: what is deleted and compacted gives its place back by itself.</summary>
-    public static ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CancellationToken cancellationToken) =>
+    public static ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call) =>
         new(new DefragmentResponse());
-
-    private ResponseHeader HeaderOfNow()
-    {
-        var header = new ResponseHeader { Revision = member.V3.Revisions.CurrentRevision };
-        headers.Complete(header);
-        return header;
-    }
 }

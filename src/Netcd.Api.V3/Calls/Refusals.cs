@@ -82,6 +82,25 @@ internal static class Refusals
 
     public static RpcException PermissionDenied() => New(StatusCode.PermissionDenied, "permission denied");
 
+    public static RpcException Malformed(string reason) =>
+        new(new Status(StatusCode.Internal, $"grpc: error unmarshalling request: {reason}"));
+
+    /// <summary>The message is that of Go's gRPC server.</summary>
+    public static RpcException RequestTooLarge(long bytes, int bytesMax) =>
+        new(new Status(StatusCode.ResourceExhausted, $"grpc: received message larger than max ({bytes} vs. {bytesMax})"));
+
+    public static RpcException ResponseTooLarge(long bytes) =>
+        new(new Status(StatusCode.ResourceExhausted, $"grpc: trying to send message larger than max ({bytes} vs. {int.MaxValue})"));
+
+    public static RpcException TxnScansTooMuch() =>
+        New(StatusCode.ResourceExhausted, "the compares and deletes of the txn request cover too many keys; split it");
+
+    public static RpcException TxnReadsTooMuch(bool wasApplied) => New(
+        StatusCode.ResourceExhausted,
+        $"the ranges of the txn request read too many keys{(wasApplied ? "; its writes were applied" : "")}; read them separately");
+
+    public static RpcException TooManyAlarms() => New(StatusCode.ResourceExhausted, "too many alarms; disarm some first");
+
     public static RpcException NoKey() => New(StatusCode.InvalidArgument, "key is not provided");
 
     public static RpcException KeyNotFound() => New(StatusCode.InvalidArgument, "key not found");

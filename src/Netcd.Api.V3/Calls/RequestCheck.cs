@@ -1,16 +1,14 @@
-using Google.Protobuf;
-using Netcd.Api.V3.Messages;
+using Netcd.Mvcc.Requests;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Refuses what etcd refuses before it looks at any key, in its order, and what would end an etcd that applies it.</summary>
+/// <summary>Validates key requests as etcd does, in its order. It also rejects those that would crash an etcd that applies them.</summary>
 internal static class RequestCheck
 {
     public static void Check(RangeRequest request)
     {
-        RequireKey(request.Key);
-        if (request.SortOrder is < RangeRequest.Types.SortOrder.None or > RangeRequest.Types.SortOrder.Descend
-            || request.SortTarget is < RangeRequest.Types.SortTarget.Key or > RangeRequest.Types.SortTarget.Value)
+        RequireKey(request.Keys.Key);
+        if (request.Order is < SortOrder.None or > SortOrder.Descending || request.Target is < SortTarget.Key or > SortTarget.Value)
         {
             throw Refusals.InvalidSort();
         }
@@ -19,69 +17,71 @@ internal static class RequestCheck
     public static void Check(PutRequest request)
     {
         RequireKey(request.Key);
-        if (request.IgnoreValue && !request.Value.IsEmpty)
+        if (request.KeepsValue && !request.Value.IsEmpty)
         {
             throw Refusals.ValueGiven();
         }
 
-        if (request.IgnoreLease && request.Lease != 0)
+        if (request.KeepsLease && request.Lease != 0)
         {
             throw Refusals.LeaseGiven();
         }
     }
 
-    public static void Check(DeleteRangeRequest request) => RequireKey(request.Key);
+    public static void Check(DeleteRangeRequest request) => RequireKey(request.Keys.Key);
 
     /// <param name="request">A transaction.</param>
-    /// <param name="requestsMax">How many requests each of its lists may have.</param>
-    public static void Check(TxnRequest request, int requestsMax)
+    /// <param name="operationsMax">The limit for each of its lists (<c>--max-txn-ops</c>).</param>
+    public static void Check(TxnRequest request, int operationsMax)
     {
-        CheckParts(request, requestsMax);
-        TxnChanges.Check(request.Success);
-        TxnChanges.Check(request.Failure);
+        CheckLists(request, operationsMax);
+        if (DuplicateKeyCheck.HasDuplicate(request))
+        {
+            throw Refusals.DuplicateKey();
+        }
     }
 
-    private static void CheckParts(TxnRequest request, int requestsMax)
+    private static void CheckLists(TxnRequest request, int operationsMax)
     {
-        var longest = Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
-        if (longest > requestsMax)
+        var longest = Math.Max(request.Compares.Length, Math.Max(request.Success.Length, request.Failure.Length));
+        if (longest > operationsMax)
         {
             throw Refusals.TooManyOperations();
         }
 
-        foreach (var compare in request.Compare)
+        foreach (var compare in request.Compares)
         {
-            RequireKey(compare.Key);
+            RequireKey(compare.Keys.Key);
         }
 
         foreach (var operation in request.Success.Concat(request.Failure))
         {
-            CheckOne(operation, requestsMax - longest);
+            CheckOperation(operation, operationsMax - longest);
         }
     }
 
-    private static void CheckOne(RequestOp operation, int requestsMax)
+    private static void CheckOperation(KeyRequest operation, int operationsMax)
     {
-        switch (operation.RequestCase)
+        switch (operation)
         {
-            case RequestOp.RequestOneofCase.RequestRange:
-                Check(operation.RequestRange);
+            case RangeRequest range:
+                Check(range);
                 break;
-            case RequestOp.RequestOneofCase.RequestPut:
-                Check(operation.RequestPut);
+            case PutRequest put:
+                Check(put);
                 break;
-            case RequestOp.RequestOneofCase.RequestDeleteRange:
-                Check(operation.RequestDeleteRange);
+            case DeleteRangeRequest delete:
+                Check(delete);
                 break;
-            case RequestOp.RequestOneofCase.RequestTxn:
-                CheckParts(operation.RequestTxn, requestsMax);
+            case TxnRequest nested:
+                CheckLists(nested, operationsMax);
                 break;
             default:
-                throw Refusals.KeyNotFound(); // etcd's answer to an operation that is none.
+                throw Refusals.KeyNotFound(); // etcd's error for an empty operation.
         }
     }
 
-    private static void RequireKey(ByteString key)
+    private static void RequireKey(ReadOnlyMemory<byte> key)
     {
         if (key.IsEmpty)
         {

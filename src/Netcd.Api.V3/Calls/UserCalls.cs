@@ -1,7 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Netcd.Api.V3.Answers;
+using Google.Protobuf;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.Http.Requests;
 using Netcd.Server.Auth;
@@ -12,19 +13,18 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>Identifies the user of a call. The v3 API has no users of its own yet, so they are those of the v2 API. Thread-safe.</summary>
 /// <param name="member">Has the users.</param>
 /// <param name="headers">Names this member in answers.</param>
-/// <param name="keys">Learns what the cluster knows.</param>
+/// <param name="raft">Waits for read indexes.</param>
 /// <param name="certificatesName">Whether the certificate of a client without credentials names its user.</param>
 /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
 internal sealed class UserCalls(
-    Member member, AnswerHeaders headers, KeyCalls keys, bool certificatesName, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
+    Member member, ResponseHeaders headers, RaftRequests raft, bool certificatesName, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
 {
     private readonly LoginTokens _tokens = new(member.AuthRecords, member.Clock);
 
     /// <summary>Gives a token for a password, which any member takes.</summary>
-    public async ValueTask<AuthenticateResponse> AuthenticateAsync(
-        AuthenticateRequest request, CallOrigin origin, CancellationToken cancellationToken)
+    public async ValueTask<IMessage> AuthenticateAsync(AuthenticateRequest request, V3Call call)
     {
-        await keys.MissNoWriteAsync(cancellationToken); // As etcd: the user may be new.
+        await raft.WaitForReadIndexAsync(call); // As etcd: the user may be new.
         if (!AuthRecords.IsEnabledIn(member.Store))
         {
             throw Refusals.NoAuthentication();
@@ -33,14 +33,12 @@ internal sealed class UserCalls(
         var password = Encoding.UTF8.GetBytes(request.Password);
         try
         {
-            var user = await LogInAsync(Encoding.UTF8.GetBytes(request.Name), password, origin, cancellationToken);
-            var answer = new AuthenticateResponse
+            var user = await LogInAsync(Encoding.UTF8.GetBytes(request.Name), password, call.Origin, call.CancellationToken);
+            return new AuthenticateResponse
             {
-                Header = new ResponseHeader { Revision = member.V3.Revisions.CurrentRevision },
+                Header = headers.AtCurrentRevision(),
                 Token = _tokens.Make(user ?? throw Refusals.LoginFailed(), password),
             };
-            headers.Complete(answer.Header);
-            return answer;
         }
         finally
         {
@@ -48,16 +46,12 @@ internal sealed class UserCalls(
         }
     }
 
-    /// <summary>Refuses a call that only root may make, if another user makes it while authentication is on.</summary>
-    /// <param name="origin">The caller's address and credentials.</param>
-    /// <param name="isChange">
-    /// Whether the call changes anything. A member that lags then catches up first: authentication may have been turned on, or rights
-    /// taken away.
-    /// </param>
-    /// <param name="names">Gets the caller's name.</param>
-    public async ValueTask DemandRootAsync(CallOrigin origin, bool isChange, CallerNames names)
+    /// <summary>Rejects the call unless authentication is off or the caller is root.</summary>
+    /// <param name="call">The call, which gets the caller's name.</param>
+    /// <param name="isLinearizable">Whether to wait for a read index first.</param>
+    public async ValueTask RequireRootAsync(V3Call call, bool isLinearizable)
     {
-        var failed = isChange ? await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) : null;
+        var failed = isLinearizable ? await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) : null;
         if (!AuthRecords.IsEnabledIn(member.Store))
         {
             return; // Also without a quorum, as in the v2 API: the change then fails by itself, with a better reason.
@@ -68,8 +62,8 @@ internal sealed class UserCalls(
             throw Refusals.Of(failed);
         }
 
-        var user = await IdentifyAsync(origin, names);
-        (names.User, names.RefusedUser) = (user?.Name, null);
+        var user = await IdentifyAsync(call);
+        (call.User, call.RefusedUser) = (user?.Name, null);
         if (user is not { IsRoot: true })
         {
             throw Refusals.PermissionDenied();
@@ -77,8 +71,9 @@ internal sealed class UserCalls(
     }
 
     /// <summary>Null for a client without credentials. A name is noted as refused before its password is checked.</summary>
-    private async ValueTask<AuthUser?> IdentifyAsync(CallOrigin origin, CallerNames names)
+    private async ValueTask<AuthUser?> IdentifyAsync(V3Call call)
     {
+        var origin = call.Origin;
         var credentials = origin.ReadCredentials();
         if (credentials.Length == 0)
         {
@@ -89,7 +84,7 @@ internal sealed class UserCalls(
         {
             if (BasicCredentials.TryRead(credentials, credentials, out var name, out var password))
             {
-                names.RefusedUser = Encoding.UTF8.GetString(name);
+                call.RefusedUser = Encoding.UTF8.GetString(name);
                 return await LogInAsync(name, password, origin, CancellationToken.None) ?? throw Refusals.LoginFailed();
             }
 
@@ -98,7 +93,7 @@ internal sealed class UserCalls(
                 throw Refusals.InvalidToken();
             }
 
-            names.RefusedUser = Encoding.UTF8.GetString(token.Name);
+            call.RefusedUser = Encoding.UTF8.GetString(token.Name);
             var login = LogInAsync(token.Name, token.Password.Span, origin, CancellationToken.None);
             CryptographicOperations.ZeroMemory(token.Password.Span); // A check that waits has a copy.
             return await login ?? throw Refusals.InvalidToken();

@@ -1,9 +1,7 @@
 using System.Text;
-using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Api.V3.Calls;
-using Netcd.Api.V3.Messages;
-using Netcd.Api.V3.Services;
+using Netcd.Api.V3.Methods;
 using Netcd.Http;
 using Netcd.Http.Responses;
 
@@ -18,13 +16,16 @@ internal sealed class JsonGateway : IHttpHandler
         "auth/", "lock/", "election/",
     ];
 
+    private readonly CallDispatcher _dispatcher;
+    private readonly int _messageBytesMax;
     private readonly int _bodyBytesMax;
-    private readonly (byte[] Path, GatewayMethod Method)[] _methods;
+    private readonly (byte[] Path, V3Method Method)[] _methods;
 
     public JsonGateway(ApiCalls calls, V3Options options)
     {
-        _bodyBytesMax = options.MessageBytesMax * 4; // So long is a list of numbers; base64 takes a third more.
-        _methods = GatewayMethods.Of(calls);
+        (_dispatcher, _messageBytesMax) = (calls.Dispatcher, options.MessageBytesMax);
+        _bodyBytesMax = options.MessageBytesMax * 4; // Bytes may come as a list of numbers; base64 adds only a third.
+        _methods = [.. calls.Methods.All.SelectMany(method => method.JsonPaths.Select(path => (Encoding.ASCII.GetBytes(path), method)))];
     }
 
     public ValueTask HandleAsync(HttpExchange exchange)
@@ -34,7 +35,9 @@ internal sealed class JsonGateway : IHttpHandler
         var method = Find(name);
         if (SocketHandshake.IsWantedBy(exchange))
         {
-            return SocketHandshake.TryBegin(exchange) ? new SocketCall(exchange, _bodyBytesMax).RunAsync(method) : ValueTask.CompletedTask;
+            return SocketHandshake.TryBegin(exchange)
+                ? SocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax))
+                : ValueTask.CompletedTask;
         }
 
         if (method is null)
@@ -47,11 +50,11 @@ internal sealed class JsonGateway : IHttpHandler
         }
         else if (!RequestOrigin.TryRead(exchange, out var origin, out var problem))
         {
-            GatewayAnswers.Refuse(exchange, problem);
+            GatewayErrors.Refuse(exchange, problem);
         }
         else
         {
-            return AnswerAsync(exchange, method, origin);
+            return RunAsync(exchange, method, origin);
         }
 
         return ValueTask.CompletedTask;
@@ -61,7 +64,7 @@ internal sealed class JsonGateway : IHttpHandler
     {
         if (Array.Exists(NotYet, start => name.StartsWith(start, StringComparison.Ordinal)))
         {
-            GatewayAnswers.Refuse(exchange, Refusals.NotYet($"/v3/{name}").Status);
+            GatewayErrors.Refuse(exchange, Refusals.NotYet($"/v3/{name}").Status);
         }
         else
         {
@@ -69,7 +72,7 @@ internal sealed class JsonGateway : IHttpHandler
         }
     }
 
-    private GatewayMethod? Find(ReadOnlySpan<byte> name)
+    private V3Method? Find(ReadOnlySpan<byte> name)
     {
         foreach (var (known, method) in _methods)
         {
@@ -85,104 +88,33 @@ internal sealed class JsonGateway : IHttpHandler
     private Status? ProblemOf(in RequestBody body) => body.Status switch
     {
         BodyStatus.Complete => null,
-        BodyStatus.TooLarge => MessageLimit.TooLong(body.Bytes.Length, _bodyBytesMax),
+        BodyStatus.TooLarge => Refusals.RequestTooLarge(body.Bytes.Length, _bodyBytesMax).Status,
         _ => new Status(StatusCode.InvalidArgument, body.Error ?? "unexpected EOF"),
     };
 
-    private async ValueTask AnswerAsync(HttpExchange exchange, GatewayMethod method, CallOrigin origin)
+    private async ValueTask RunAsync(HttpExchange exchange, V3Method method, CallOrigin origin)
     {
-        if (method.Request == AuthenticateRequest.Descriptor)
+        if (method.HasSecret)
         {
-            exchange.KeepBodySecret(); // It has a password.
+            exchange.KeepBodySecret();
         }
 
         var body = await exchange.ReadBodyAsync(_bodyBytesMax);
         if (ProblemOf(body) is { } problem)
         {
-            GatewayAnswers.Refuse(exchange, problem);
+            GatewayErrors.Refuse(exchange, problem);
             return;
         }
 
         await SocketThread.LeaveAsync();
-        using var deadline = RequestOrigin.DeadlineOf(origin, exchange.Aborted);
-        var cancellationToken = deadline?.Token ?? exchange.Aborted;
         try
         {
-            if (method.Unary is { } callAsync)
-            {
-                var request = MessageReader.Read(method.Request, body.Bytes.Span);
-                GatewayAnswers.Write(exchange, await callAsync(request, origin, cancellationToken));
-            }
-            else
-            {
-                await StreamAsync(exchange, method, body.Bytes, origin, cancellationToken);
-            }
+            var requests = new JsonRequests(method, body.Bytes.Span, _messageBytesMax);
+            await new JsonCall(exchange, method, requests).RunAsync(_dispatcher, origin);
         }
         catch (GatewayException malformed)
         {
-            GatewayAnswers.Refuse(exchange, new Status(method.CodeOfMalformed, malformed.Message));
-        }
-        catch (RpcException refused)
-        {
-            GatewayAnswers.PassOnRefusal(exchange, refused.Status);
-        }
-        catch (OperationCanceledException) when (deadline is { IsCancellationRequested: true } && !exchange.Aborted.IsCancellationRequested)
-        {
-            GatewayAnswers.Refuse(exchange, RequestOrigin.TooLate);
-        }
-    }
-
-    /// <summary>Answers with a line for each message, which is a chunk of its own: some clients read chunk by chunk.</summary>
-    private static async ValueTask StreamAsync(
-        HttpExchange exchange, GatewayMethod method, ReadOnlyMemory<byte> body, CallOrigin origin, CancellationToken cancellationToken)
-    {
-        var requests = MessageReader.ReadAll(method.Request, body.Span);
-        var hasBegun = false;
-        try
-        {
-            await method.Stream!(requests.ToAsyncEnumerable(), SendAsync, origin, cancellationToken); // Set, since it is no other call.
-            await EndAsync(error: null);
-        }
-        catch (RpcException refused)
-        {
-            await EndAsync(refused.Status);
-        }
-        catch (OperationCanceledException) when (exchange.Aborted.IsCancellationRequested)
-        {
-            exchange.Abort(); // The client is gone, or the server stops: then it sees that the end is missing.
-        }
-        catch (OperationCanceledException) when (hasBegun)
-        {
-            await EndAsync(RequestOrigin.TooLate);
-        }
-
-        async Task SendAsync(IMessage answer)
-        {
-            if (!hasBegun)
-            {
-                hasBegun = true;
-                GatewayAnswers.AddHeaders(exchange);
-            }
-
-            GatewayAnswers.WriteLine(exchange.Body, answer);
-            await exchange.FlushAsync();
-            await SocketThread.LeaveAsync();
-        }
-
-        ValueTask EndAsync(Status? error)
-        {
-            if (!hasBegun)
-            {
-                exchange.StatusCode = HttpStatus.Of(error?.StatusCode ?? StatusCode.OK);
-                exchange.AddHeader("Content-Type"u8, "application/json"u8);
-            }
-
-            if (error is { } status)
-            {
-                GatewayAnswers.WriteEnd(exchange.Body, status);
-            }
-
-            return exchange.FlushAsync();
+            GatewayErrors.Refuse(exchange, JsonRequests.StatusOf(malformed, method));
         }
     }
 }

@@ -1,183 +1,152 @@
 using System.Buffers;
 using System.Net.WebSockets;
-using System.Runtime.CompilerServices;
-using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
 using Netcd.Http;
 
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>
-/// A call over a WebSocket: what the client sends is a request, or several; what it gets is an answer each. The connection ends with
-/// the call.
-/// </summary>
-/// <param name="exchange">The request that began it, whose answer has its headers.</param>
-/// <param name="bytesMax">How long a message of the client may be.</param>
-internal sealed class SocketCall(HttpExchange exchange, int bytesMax)
+/// <summary>One call over a WebSocket. A client message has one or more requests, a server message one response.</summary>
+/// <param name="socket">The connection, which closes with the call.</param>
+/// <param name="method">The method that is called.</param>
+/// <param name="bytesMax">The limits for a client message as JSON, and for a request as protobuf.</param>
+/// <param name="closed">Canceled when the client closes the connection.</param>
+internal sealed class SocketCall(WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed)
+    : ICallTransport
 {
-    private const int PartBytes = 4096;
+    private const int ReceiveBytes = 4096;
 
-    private WebSocket? _socket;
+    private JsonRequests? _requests;
+    private bool _isInResponse;
 
-    /// <summary>Serves it until one side ends it.</summary>
-    /// <param name="method">What is called; null if there is no such method.</param>
-    public async ValueTask RunAsync(GatewayMethod? method)
+    /// <summary>Upgrades the connection and serves the call. Without a method, the client gets "Not Found".</summary>
+    public static async ValueTask RunAsync(HttpExchange exchange, V3Method? method, CallDispatcher dispatcher, (int, int) bytesMax)
     {
-        var isTimely = RequestOrigin.TryRead(exchange, out var origin, out var problem);
-        var isGone = exchange.Aborted;
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(isGone);
-        using var deadline = RequestOrigin.DeadlineOf(origin, ending.Token);
+        var isValid = RequestOrigin.TryRead(exchange, out var origin, out var problem);
+        using var closed = CancellationTokenSource.CreateLinkedTokenSource(exchange.Aborted);
+        using var timer = CallDeadline.StartTimer(origin, closed.Token);
         await using var stream = await exchange.SwitchProtocolAsync();
         using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
-        _socket = socket;
         try
         {
-            if (method is null || !isTimely)
+            var lastMessage = new ArrayBufferWriter<byte>();
+            if (method is null)
             {
-                await SendAsync(output => Refuse(output, method is null ? null : problem), isGone);
-                return;
+                lastMessage.Write("Not Found"u8);
+            }
+            else if ((isValid ? await new SocketCall(socket, method, bytesMax, closed).RunAsync(dispatcher, origin, timer) : problem) is { } error)
+            {
+                GatewayErrors.WriteRefusal(lastMessage, error);
             }
 
-            await RunAsync(method, (requests, cancellationToken) => method.Unary is { } callAsync
-                ? CallAsync(callAsync, requests, origin, cancellationToken)
-                : method.Stream!(requests, answer => SendLineAsync(answer, cancellationToken), origin, cancellationToken), ending, deadline);
+            if (lastMessage.WrittenCount > 0)
+            {
+                await socket.SendAsync(lastMessage.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, closed.Token);
+            }
         }
         catch (Exception gone) when (gone is WebSocketException or IOException or OperationCanceledException)
         {
-            // The client is gone, or the server stops.
-        }
-
-        static void Refuse(IBufferWriter<byte> output, Status? problem)
-        {
-            if (problem is { } status)
-            {
-                GatewayAnswers.WriteRefusal(output, status);
-            }
-            else
-            {
-                output.Write("Not Found"u8);
-            }
+            // The client is gone, or the server is stopping.
         }
     }
 
-    private async Task RunAsync(
-        GatewayMethod method,
-        Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, CancellationToken, Task> callAsync,
-        CancellationTokenSource ending,
-        CancellationTokenSource? deadline)
+    public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            // Before the call begins: only this method can say what is wrong with them.
-            if (await ReadTextAsync(ending.Token) is { } text)
-            {
-                await SocketThread.LeaveAsync();
-                var first = MessageReader.ReadAll(method.Request, text.Span);
-                await callAsync(ReadAsync(method.Request, first, ending), deadline?.Token ?? ending.Token);
-            }
-        }
-        catch (GatewayException malformed)
-        {
-            await SendAsync(output => GatewayAnswers.WriteRefusal(output, new Status(method.CodeOfMalformed, malformed.Message)), ending.Token);
-        }
-        catch (RpcException refused)
-        {
-            await SendAsync(output => GatewayAnswers.WriteRefusal(output, refused.Status), ending.Token);
-        }
-        catch (OperationCanceledException) when (deadline is { IsCancellationRequested: true } && !ending.IsCancellationRequested)
-        {
-            await SendAsync(static output => GatewayAnswers.WriteRefusal(output, RequestOrigin.TooLate), ending.Token);
-        }
-    }
-
-    private async Task CallAsync(
-        UnaryCall callAsync, IAsyncEnumerable<ReadOnlyMemory<byte>> requests, Calls.CallOrigin origin, CancellationToken cancellationToken)
-    {
-        await foreach (var request in requests)
-        {
-            var answer = await callAsync(request, origin, cancellationToken);
-            await SendAsync(output => GatewayAnswers.Write(output, answer), cancellationToken);
-            return; // Like a request over HTTP, it has one.
-        }
-    }
-
-    /// <summary>Gives what the client asks for. The call ends when the client is gone.</summary>
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
-        MessageDescriptor type,
-        List<ReadOnlyMemory<byte>> requests,
-        CancellationTokenSource ending,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(ending.Token, cancellationToken);
         while (true)
         {
-            foreach (var request in requests)
+            if (_requests?.Next() is { } request)
             {
-                yield return request;
+                return request;
             }
 
-            if (await ReadTextAsync(either.Token) is not { } text)
-            {
-                await ending.CancelAsync();
-                yield break;
-            }
-
-            await SocketThread.LeaveAsync();
             try
             {
-                requests = MessageReader.ReadAll(type, text.Span);
+                await ReceiveMessageAsync(cancellationToken);
             }
             catch (GatewayException)
             {
-                yield break; // As over HTTP: what came before counts.
+                return null; // As over HTTP, malformed JSON ends the requests of a stream.
             }
         }
     }
 
-    /// <summary>Null at the end, also if the client is gone without a word.</summary>
-    private async Task<ReadOnlyMemory<byte>?> ReadTextAsync(CancellationToken cancellationToken)
-    {
-        var text = new ArrayBufferWriter<byte>();
-        while (true)
-        {
-            ValueWebSocketReceiveResult read;
-            try
-            {
-                read = await _socket!.ReceiveAsync(text.GetMemory(PartBytes), cancellationToken); // Set before anything is called.
-            }
-            catch (Exception gone) when (gone is WebSocketException or IOException)
-            {
-                return null;
-            }
-
-            text.Advance(read.Count);
-            if (read.MessageType == WebSocketMessageType.Close || text.WrittenCount > bytesMax)
-            {
-                return null;
-            }
-
-            if (read.EndOfMessage)
-            {
-                return text.WrittenMemory;
-            }
-        }
-    }
-
-    private Task SendLineAsync(IMessage answer, CancellationToken cancellationToken) =>
-        SendAsync(output => GatewayAnswers.WriteLine(output, answer), cancellationToken);
-
-    private async Task SendAsync(Action<IBufferWriter<byte>> write, CancellationToken cancellationToken)
+    public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
         var output = new ArrayBufferWriter<byte>();
-        write(output);
-        var line = output.WrittenMemory;
-        if (line.Span[^1] == (byte)'\n')
+        _isInResponse = true;
+        await JsonResponseWriter.WriteAsync(method, response, output, () => SendFrameAsync(endOfMessage: false));
+        await SendFrameAsync(endOfMessage: true);
+        _isInResponse = false;
+        await SocketThread.LeaveAsync();
+
+        async ValueTask SendFrameAsync(bool endOfMessage)
         {
-            line = line[..^1];
+            await socket.SendAsync(output.WrittenMemory, WebSocketMessageType.Text, endOfMessage, cancellationToken);
+            output.ResetWrittenCount();
+        }
+    }
+
+    public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Returns the error to send as the last message, if any.</summary>
+    private async Task<Status?> RunAsync(CallDispatcher dispatcher, CallOrigin origin, CancellationTokenSource? timer)
+    {
+        try
+        {
+            await ReceiveMessageAsync(closed.Token); // The call begins with the first message.
+            await dispatcher.RunAsync(new V3Call(method, origin, this, timer?.Token ?? closed.Token));
+            return null;
+        }
+        catch (GatewayException malformed)
+        {
+            return JsonRequests.StatusOf(malformed, method);
+        }
+        catch (RpcException failure) when (!_isInResponse)
+        {
+            return failure.Status;
+        }
+        catch (RpcException)
+        {
+            return null; // Nothing can follow half a message.
+        }
+        catch (OperationCanceledException) when (!closed.IsCancellationRequested && !_isInResponse)
+        {
+            return CallDeadline.Exceeded;
+        }
+    }
+
+    /// <exception cref="OperationCanceledException">The client has closed the connection, or its message is too large.</exception>
+    private async Task ReceiveMessageAsync(CancellationToken cancellationToken)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        for (var isComplete = false; !isComplete;)
+        {
+            var frame = await TryReceiveFrameAsync(json.GetMemory(ReceiveBytes), cancellationToken);
+            if (frame is not { MessageType: not WebSocketMessageType.Close } data || json.WrittenCount + data.Count > bytesMax.Json)
+            {
+                await closed.CancelAsync();
+                throw new OperationCanceledException(closed.Token);
+            }
+
+            json.Advance(data.Count);
+            isComplete = data.EndOfMessage;
         }
 
-        await _socket!.SendAsync(line, WebSocketMessageType.Text, endOfMessage: true, cancellationToken);
         await SocketThread.LeaveAsync();
+        _requests = new JsonRequests(method, json.WrittenSpan, bytesMax.Protobuf);
+    }
+
+    private async ValueTask<ValueWebSocketReceiveResult?> TryReceiveFrameAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await socket.ReceiveAsync(buffer, cancellationToken);
+        }
+        catch (Exception gone) when (gone is WebSocketException or IOException)
+        {
+            return null;
+        }
     }
 }

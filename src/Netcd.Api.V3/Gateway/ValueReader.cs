@@ -23,14 +23,24 @@ internal static class ValueReader
                 : Number<byte>(item, "uint8"))];
         }
 
+        var text = Text(json, "[]uint8");
         try
         {
-            return GoBase64.Decode(Text(json, "[]uint8"));
+            return GoBase64.Decode(text);
         }
         catch (FormatException malformed)
         {
-            throw new GatewayException(malformed.Message);
+            return DecodeVariant(text) ?? throw new GatewayException(malformed.Message);
         }
+    }
+
+    /// <summary>Decodes URL-safe or unpadded base64, which the gateway of later etcd versions accepts too.</summary>
+    private static byte[]? DecodeVariant(string text)
+    {
+        var standard = text.Replace('-', '+').Replace('_', '/');
+        standard = text.Contains('=', StringComparison.Ordinal) ? standard : standard.PadRight((text.Length + 3) / 4 * 4, '=');
+        var bytes = new byte[standard.Length];
+        return !text.Any(char.IsWhiteSpace) && Convert.TryFromBase64String(standard, bytes, out var count) ? bytes[..count] : null;
     }
 
     public static string Text(JsonElement json, string type) => json.ValueKind switch

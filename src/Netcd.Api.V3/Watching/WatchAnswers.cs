@@ -1,9 +1,7 @@
-using System.Buffers;
-using Google.Protobuf;
-using Netcd.Api.V3.Answers;
+using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Mvcc.History;
-using Netcd.Server.Scheduling;
 using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
@@ -12,17 +10,14 @@ namespace Netcd.Api.V3.Watching;
 /// <param name="headers">Names this member in answers.</param>
 /// <param name="counts">Counts what is sent.</param>
 /// <param name="watches">The watches of the stream.</param>
-/// <param name="output">Takes the answers.</param>
+/// <param name="call">The stream.</param>
 /// <param name="bytesMax">How long an answer to a client may be that takes it in pieces.</param>
-internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, WatchSet watches, IWatchOutput output, int bytesMax)
+internal sealed class WatchAnswers(ResponseHeaders headers, KeyCounts counts, WatchSet watches, V3Call call, int bytesMax)
 {
     private const long NoWatch = -1;
     private const int HeldBytesMax = 64 * 1024;
-    private const int HeaderBytesMax = 64;
-    private const int NumbersBytesMax = 128; // Of an answer with its header.
-    private const int EventHeadBytesMax = 6;
 
-    private int _heldBytes;
+    private long _heldBytes;
     private Task _leaving = Task.CompletedTask;
 
     public ValueTask CreatedAsync(long id, long revision) =>
@@ -72,7 +67,7 @@ internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, Watc
         if (_heldBytes > 0)
         {
             _heldBytes = 0;
-            _leaving = output.FlushAsync();
+            _leaving = call.FlushAsync();
         }
     }
 
@@ -80,58 +75,34 @@ internal sealed class WatchAnswers(AnswerHeaders headers, KeyCounts counts, Watc
     {
         for (var (first, next) = (0, 0); next < changes.Count; first = next)
         {
-            var bytes = 0;
-            do
-            {
-                bytes += EventAnswers.BytesOf(changes[next], watch.WithPrevious);
-                next++;
-            }
-            while (next < changes.Count
-                && !(watch.TakesFragments && bytes + EventAnswers.BytesOf(changes[next], watch.WithPrevious) >= bytesMax));
-
-            await LongWork.ToAnswer(next - first, bytes);
-            var answer = ArrayPool<byte>.Shared.Rent(NumbersBytesMax + bytes + ((next - first) * EventHeadBytesMax));
-            try
-            {
-                await SendAsync(answer.AsMemory(0, Write(answer, watch, changes, first, next, revision)));
-            }
-            finally
-            {
-                ArrayPool<byte>.Shared.Return(answer);
-            }
+            next = watch.TakesFragments ? EndOfFragment(changes, first, watch.WithPrevious) : changes.Count;
+            await SendAsync(new EventsResponse(headers, revision, watch.Id, changes, first..next, watch.WithPrevious));
         }
     }
 
-    /// <summary>Writes a <c>WatchResponse</c> with some of the changes.</summary>
-    private int Write(Span<byte> answer, Watch watch, List<KeyChange> changes, int first, int end, long revision)
+    /// <summary>A fragment has at least one event, and otherwise stays below the message limit.</summary>
+    private int EndOfFragment(List<KeyChange> changes, int first, bool withPrevious)
     {
-        var header = new AnswerFields(stackalloc byte[HeaderBytesMax]);
-        headers.Write(ref header, revision);
-        var fields = new AnswerFields(answer);
-        fields.Bytes(field: 1, header.Written);
-        fields.Number(field: 2, (ulong)watch.Id);
-        fields.Number(field: 7, end < changes.Count ? 1u : 0u); // More of them follow.
-        for (var i = first; i < end; i++)
+        var (end, bytes) = (first + 1, (long)EventsResponse.SizeOf(changes[first], withPrevious));
+        while (end < changes.Count && (bytes += EventsResponse.SizeOf(changes[end], withPrevious)) < bytesMax)
         {
-            fields.Begin(field: 11, EventAnswers.BytesOf(changes[i], watch.WithPrevious));
-            EventAnswers.Write(ref fields, changes[i], watch.WithPrevious);
+            end++;
         }
 
-        return fields.Length;
+        return end;
     }
 
-    private ValueTask SendAsync(WatchResponse answer, long revision)
+    private ValueTask SendAsync(WatchResponse response, long revision)
     {
-        answer.Header = new ResponseHeader { Revision = revision };
-        headers.Complete(answer.Header);
-        return SendAsync(answer.ToByteArray());
+        response.Header = headers.At(revision);
+        return SendAsync(new MessageResponse(response));
     }
 
-    private async ValueTask SendAsync(ReadOnlyMemory<byte> answer)
+    private async ValueTask SendAsync(V3Response response)
     {
         await WaitAsync(new ValueTask(_leaving));
-        await WaitAsync(output.SendAsync(answer));
-        _heldBytes += answer.Length;
+        await WaitAsync(call.SendAsync(response));
+        _heldBytes += response.Length;
         if (_heldBytes > HeldBytesMax)
         {
             Flush();

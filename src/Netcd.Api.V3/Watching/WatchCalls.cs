@@ -1,32 +1,25 @@
 using System.Threading.Channels;
-using Netcd.Api.V3.Answers;
+using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>Serves watches to clients of gRPC and of the JSON gateway. Thread-safe.</summary>
-internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options options)
+internal sealed class WatchCalls(Member member, ResponseHeaders headers, V3Options options)
 {
     private const int RequestsWaitingMax = 128;
 
     private readonly WatchHistory _history = new(member.V3.Revisions, options);
 
-    /// <summary>Serves a stream whose answers are wanted as messages.</summary>
-    public Task RunAsync(
-        IAsyncEnumerable<WatchRequest> requests, Func<WatchResponse, Task> sendAsync, CancellationToken cancellationToken) =>
-        RunAsync(requests, new DecodedAnswers(sendAsync), cancellationToken);
-
-    /// <summary>Serves a stream until its client is gone.</summary>
-    /// <param name="requests">What the client asks; its end does not end the watches.</param>
-    /// <param name="output">Where the answers go.</param>
-    /// <param name="cancellationToken">Says that the client is gone.</param>
-    public async Task RunAsync(IAsyncEnumerable<WatchRequest> requests, IWatchOutput output, CancellationToken cancellationToken)
+    /// <summary>Serves a watch stream until the client disconnects. The end of its requests does not cancel its watches.</summary>
+    public async Task RunAsync(V3Call call)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
         var queue = Channel.CreateBounded<WatchRequest>(
             new BoundedChannelOptions(RequestsWaitingMax) { SingleReader = true, SingleWriter = true });
-        var reading = ReadAsync(requests, queue.Writer, ending.Token);
+        var reading = ReadAsync(call.ReadAllAsync<WatchRequest>(ending.Token), queue.Writer, ending.Token);
         using var watches = new WatchSet(member.V3, options);
         member.V3.KeyCounts.ChangeWatchStreams(1);
         try
@@ -35,7 +28,7 @@ internal sealed class WatchCalls(Member member, AnswerHeaders headers, V3Options
                 watches,
                 member.V3.Revisions,
                 _history,
-                new WatchAnswers(headers, member.V3.KeyCounts, watches, output, options.MessageBytesMax),
+                new WatchAnswers(headers, member.V3.KeyCounts, watches, call, options.MessageBytesMax),
                 options,
                 member.Clock)
                 .RunAsync(queue.Reader, ending.Token);

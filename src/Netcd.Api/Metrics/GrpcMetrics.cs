@@ -38,6 +38,15 @@ internal static class GrpcMetrics
         AddCounter("grpc_server_msg_sent_total", static method => method.Sent, "Total number of gRPC stream messages sent by the server.");
         AddCounter("grpc_server_started_total", static method => method.Started, "Total number of RPCs started on the server.");
 
+        var durations = meter.CreateHistogram(
+            "grpc_server_handling_seconds",
+            unit: "s",
+            "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",
+            tags: null,
+            new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] });
+        calls.ObserveDuration = (method, duration) => durations.Record(
+            duration.TotalSeconds, new("grpc_method", method.Method), new("grpc_service", method.Service), new("grpc_type", method.Type));
+
         void AddCounter(string name, Func<MethodCounts, long> read, string help) => meter.CreateObservableCounter(
             name, () => calls.Methods.Select(method => new Measurement<long>(read(method), TagsOf(method))), unit: null, help);
     }

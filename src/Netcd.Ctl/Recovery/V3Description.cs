@@ -30,6 +30,7 @@ internal static class V3Description
         LogCommand.Checkpoint checkpoint => string.Join(
             ' ', checkpoint.Leases.Select(static lease => $"{Id(lease.Lease)} left={lease.RemainingTtlSeconds}s").Prepend("LeaseCheckpoint")),
         LogCommand.OfAlarm alarm => $"Alarm {NameOf(alarm.Action)} {NameOf(alarm.Alarm.Kind)} member={alarm.Alarm.Member:x}",
+        LogCommand.Malformed malformed => $"{malformed.Field}, malformed and skipped: {malformed.Reason}",
         _ => NameOf(data.Span),
     };
 
@@ -41,6 +42,7 @@ internal static class V3Description
         DeleteRangeRequest delete => $"DeleteRange {Of(delete.Keys)}",
         RangeRequest range => $"Range {Of(range.Keys)}" + (range.Revision > 0 ? $" revision={range.Revision}" : ""),
         TxnRequest txn => "Txn" + ListOf(" if ", txn.Compares.Select(Of)) + ListOf(" then ", txn.Success.Select(Of)) + ListOf(" else ", txn.Failure.Select(Of)),
+        EmptyRequest => "nothing",
         _ => throw new ArgumentException($"{request.GetType().Name} has no description.", nameof(request)),
     };
 

@@ -24,12 +24,16 @@ public sealed class AlarmBook
         return false;
     }
 
-    internal void Raise(Alarm alarm)
+    /// <returns>False if the alarm has no known type, and is ignored.</returns>
+    internal bool Raise(Alarm alarm)
     {
-        if (!_alarms.Contains(alarm))
+        var isKnown = alarm.Kind is AlarmKind.NoSpace or AlarmKind.Corrupt;
+        if (isKnown && !_alarms.Contains(alarm))
         {
             Volatile.Write(ref _alarms, [.. _alarms, alarm]);
         }
+
+        return isKnown;
     }
 
     /// <returns>False if there is none.</returns>

@@ -5,12 +5,14 @@ namespace Netcd.Mvcc.Commands;
 /// <param name="leaseTtlSecondsMin">What a lease gets at least. It follows from the election time-out, which all members share.</param>
 public sealed class CommandApplier(RevisionStore store, long leaseTtlSecondsMin)
 {
-    public KeyResult Apply(LogCommand command)
+    /// <param name="command">A committed command.</param>
+    /// <param name="hasWaiter">Whether a client of this member waits for the result.</param>
+    public KeyResult Apply(LogCommand command, bool hasWaiter = true)
     {
         switch (command)
         {
             case LogCommand.Keys keys:
-                return store.Apply(keys.Request);
+                return store.Apply(keys.Request, hasWaiter);
             case LogCommand.Compaction compaction:
                 return store.Compact(compaction.Revision);
             case LogCommand.Grant grant:
@@ -27,10 +29,11 @@ public sealed class CommandApplier(RevisionStore store, long leaseTtlSecondsMin)
             case LogCommand.OfAlarm { Action: AlarmAction.Get, Alarm: var alarm }:
                 return new KeyResult.Alarms(store.Alarms.List(alarm.Kind));
             case LogCommand.OfAlarm { Action: AlarmAction.Raise, Alarm: var alarm }:
-                store.Raise(alarm);
-                return new KeyResult.Alarms([alarm]);
+                return new KeyResult.Alarms(store.Raise(alarm) ? [alarm] : []);
             case LogCommand.OfAlarm { Action: AlarmAction.End, Alarm: var alarm }:
                 return new KeyResult.Alarms(store.End(alarm) ? [alarm] : []);
+            case LogCommand.Malformed:
+                return new KeyResult.Done(store.CurrentRevision);
             default:
                 return new KeyResult.Alarms([]); // An action that etcd does not know, either.
         }

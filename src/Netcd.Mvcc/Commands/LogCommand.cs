@@ -30,6 +30,9 @@ public abstract record LogCommand
 
     /// <summary>Looks up alarms, raises one or ends one.</summary>
     public sealed record OfAlarm(AlarmAction Action, Alarm Alarm) : LogCommand;
+
+    /// <summary>A request of a known kind whose body cannot be decoded. It is never proposed, and is a no-op in an older log.</summary>
+    public sealed record Malformed(RequestField Field, string Reason) : LogCommand;
 }
 
 /// <summary>What to do about an alarm.</summary>

@@ -34,8 +34,8 @@ public static class LogCommandCodec
     public static ReadOnlyMemory<byte> EncodeCompaction(ulong requestId, long revision) =>
         EncodeNumber(requestId, RequestField.Compaction, revision);
 
-    /// <summary>Null if the entry is for others: v2 keys, the cluster, or users and roles.</summary>
-    /// <exception cref="WireFormatException">The bytes are no request.</exception>
+    /// <summary>Decodes an entry. Returns null if it is not for this store: v2 keys, the cluster, users, or an unknown kind.</summary>
+    /// <exception cref="WireFormatException">The envelope is malformed. A malformed body is a <see cref="LogCommand.Malformed"/>.</exception>
     public static LogCommand? Decode(ReadOnlyMemory<byte> data)
     {
         LogCommand? command = null;
@@ -48,32 +48,8 @@ public static class LogCommandCodec
                 case HeaderField:
                     requestId = (ulong)Numbers(reader.Bytes(), fields: 1)[0];
                     break;
-                case 3:
-                    command = new LogCommand.Keys(KeyRequestCodec.DecodeRange(reader.Bytes()));
-                    break;
-                case 4:
-                    command = new LogCommand.Keys(KeyRequestCodec.DecodePut(data[reader.Place()]));
-                    break;
-                case 5:
-                    command = new LogCommand.Keys(KeyRequestCodec.DecodeDeleteRange(reader.Bytes()));
-                    break;
-                case 6:
-                    command = new LogCommand.Keys(KeyRequestCodec.DecodeTxn(reader.Bytes()));
-                    break;
-                case 7:
-                    command = new LogCommand.Compaction(Numbers(reader.Bytes(), fields: 1)[0]);
-                    break;
-                case 8 when Numbers(reader.Bytes(), fields: 2) is [var ttlSeconds, var granted]:
-                    command = new LogCommand.Grant(granted, ttlSeconds);
-                    break;
-                case 9:
-                    command = new LogCommand.Revocation(Numbers(reader.Bytes(), fields: 1)[0]);
-                    break;
-                case 10 when Numbers(reader.Bytes(), fields: 3) is [var action, var member, var kind]:
-                    command = new LogCommand.OfAlarm((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind));
-                    break;
-                case 11:
-                    command = new LogCommand.Checkpoint(DecodeCheckpoints(reader.Bytes()));
+                case >= (int)RequestField.Range and <= (int)RequestField.LeaseCheckpoint:
+                    command = DecodeBody((RequestField)reader.Field, data[reader.Place()]);
                     break;
                 case 2:
                     return null; // A bare request of the v2 API, whose other fields have other meanings.
@@ -84,6 +60,33 @@ public static class LogCommandCodec
         }
 
         return command is null ? null : command with { RequestId = requestId };
+    }
+
+    /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
+    public static LogCommand DecodeBody(RequestField field, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return field switch
+            {
+                RequestField.Range => new LogCommand.Keys(KeyRequestCodec.DecodeRange(body)),
+                RequestField.Put => new LogCommand.Keys(KeyRequestCodec.DecodePut(body)),
+                RequestField.DeleteRange => new LogCommand.Keys(KeyRequestCodec.DecodeDeleteRange(body)),
+                RequestField.Txn => new LogCommand.Keys(KeyRequestCodec.DecodeTxn(body)),
+                RequestField.Compaction => new LogCommand.Compaction(Numbers(body.Span, fields: 1)[0]),
+                RequestField.LeaseGrant when Numbers(body.Span, fields: 2) is [var ttlSeconds, var id] =>
+                    new LogCommand.Grant(id, ttlSeconds),
+                RequestField.LeaseRevoke => new LogCommand.Revocation(Numbers(body.Span, fields: 1)[0]),
+                RequestField.Alarm when Numbers(body.Span, fields: 3) is [var action, var member, var kind] =>
+                    new LogCommand.OfAlarm((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
+                RequestField.LeaseCheckpoint => new LogCommand.Checkpoint(DecodeCheckpoints(body.Span)),
+                _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Not a request of the v3 store."),
+            };
+        }
+        catch (WireFormatException malformed)
+        {
+            return new LogCommand.Malformed(field, malformed.Message);
+        }
     }
 
     private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, RequestField field, long number)

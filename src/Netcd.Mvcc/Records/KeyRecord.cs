@@ -4,14 +4,16 @@ namespace Netcd.Mvcc.Records;
 
 /// <summary>One change of a key, where it is stored. Its bytes stay as long as somebody holds this value.</summary>
 /// <remarks>
-/// Four words stand before the stored bytes: the address of the key's change before this one, the main revision, the main
-/// revision of the key's next change (0: there is none), and the sub revision with the length.
+/// The header has five words: the address of the key's previous version, the main revision, the main revision of its next version
+/// (0 for none), the sub revision with the length, and a jump pointer with its level.
 /// </remarks>
 public readonly struct KeyRecord
 {
-    internal const int HeaderWords = 4;
+    internal const int HeaderWords = 5;
     private const int WordBytes = sizeof(long);
     private const long DeletionFlag = long.MinValue;
+    private const int JumpLevelShift = 24; // An offset in a block needs 15 of the 32 low bits of an address.
+    private const long JumpLevelMask = 0xffL << JumpLevelShift;
 
     private readonly long[] _words;
     private readonly int _start;
@@ -40,6 +42,14 @@ public readonly struct KeyRecord
     /// <summary>Where the key's change before this one is, or was.</summary>
     internal ref long Previous => ref _words[_start];
 
+    /// <summary>
+    /// The address of the version 2^<see cref="JumpLevel"/> - 1 steps back; 0 for none. These skew-binary jump pointers (Myers, 1983)
+    /// find any version in O(log n) steps. A compaction does not update them, so the target may be gone.
+    /// </summary>
+    internal long Jump => _words[_start + 4] & ~JumpLevelMask;
+
+    internal int JumpLevel => (int)((_words[_start + 4] & JumpLevelMask) >> JumpLevelShift);
+
     /// <summary>The main revision of the key's next change; 0 while this is the newest.</summary>
     internal ref long ReplacedAt => ref _words[_start + 2];
 
@@ -66,9 +76,13 @@ public readonly struct KeyRecord
         Previous = previous;
         _words[_start + 1] = revision.Main;
         ReplacedAt = 0;
+        _words[_start + 4] = 0;
         _words[_start + 3] = ((long)storedBytes << 32) | (uint)revision.Sub | (isDeletion ? DeletionFlag : 0);
         fields.WriteTo(MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..storedBytes]);
     }
+
+    /// <summary>Sets the jump pointer, before the index makes the record visible.</summary>
+    internal void SetJump(long address, int level) => _words[_start + 4] = address | ((long)level << JumpLevelShift);
 
     /// <summary>The same change in memory of its own.</summary>
     internal KeyRecord Copy() => new(_words.AsSpan(_start, Words).ToArray(), start: 0);

@@ -10,6 +10,12 @@ public abstract record KeyRequest
     }
 }
 
+/// <summary>An operation of a transaction with no request set. It is rejected before it is proposed.</summary>
+public sealed record EmptyRequest : KeyRequest
+{
+    public static readonly EmptyRequest Instance = new();
+}
+
 /// <summary>Sets a key.</summary>
 public sealed record PutRequest : KeyRequest
 {
@@ -42,6 +48,9 @@ public sealed record DeleteRangeRequest(KeyRange Keys, bool WithPrevious) : KeyR
 public sealed record TxnRequest(
     ImmutableArray<Compare> Compares, ImmutableArray<KeyRequest> Success, ImmutableArray<KeyRequest> Failure) : KeyRequest
 {
+    /// <summary>The number of operations in both branches, including nested ones.</summary>
+    public int OperationCount { get; } = CountOperations(Success) + CountOperations(Failure);
+
     /// <summary>Whether it only reads, whichever list is carried out.</summary>
     public bool IsReadOnly =>
         Success.All(static request => request is RangeRequest) && Failure.All(static request => request is RangeRequest);
@@ -49,4 +58,7 @@ public sealed record TxnRequest(
     /// <summary>Whether one of the lists sets a key. As in etcd, nested transactions are not looked into.</summary>
     internal bool HasPuts =>
         Success.Any(static request => request is PutRequest) || Failure.Any(static request => request is PutRequest);
+
+    internal static int CountOperations(ImmutableArray<KeyRequest> branch) =>
+        branch.Length + branch.Sum(static request => (request as TxnRequest)?.OperationCount ?? 0);
 }

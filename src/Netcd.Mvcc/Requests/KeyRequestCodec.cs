@@ -4,63 +4,53 @@ using Netcd.Raft.Wire;
 namespace Netcd.Mvcc.Requests;
 
 /// <summary>Reads the v3 API's requests about keys (etcdserverpb), as clients send them and the log has them.</summary>
+/// <remarks>Keys and values are slices of the input, not copies. Malformed input throws <see cref="WireFormatException"/>.</remarks>
 public static class KeyRequestCodec
 {
-    public static RangeRequest DecodeRange(ReadOnlySpan<byte> data)
+    /// <summary>How deep transactions may be nested. It bounds the stack; <c>--max-txn-ops</c> allows 128 levels by default.</summary>
+    public const int TxnDepthMax = 512;
+
+    public static RangeRequest DecodeRange(ReadOnlyMemory<byte> data)
     {
-        byte[] key = [], end = [];
-        var request = new RangeRequest(Keys: default);
-        var reader = new ProtoReader(data);
+        ReadOnlyMemory<byte> key = default, end = default;
+        Span<long> numbers = stackalloc long[14]; // By field number.
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
             {
                 case 1:
-                    key = reader.Bytes().ToArray();
+                    key = data[reader.Place()];
                     break;
                 case 2:
-                    end = reader.Bytes().ToArray();
+                    end = data[reader.Place()];
                     break;
-                case 3:
-                    request = request with { Limit = (long)reader.Varint() };
-                    break;
-                case 4:
-                    request = request with { Revision = (long)reader.Varint() };
-                    break;
-                case 5:
-                    request = request with { Order = (SortOrder)reader.Varint() };
-                    break;
-                case 6:
-                    request = request with { Target = (SortTarget)reader.Varint() };
-                    break;
-                case 8:
-                    request = request with { KeysOnly = reader.Bool() };
-                    break;
-                case 9:
-                    request = request with { CountOnly = reader.Bool() };
-                    break;
-                case 10:
-                    request = request with { ModRevisionMin = (long)reader.Varint() };
-                    break;
-                case 11:
-                    request = request with { ModRevisionMax = (long)reader.Varint() };
-                    break;
-                case 12:
-                    request = request with { CreateRevisionMin = (long)reader.Varint() };
-                    break;
-                case 13:
-                    request = request with { CreateRevisionMax = (long)reader.Varint() };
+                case 7 when reader.WireType != 0: // Released logs may hold such an entry, and it was applied.
+                case > 13:
+                    reader.Skip();
                     break;
                 default:
-                    reader.Skip();
+                    numbers[reader.Field] = (long)reader.Varint();
                     break;
             }
         }
 
-        return request with { Keys = new KeyRange(key, end) };
+        return new RangeRequest(new KeyRange(key, end))
+        {
+            Limit = numbers[3],
+            Revision = numbers[4],
+            Order = (SortOrder)numbers[5],
+            Target = (SortTarget)numbers[6],
+            IsSerializable = numbers[7] != 0,
+            KeysOnly = numbers[8] != 0,
+            CountOnly = numbers[9] != 0,
+            ModRevisionMin = numbers[10],
+            ModRevisionMax = numbers[11],
+            CreateRevisionMin = numbers[12],
+            CreateRevisionMax = numbers[13],
+        };
     }
 
-    /// <remarks>Key and value are parts of <paramref name="data"/>, not copies.</remarks>
     public static PutRequest DecodePut(ReadOnlyMemory<byte> data)
     {
         ReadOnlyMemory<byte> key = default, value = default;
@@ -106,20 +96,20 @@ public static class KeyRequestCodec
         };
     }
 
-    public static DeleteRangeRequest DecodeDeleteRange(ReadOnlySpan<byte> data)
+    public static DeleteRangeRequest DecodeDeleteRange(ReadOnlyMemory<byte> data)
     {
-        byte[] key = [], end = [];
+        ReadOnlyMemory<byte> key = default, end = default;
         var withPrevious = false;
-        var reader = new ProtoReader(data);
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
             {
                 case 1:
-                    key = reader.Bytes().ToArray();
+                    key = data[reader.Place()];
                     break;
                 case 2:
-                    end = reader.Bytes().ToArray();
+                    end = data[reader.Place()];
                     break;
                 case 3:
                     withPrevious = reader.Bool();
@@ -133,24 +123,31 @@ public static class KeyRequestCodec
         return new DeleteRangeRequest(new KeyRange(key, end), withPrevious);
     }
 
-    public static TxnRequest DecodeTxn(ReadOnlySpan<byte> data)
+    public static TxnRequest DecodeTxn(ReadOnlyMemory<byte> data) => DecodeTxn(data, depth: 0);
+
+    private static TxnRequest DecodeTxn(ReadOnlyMemory<byte> data, int depth)
     {
+        if (depth > TxnDepthMax)
+        {
+            throw new WireFormatException($"transactions are nested more than {TxnDepthMax} deep");
+        }
+
         var compares = ImmutableArray.CreateBuilder<Compare>();
         var success = ImmutableArray.CreateBuilder<KeyRequest>();
         var failure = ImmutableArray.CreateBuilder<KeyRequest>();
-        var reader = new ProtoReader(data);
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
             {
                 case 1:
-                    compares.Add(DecodeCompare(reader.Bytes()));
+                    compares.Add(DecodeCompare(data[reader.Place()]));
                     break;
                 case 2:
-                    AddOperation(success, reader.Bytes());
+                    success.Add(DecodeOperation(data[reader.Place()], depth));
                     break;
                 case 3:
-                    AddOperation(failure, reader.Bytes());
+                    failure.Add(DecodeOperation(data[reader.Place()], depth));
                     break;
                 default:
                     reader.Skip();
@@ -161,37 +158,41 @@ public static class KeyRequestCodec
         return new TxnRequest(compares.ToImmutable(), success.ToImmutable(), failure.ToImmutable());
     }
 
-    private static void AddOperation(ImmutableArray<KeyRequest>.Builder operations, ReadOnlySpan<byte> data)
+    /// <summary>Decodes a <c>RequestOp</c>. As in any oneof, the last field wins.</summary>
+    private static KeyRequest DecodeOperation(ReadOnlyMemory<byte> data, int depth)
     {
-        var reader = new ProtoReader(data);
+        KeyRequest operation = EmptyRequest.Instance;
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
             {
                 case 1:
-                    operations.Add(DecodeRange(reader.Bytes()));
+                    operation = DecodeRange(data[reader.Place()]);
                     break;
                 case 2:
-                    operations.Add(DecodePut(reader.Bytes().ToArray()));
+                    operation = DecodePut(data[reader.Place()]);
                     break;
                 case 3:
-                    operations.Add(DecodeDeleteRange(reader.Bytes()));
+                    operation = DecodeDeleteRange(data[reader.Place()]);
                     break;
                 case 4:
-                    operations.Add(DecodeTxn(reader.Bytes()));
+                    operation = DecodeTxn(data[reader.Place()], depth + 1);
                     break;
                 default:
                     reader.Skip();
                     break;
             }
         }
+
+        return operation;
     }
 
-    private static Compare DecodeCompare(ReadOnlySpan<byte> data)
+    private static Compare DecodeCompare(ReadOnlyMemory<byte> data)
     {
-        byte[] key = [], end = [], value = [];
+        ReadOnlyMemory<byte> key = default, end = default, value = default;
         var (result, target, number, numberField) = (0ul, 0ul, 0L, 0);
-        var reader = new ProtoReader(data);
+        var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
             switch (reader.Field)
@@ -203,16 +204,16 @@ public static class KeyRequestCodec
                     target = reader.Varint();
                     break;
                 case 3:
-                    key = reader.Bytes().ToArray();
+                    key = data[reader.Place()];
                     break;
                 case 4 or 5 or 6 or 8:
-                    (numberField, number) = (reader.Field, (long)reader.Varint());
+                    (numberField, number, value) = (reader.Field, (long)reader.Varint(), default);
                     break;
                 case 7:
-                    value = reader.Bytes().ToArray();
+                    (numberField, value) = (0, data[reader.Place()]);
                     break;
                 case 64:
-                    end = reader.Bytes().ToArray();
+                    end = data[reader.Place()];
                     break;
                 default:
                     reader.Skip();
@@ -225,7 +226,7 @@ public static class KeyRequestCodec
             Keys = new KeyRange(key, end),
             Target = (CompareTarget)target,
             Result = (CompareResult)result,
-            Number = numberField == NumberFieldOf((CompareTarget)target) ? number : 0, // etcd: one for another target counts as none.
+            Number = numberField == NumberFieldOf((CompareTarget)target) ? number : 0, // etcd ignores the operand of another target.
             Value = value,
         };
     }

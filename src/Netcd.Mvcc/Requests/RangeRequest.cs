@@ -13,6 +13,9 @@ public sealed record RangeRequest(KeyRange Keys) : KeyRequest
 
     public SortTarget Target { get; init; }
 
+    /// <summary>Whether the member may respond without a read index, and so with stale data.</summary>
+    public bool IsSerializable { get; init; }
+
     /// <summary>Whether values are left out of the answer.</summary>
     public bool KeysOnly { get; init; }
 

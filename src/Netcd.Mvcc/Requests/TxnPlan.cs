@@ -11,7 +11,7 @@ internal sealed record TxnPlan(bool Succeeded, ImmutableArray<KeyRequest> Reques
     public static TxnPlan Make(TxnRequest request, Func<Compare, bool> holds)
     {
         var succeeded = request.Compares.All(holds);
-        var requests = succeeded ? request.Success : request.Failure;
+        var requests = (succeeded ? request.Success : request.Failure).RemoveAll(static operation => operation is EmptyRequest);
         return new TxnPlan(succeeded, requests, [.. requests.OfType<TxnRequest>().Select(nested => Make(nested, holds))]);
     }
 

@@ -7,7 +7,10 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
     private const int VarintWireType = 0;
     private const int Fixed64WireType = 1;
     private const int BytesWireType = 2;
+    private const int GroupStartWireType = 3;
+    private const int GroupEndWireType = 4;
     private const int Fixed32WireType = 5;
+    private const int GroupDepthMax = 100;
 
     private readonly ReadOnlySpan<byte> _input = input;
     private int _position;
@@ -15,6 +18,9 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
 
     /// <summary>The number of the field that <see cref="Next"/> stopped at.</summary>
     public int Field { get; private set; }
+
+    /// <summary>The wire type of that field: 0 for a varint, 2 for a length-delimited field.</summary>
+    public readonly int WireType => _wireType;
 
     /// <summary>Moves to the next field. False at the end of the message.</summary>
     public bool Next()
@@ -65,8 +71,10 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         return (_position - length).._position;
     }
 
-    /// <summary>Passes over a field that this version does not know.</summary>
-    public void Skip()
+    /// <summary>Skips an unknown field of any wire type, including a group.</summary>
+    public void Skip() => Skip(groupDepth: 0);
+
+    private void Skip(int groupDepth)
     {
         switch (_wireType)
         {
@@ -82,9 +90,33 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
             case Fixed32WireType:
                 SkipFixed(sizeof(uint));
                 break;
+            case GroupStartWireType:
+                SkipGroup(groupDepth + 1);
+                break;
             default:
                 throw new WireFormatException($"field {Field} has wire type {_wireType}");
         }
+    }
+
+    private void SkipGroup(int depth)
+    {
+        var group = Field;
+        if (depth > GroupDepthMax)
+        {
+            throw new WireFormatException($"groups are nested more than {GroupDepthMax} deep at byte {_position}");
+        }
+
+        while (Next())
+        {
+            if (_wireType == GroupEndWireType && Field == group)
+            {
+                return;
+            }
+
+            Skip(depth);
+        }
+
+        throw new WireFormatException($"group {group} passes the end at byte {_input.Length}");
     }
 
     private void SkipFixed(int count)

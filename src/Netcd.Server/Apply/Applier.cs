@@ -96,11 +96,18 @@ internal sealed class Applier(
 
     private void ApplyV3(RevisionsApplier applier, LogCommand command, ulong index)
     {
-        if (!applier.HasApplied(index)) // After a restart the backend may be ahead of the snapshot.
+        if (applier.HasApplied(index)) // After a restart the backend may be ahead of the snapshot.
         {
-            using var step = steps.Apply(index, command.RequestId);
-            pending.Complete(command.RequestId, applier.Apply(command));
+            return;
         }
+
+        if (command is LogCommand.Malformed malformed)
+        {
+            Log.MalformedRequestSkipped(logger, index, malformed.Field, malformed.Reason);
+        }
+
+        using var step = steps.Apply(index, command.RequestId);
+        pending.Complete(command.RequestId, applier.Apply(command, hasWaiter: pending.IsWaiting(command.RequestId)));
     }
 
     private void PassOverWrite(EntryId entry, string written)

@@ -19,7 +19,7 @@ internal sealed class RevisionsApplier(
     /// <summary>Whether the keys have what an entry says: they may have been read from a file that was ahead of the log.</summary>
     public bool HasApplied(ulong index) => index <= state.RevisionsIndex;
 
-    public ProposalResult Apply(LogCommand command)
+    public ProposalResult Apply(LogCommand command, bool hasWaiter)
     {
         while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())
         {
@@ -28,7 +28,7 @@ internal sealed class RevisionsApplier(
 
         var leased = command is LogCommand.Revocation ended ? state.Revisions.Leases.KeysOf(ended.Lease).Count : 0;
         var beganAt = time.GetTimestamp();
-        var result = _commands.Apply(command);
+        var result = _commands.Apply(command, hasWaiter);
         if (command is LogCommand.Keys keys)
         {
             counts.Count(keys.Request, result);

@@ -25,12 +25,6 @@ internal sealed class DriverInbox
     private long _nextTickMs;
     private bool _hasRung; // Since the driver last took its work or woke up.
 
-    /// <summary>
-    /// Takes a turn of the driver with a command on the calling thread, which then waits for the disk. False if the driver has other
-    /// work: nothing is proposed then. Null while the driver has no thread of its own.
-    /// </summary>
-    public Func<Proposal, bool>? Shortcut { get; set; }
-
     /// <summary>False when too many wait already.</summary>
     public bool TryPropose(Proposal command)
     {
@@ -43,21 +37,6 @@ internal sealed class DriverInbox
 
             _arriving.Proposals.Commands.Add(command);
             Ring();
-            return true;
-        }
-    }
-
-    /// <summary>Wakes no thread, because the caller takes the next turn. False if that turn would have other work, too.</summary>
-    public bool TryProposeQuietly(Proposal command)
-    {
-        lock (_gate)
-        {
-            if (_arriving.Has(withProposals: true))
-            {
-                return false;
-            }
-
-            _arriving.Proposals.Commands.Add(command);
             return true;
         }
     }
@@ -157,15 +136,6 @@ internal sealed class DriverInbox
         lock (_gate)
         {
             return _arriving.Has(withProposals);
-        }
-    }
-
-    /// <summary>Ends the present or the next <see cref="Wait"/>.</summary>
-    public void Wake()
-    {
-        lock (_gate)
-        {
-            Ring();
         }
     }
 

@@ -3,7 +3,7 @@ using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>The turns of a driver, one after another, until the member ends. "Driver thread" means the thread that has the turn.</summary>
+/// <summary>The turns of a driver, one after another, until the member ends.</summary>
 /// <param name="driver">Does the work of a turn.</param>
 /// <param name="inbox">Where the driver's own thread waits between turns.</param>
 /// <param name="snapshots">What may be under way at the end.</param>
@@ -12,7 +12,6 @@ namespace Netcd.Server.Driver;
 internal sealed class DriverLoop(
     MemberDriver driver, DriverInbox inbox, SnapshotTaker snapshots, Action<MemberEnd> ended, Action<Exception> failed)
 {
-    private readonly Lock _turn = new();
     private MemberEnd? _end;
     private bool _isOver;
 
@@ -27,10 +26,16 @@ internal sealed class DriverLoop(
     /// <summary>Takes turns until the member has ended, and waits in between.</summary>
     public void Run()
     {
-        inbox.Shortcut = TryTakeTurnFor;
-        while (TakeDueTurns())
+        while (IsRunning)
         {
-            inbox.Wait();
+            if (driver.IsDue)
+            {
+                TakeTurn();
+            }
+            else
+            {
+                inbox.Wait();
+            }
         }
 
         if (!_isOver)
@@ -59,49 +64,6 @@ internal sealed class DriverLoop(
         {
             _isOver = true;
             failed(failure);
-        }
-    }
-
-    /// <returns>Whether the member goes on.</returns>
-    private bool TakeDueTurns()
-    {
-        lock (_turn)
-        {
-            while (IsRunning && driver.IsDue)
-            {
-                TakeTurn();
-            }
-
-            return IsRunning;
-        }
-    }
-
-    /// <inheritdoc cref="DriverInbox.Shortcut"/>
-    private bool TryTakeTurnFor(Proposal command)
-    {
-        if (_turn.IsHeldByCurrentThread || !_turn.TryEnter())
-        {
-            return false;
-        }
-
-        try
-        {
-            if (!IsRunning || !inbox.TryProposeQuietly(command))
-            {
-                return false;
-            }
-
-            TakeTurn();
-            if (!IsRunning || driver.IsDue)
-            {
-                inbox.Wake(); // One turn only: this thread has a client to answer.
-            }
-
-            return true;
-        }
-        finally
-        {
-            _turn.Exit();
         }
     }
 }

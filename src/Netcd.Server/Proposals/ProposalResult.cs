@@ -23,6 +23,9 @@ public abstract record ProposalResult
     /// <summary>It was a change of the membership, which is committed and durable; it may have been refused all the same.</summary>
     public sealed record Configured(MembershipResult Result) : ProposalResult;
 
+    /// <summary>The applier could not decode the request, so it was not proposed.</summary>
+    public sealed record Malformed(string Reason) : ProposalResult;
+
     /// <summary>No answer came in time or the member cannot take it. It may still be committed later.</summary>
     /// <param name="Cause">The reason in etcd's words.</param>
     public sealed record Failed(string Cause) : ProposalResult;

@@ -95,13 +95,17 @@ public sealed class Proposer
     /// <param name="field">What is asked for.</param>
     /// <param name="request">Its message.</param>
     /// <param name="bytesMax">How long the entry in the log may be.</param>
-    /// <param name="isBriefAfter">
-    /// As with <see cref="ProposeAsync(KeyCommand, bool, CancellationToken)"/>. A thread of the pool then takes the driver's turn itself.
-    /// </param>
+    /// <param name="isBriefAfter">See <see cref="ProposeAsync(KeyCommand, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
         RequestField field, ReadOnlyMemory<byte> request, int bytesMax, bool isBriefAfter, CancellationToken cancellationToken)
     {
+        // Every v3 request passes here, so the log gets none that the applier cannot decode.
+        if (LogCommandCodec.DecodeBody(field, request) is LogCommand.Malformed malformed)
+        {
+            return new ProposalResult.Malformed(malformed.Reason);
+        }
+
         if (_log.IsDiskFull)
         {
             return _pending.Refuse(ProposalResult.NoSpace);
@@ -121,8 +125,7 @@ public sealed class Proposer
 
         using var span = Spans.Source.StartActivity("propose");
         var result = _pending.Add(requestId, isBriefAfter); // Before it is posted, or its end could be missed.
-        var proposal = new Proposal(requestId, data);
-        if (!(isBriefAfter && TryShortcut(proposal)) && !_inbox.TryPropose(proposal))
+        if (!_inbox.TryPropose(new Proposal(requestId, data)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
         }
@@ -156,12 +159,4 @@ public sealed class Proposer
 
         return await result.WaitAsync(cancellationToken) as ProposalResult.Failed;
     }
-
-    /// <summary>
-    /// Saves the only write that waits a change of threads. A disk that hangs may not hold up reads: so this is not for a thread that
-    /// serves sockets, nor for the only one of the pool.
-    /// </summary>
-    private bool TryShortcut(Proposal proposal) =>
-        _pending.ComeOneByOne && Environment.ProcessorCount > 1 && Thread.CurrentThread.IsThreadPoolThread
-        && _inbox.Shortcut?.Invoke(proposal) == true;
 }

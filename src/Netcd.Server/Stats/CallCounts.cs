@@ -24,6 +24,17 @@ public sealed class CallCounts
     public MethodCounts Of(string path, string type) =>
         _methods.TryGetValue(path, out var known) ? known : _methods.GetOrAdd(path, MethodCounts.Of(path, type));
 
+    /// <summary>Gets the duration of each call, for a histogram.</summary>
+    public Action<MethodCounts, TimeSpan>? ObserveDuration { get; set; }
+
+    /// <summary>Counts a call that ended with the gRPC status <paramref name="code"/>.</summary>
+    public void End(MethodCounts method, int code, TimeSpan duration)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        method.End(code);
+        ObserveDuration?.Invoke(method, duration);
+    }
+
     public void Receive(long bytes) => Interlocked.Add(ref _receivedBytes, bytes);
 
     public void Send(long bytes) => Interlocked.Add(ref _sentBytes, bytes);

@@ -72,7 +72,7 @@ public sealed class KeyCounts
     {
         switch (result)
         {
-            case KeyResult.Found:
+            case KeyResult.Found when !ReferenceEquals(result, KeyResult.Found.Skipped):
                 Interlocked.Increment(ref _ranges);
                 break;
             case KeyResult.Put:

@@ -21,9 +21,9 @@ internal static class JsonBodies
         """{"key":"Zm9v","sort_order":[]}""", """{"key":"Zm9v","sort_target":"NO\"PE"}""", """{"key":"Zm9v","sort_order":"NOPE"}""",
 
         // Base64.
-        """{"key":"Zm 9v"}""", """{"key":"%%%"}""", """{"key":"Z"}""", """{"key":"Zm9"}""", """{"key":"Zm9v="}""", """{"key":"Zm9vZg"}""",
+        """{"key":"Zm 9v"}""", """{"key":"%%%"}""", """{"key":"Z"}""", """{"key":"Zm9v="}""",
         """{"key":"Zm9vZg="}""", """{"key":"Zm9vZg==="}""", """{"key":"Zm9vZg==Zm9v"}""", """{"key":"Zm=v"}""", """{"key":"=m9v"}""",
-        """{"key":"Zm9vZh=="}""", """{"key":"Zm\n9v"}""", """{"key":"Zm9vZg\n=\n=\n"}""", """{"key":"\nZm9v%"}""", """{"key":"Zm-_"}""", """{"key":"Zm9vé"}""",
+        """{"key":"Zm9vZh=="}""", """{"key":"Zm\n9v"}""", """{"key":"Zm9vZg\n=\n=\n"}""", """{"key":"\nZm9v%"}""", """{"key":"Zm9vé"}""",
 
         // Names.
         """{"Key":"Zm9v"}""", """{"nope":[1],"key":"Zm9v"}""", """{"key":1,"key":"Zm9v"}""", """{"key":"Zm9v","range_end":1,"rangeEnd":"AA=="}""",

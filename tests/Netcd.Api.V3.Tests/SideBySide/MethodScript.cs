@@ -140,6 +140,7 @@ internal sealed class MethodScript(V3Server server, Coverage coverage)
     {
         var elsewhere = asJson ? Elsewhere[2..] : Elsewhere;
         await AskAsync(new MemberListRequest(), asJson);
+        await AskAsync(new MemberListRequest { Linearizable = true }, asJson);
         await AskAsync(new MemberAddRequest(), asJson);
         await AskAsync(new MemberAddRequest { PeerURLs = { "no URL" } }, asJson);
         await AskAsync(new MemberAddRequest { PeerURLs = { elsewhere[0] }, IsLearner = true }, asJson);

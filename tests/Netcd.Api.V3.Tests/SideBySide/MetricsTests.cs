@@ -39,7 +39,7 @@ public sealed class MetricsTests : IDisposable
     [Fact]
     public async Task Both_count_the_same_under_the_same_names()
     {
-        string[] quota = ["--quota-backend-bytes", "123456789"];
+        string[] quota = ["--quota-backend-bytes", "123456789", "--metrics", "extensive"];
         using var etcd = await V3Server.StartEtcdAsync(_directory.Child("etcd"), quota);
         using var netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100, quota);
         var (expected, found) = (await CountAsync(etcd), await CountAsync(netcd));

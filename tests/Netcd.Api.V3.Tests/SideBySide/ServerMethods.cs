@@ -13,7 +13,7 @@ internal static class ServerMethods
             .DistinctBy(static method => method.InputType),
     ];
 
-    /// <summary>Where the gateway has them. HashKV has no path in etcd 3.4: that of Hash is taken.</summary>
+    /// <summary>Returns the JSON path of a method. etcd 3.4 has none for HashKV.</summary>
     public static string PathOf(IMessage request) => request switch
     {
         RangeRequest => "/v3/kv/range",
@@ -35,6 +35,7 @@ internal static class ServerMethods
         StatusRequest => "/v3/maintenance/status",
         DefragmentRequest => "/v3/maintenance/defragment",
         MoveLeaderRequest => "/v3/maintenance/transfer-leadership",
+        HashKVRequest => "/v3/maintenance/hashkv",
         AuthenticateRequest => "/v3/auth/authenticate",
         _ => throw new ArgumentException(request.Descriptor.Name, nameof(request)),
     };

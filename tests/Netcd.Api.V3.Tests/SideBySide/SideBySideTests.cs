@@ -34,7 +34,7 @@ public sealed partial class SideBySideTests : EtcdAndNetcd
     [Fact]
     public async Task Both_give_long_answers_whole()
     {
-        int[] lengths = [.. Enumerable.Repeat(1000, 150), 200_000, 1]; // Some blocks of small keys, and one that no block has room for.
+        int[] lengths = [.. Enumerable.Repeat(3000, 150), 300_000, 1]; // Several chunks of small keys, and a key larger than a chunk.
         for (var i = 0; i < lengths.Length; i++)
         {
             var put = new PutRequest
@@ -54,7 +54,12 @@ public sealed partial class SideBySideTests : EtcdAndNetcd
             new(all) { KeysOnly = true },
         })
         {
-            await CompareAsync($"{range}", server => server.CallAsync(range));
+            var txn = new TxnRequest { Success = { new RequestOp { RequestRange = range }, new RequestOp { RequestRange = all } } };
+            foreach (var request in (IMessage[])[range, new TxnRequest { Success = { new RequestOp { RequestTxn = txn } } }])
+            {
+                await CompareAsync($"{request}", server => server.CallAsync(request));
+                await CompareAsync($"{request} as JSON", server => server.PostAsync(request));
+            }
         }
 
         var last = new PutRequest { Key = ByteString.CopyFromUtf8("k150"), PrevKv = true };

@@ -178,7 +178,38 @@ internal sealed partial class V3Server : IDisposable
         return string.Join(',', response.Headers.GetValues("grpc-message"));
     }
 
-    /// <summary>Ends all alarms, as <c>etcdctl alarm disarm</c>.</summary>
+    /// <summary>Posts a raw gRPC body, and returns the HTTP status, the gRPC status and its message.</summary>
+    public async Task<string> PostGrpcAsync(string path, byte[] body, params (string Name, string Value)[] headers)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, ClientUrl + path)
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new ByteArrayContent(body) { Headers = { ContentType = new("application/grpc") } },
+        };
+        foreach (var (name, value) in headers)
+        {
+            if (name == "content-type")
+            {
+                request.Content.Headers.ContentType = new(value);
+            }
+            else
+            {
+                request.Headers.Add(name, value);
+            }
+        }
+
+        using var response = await _http.SendAsync(request);
+        var fields = response.Headers.Concat(response.TrailingHeaders).Where(static field => field.Key is "grpc-status" or "grpc-message");
+        return string.Join(' ', fields.OrderByDescending(static field => field.Key).SelectMany(static field => field.Value)
+            .Prepend($"{(int)response.StatusCode}"));
+    }
+
+    /// <summary>Puts gRPC's prefix before a message.</summary>
+    public static byte[] Frame(byte[] message, bool isCompressed = false) =>
+        [isCompressed ? (byte)1 : (byte)0, .. BitConverter.GetBytes(IPAddress.HostToNetworkOrder(message.Length)), .. message];
+
+    /// <summary>Disarms all alarms, as <c>etcdctl alarm disarm</c> does.</summary>
     public async Task EndAlarmsAsync()
     {
         foreach (var alarm in (await _maintenance.AlarmAsync(new AlarmRequest())).Alarms)

@@ -53,6 +53,30 @@ public sealed class LogCommandCodecTests
     [InlineData("08011203505554")] // A PUT of the v2 API.
     public void What_is_for_others_is_none(string entry) => Assert.Null(LogCommandCodec.Decode(Convert.FromHexString(entry)));
 
+    [Theory]
+    [InlineData("4a030a0161")] // LeaseRevoke with its ID as bytes.
+    [InlineData("22050a01611001")] // Put with its value as a number.
+    [InlineData("22040a01617b")] // Put with a group that never ends.
+    [InlineData("22060a01617b8401")] // Put with a group that ends under another number.
+    [InlineData("320412020801")] // Txn with a range as a number.
+    public void A_malformed_body_is_a_no_op(string entry)
+    {
+        var store = new RevisionStore();
+        var command = Assert.IsType<LogCommand.Malformed>(LogCommandCodec.Decode(Convert.FromHexString(entry + Header)));
+
+        Assert.Equal("done 1", Text.Of(new CommandApplier(store, leaseTtlSecondsMin: 2).Apply(command)));
+    }
+
+    [Theory]
+    [InlineData("220b0a01617b08017b7c7c1200")] // Nested groups.
+    [InlineData("22110a01617d00000000790000000000000000")] // Fixed-size numbers.
+    public void Unknown_fields_are_skipped(string entry)
+    {
+        var command = Assert.IsType<LogCommand.Keys>(LogCommandCodec.Decode(Convert.FromHexString(entry + Header)));
+
+        Assert.Equal("a", Text.Of(Assert.IsType<Mvcc.Requests.PutRequest>(command.Request).Key.Span));
+    }
+
     [Fact]
     public void Cut_bytes_are_an_error() =>
         Assert.Throws<WireFormatException>(() => LogCommandCodec.Decode(Convert.FromHexString("22060a01611201")));

@@ -105,7 +105,8 @@ public sealed class SideBySideTests
                     1 => ($"revoke {id}", await etcd.RevokeAsync(id), Text.Of(Store.Revoke(id))),
                     2 when _random.OneIn(3) =>
                         ($"compact {revision}", await etcd.CompactAsync(revision), Text.Of(Store.Compact(revision))),
-                    3 or 4 => ($"hash at {revision}", await etcd.HashAsync(revision), HashOf(Store, revision)),
+                    3 or 4 when revision != Store.CompactedRevision => // etcd 3.4 rejects that one.
+                        ($"hash at {revision}", await etcd.HashAsync(revision), HashOf(Store, revision)),
                     _ when _requests.Next(Store.CurrentRevision) is var request =>
                         ($"{request}", await etcd.ApplyAsync(request), Text.OfAll(Store.Apply(request))),
                     _ => throw new InvalidOperationException("There is always a request."),

@@ -102,7 +102,7 @@ public sealed class ModelTests
         private void CheckHash(long revision)
         {
             var hash = _store.Hash(revision, out var error);
-            if (revision != 0 && revision <= _model.Compacted)
+            if (revision != 0 && revision < _model.Compacted)
             {
                 Agree($"hash at {revision}", "Compacted", hash is null ? $"{error}" : "a hash");
                 return;

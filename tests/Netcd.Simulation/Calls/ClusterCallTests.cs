@@ -1,12 +1,11 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Api.V3;
-using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Raft;
 using Netcd.Server.Auth;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Simulation.Clients.V3;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Calls;
@@ -29,6 +28,17 @@ public sealed class ClusterCallTests : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
+    public async Task A_linearizable_member_list_needs_a_quorum()
+    {
+        _cluster.Network.Isolate(_followers[0].Id);
+
+        Assert.Equal("OK", await AnswerAsync(CallAsync(_followers[0], new MemberListRequest())));
+        Assert.Equal("OK", await AnswerAsync(CallAsync(_leader, new MemberListRequest { Linearizable = true })));
+        Assert.StartsWith(
+            "Unavailable ", await AnswerAsync(CallAsync(_followers[0], new MemberListRequest { Linearizable = true })), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Only_the_leader_hands_over()
     {
         var request = new MoveLeaderRequest { TargetID = _followers[0].Id.Value };
@@ -37,7 +47,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
         Assert.Equal("OK", await MoveAsync(_leader));
         Assert.Same(_followers[0], _cluster.FindLeader());
 
-        Task<string> MoveAsync(Member asked) => AnswerAsync(CallsOf(asked).Maintenance.MoveLeaderAsync(request, CancellationToken.None).AsTask());
+        Task<string> MoveAsync(Member asked) => AnswerAsync(CallAsync(asked, request));
     }
 
     [Fact]
@@ -49,14 +59,14 @@ public sealed class ClusterCallTests : IAsyncLifetime
 
         Assert.Equal(
             "Unavailable etcdserver: unhealthy cluster",
-            await AnswerAsync(CallsOf(_leader).Cluster.RemoveAsync(request, CancellationToken.None).AsTask()));
+            await AnswerAsync(CallAsync(_leader, request)));
     }
 
     [Fact]
     public async Task A_learner_serves_only_its_status_and_serializable_ranges()
     {
-        var added = await _cluster.WhileTimePassesAsync(CallsOf(_leader).Cluster.AddAsync(
-            new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("d") }, IsLearner = true }, CancellationToken.None).AsTask());
+        var added = await _cluster.WhileTimePassesAsync(new V3Calls(_leader).CallAsync<MemberAddResponse>(
+            new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("d") }, IsLearner = true }, CancellationToken.None));
         await _cluster.SettleAsync();
         _cluster.Network.Loses = message => message.From == _followers[0].Id || message.From == _followers[1].Id; // No quorum promotes it.
         var learner = await _cluster.StartAsync("d", static options => options with
@@ -67,11 +77,11 @@ public sealed class ClusterCallTests : IAsyncLifetime
         await _cluster.TickUntilAsync(() => learner.IsLearner, "the new member to know that it is a learner");
 
         Assert.Equal(new MemberId(added.Member.ID), learner.Id);
-        Assert.Equal("OK", await AnswerAsync(AdmitAsync(learner, new StatusRequest())));
-        Assert.Equal("OK", await AnswerAsync(AdmitAsync(learner, new RangeRequest { Serializable = true })));
-        foreach (var request in (IMessage?[])[new RangeRequest(), new PutRequest(), new MemberListRequest(), null]) // The last is a stream.
+        Assert.Equal("OK", await AnswerAsync(CallAsync(learner, new StatusRequest())));
+        Assert.Equal("OK", await AnswerAsync(CallAsync(learner, new RangeRequest { Key = ByteString.CopyFromUtf8("k"), Serializable = true })));
+        foreach (var request in (IMessage[])[new RangeRequest(), new PutRequest(), new MemberListRequest(), new WatchRequest()])
         {
-            Assert.Equal("Unavailable etcdserver: rpc not supported for learner", await AnswerAsync(AdmitAsync(learner, request)));
+            Assert.Equal("Unavailable etcdserver: rpc not supported for learner", await AnswerAsync(CallAsync(learner, request)));
         }
     }
 
@@ -87,17 +97,11 @@ public sealed class ClusterCallTests : IAsyncLifetime
         Assert.Equal((true, false), (_leader.AuthRecords.IsEnabled, lagging.AuthRecords.IsEnabled));
         _cluster.Network.Rejoin(lagging.Id);
 
-        Assert.Equal("PermissionDenied etcdserver: permission denied", await AnswerAsync(AdmitAsync(lagging, new MemberRemoveRequest())));
+        Assert.Equal("PermissionDenied etcdserver: permission denied", await AnswerAsync(CallAsync(lagging, new MemberRemoveRequest())));
     }
 
-    private static ApiCalls CallsOf(Member member) => new(member, new V3Options(), writeAudit: null, static (_, _, _) => { });
-
-    /// <summary>Has a call without credentials pass the rules for all calls, and does not carry it out.</summary>
-    private static Task AdmitAsync(Member member, IMessage? request) => CallsOf(member).Rules.RunAsync(
-        member.V3.CallCounts.Of("/etcdserverpb.KV/Range", "unary"),
-        new CallOrigin { ReadCredentials = static () => [] },
-        request,
-        static () => Task.CompletedTask);
+    private static Task<IMessage> CallAsync(Member member, IMessage request) =>
+        new V3Calls(member).CallAsync<IMessage>(request, CancellationToken.None);
 
     private async Task<string> AnswerAsync(Task call)
     {

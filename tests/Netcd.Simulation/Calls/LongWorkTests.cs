@@ -1,10 +1,9 @@
 using Google.Protobuf;
-using Netcd.Api.V3;
-using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Server;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Tests;
+using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Calls;
@@ -20,7 +19,7 @@ public sealed class LongWorkTests : IAsyncLifetime
 
     private readonly TaskCompletionSource _release = new();
     private RunningMember _running = null!; // Started before each test.
-    private ApiCalls _calls = null!;
+    private V3Calls _calls = null!;
 
     private static RangeRequest All => new() { Key = First, RangeEnd = End, Serializable = true };
 
@@ -28,7 +27,7 @@ public sealed class LongWorkTests : IAsyncLifetime
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
-        _calls = new ApiCalls(_running.Member, new V3Options(), writeAudit: null, static (_, _, _) => { });
+        _calls = new V3Calls(_running.Member);
     }
 
     public async Task DisposeAsync()
@@ -43,15 +42,15 @@ public sealed class LongWorkTests : IAsyncLifetime
         await PutAsync(ManyKeys, bytes: 64);
         await HoldAsync(10, 100, 1000);
 
-        var counting = _calls.Keys.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None).AsTask();
+        var counting = _calls.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None);
         Task[] large =
         [
             counting,
-            _calls.Keys.TxnAsync(new TxnRequest { Compare = { new Compare { Key = First, RangeEnd = End } } }, CancellationToken.None).AsTask(),
-            _calls.Maintenance.HashKeysAsync(new HashKVRequest(), CancellationToken.None).AsTask(),
-            _calls.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true }, CancellationToken.None).AsTask(),
+            _calls.TxnAsync(new TxnRequest { Compare = { new Compare { Key = First, RangeEnd = End } } }, CancellationToken.None),
+            _calls.CallAsync<HashKVResponse>(new HashKVRequest(), CancellationToken.None),
+            _calls.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true }, CancellationToken.None),
         ];
-        var small = _calls.Keys.RangeAsync(new RangeRequest(All) { RangeEnd = ByteString.CopyFromUtf8("k1") }, CancellationToken.None).AsTask();
+        var small = _calls.RangeAsync(new RangeRequest(All) { RangeEnd = ByteString.CopyFromUtf8("k1") }, CancellationToken.None);
 
         Assert.True(small.IsCompletedSuccessfully);
         Assert.All(large, static call => Assert.False(call.IsCompleted));
@@ -61,26 +60,12 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_answer_of_few_large_values_waits_for_one_too()
-    {
-        await PutAsync(count: 3, bytes: 500_000);
-        await HoldAsync(10, 100, 1000);
-
-        var range = _calls.Keys.RangeAsync(All, CancellationToken.None).AsTask();
-        var txn = _calls.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = All } } }, CancellationToken.None).AsTask();
-
-        Assert.False(range.IsCompleted || txn.IsCompleted);
-        _release.SetResult();
-        Assert.Equal((3, 3), ((await range).Kvs.Count, (await txn).Responses[0].ResponseRange.Kvs.Count));
-    }
-
-    [Fact]
     public async Task Nothing_is_read_for_a_client_that_left_while_it_waited()
     {
         await PutAsync(ManyKeys, bytes: 64);
         await HoldAsync(10, 100, 1000);
         using var leaving = new CancellationTokenSource();
-        var range = _calls.Keys.RangeAsync(All, leaving.Token).AsTask();
+        var range = _calls.RangeAsync(All, leaving.Token);
 
         await leaving.CancelAsync();
         _release.SetResult();
@@ -89,13 +74,14 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_does_not_wait_for_whole_lists()
+    public async Task A_page_does_not_wait_for_sorted_lists()
     {
         await PutAsync(ManyKeys, bytes: 64);
         await HoldAsync(100, 1000);
-        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsOfLaneMax).Select(_ => _calls.Keys.RangeAsync(All, CancellationToken.None).AsTask())];
+        var sorted = new RangeRequest(All) { SortTarget = RangeRequest.Types.SortTarget.Mod };
+        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsOfLaneMax).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
 
-        var page = await _calls.Keys.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+        var page = await _calls.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.Equal(10, page.Kvs.Count);
         Assert.All(lists, static list => Assert.False(list.IsCompleted));
@@ -118,12 +104,12 @@ public sealed class LongWorkTests : IAsyncLifetime
 
     private async Task PutAsync(int count, int bytes)
     {
-        await _calls.Leases.GrantAsync(new LeaseGrantRequest { ID = Lease, TTL = 60 }, CancellationToken.None);
+        await _calls.GrantAsync(new LeaseGrantRequest { ID = Lease, TTL = 60 }, CancellationToken.None);
         var value = ByteString.CopyFrom(new byte[bytes]);
         foreach (var numbers in Enumerable.Range(0, count).Chunk(100))
         {
-            await Task.WhenAll(numbers.Select(number => _calls.Keys.PutAsync(
-                new PutRequest { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value, Lease = Lease }, CancellationToken.None).AsTask()));
+            await Task.WhenAll(numbers.Select(number => _calls.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8($"k{number}"), Value = value, Lease = Lease }, CancellationToken.None)));
         }
     }
 }

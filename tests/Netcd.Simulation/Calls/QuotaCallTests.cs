@@ -1,11 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Netcd.Api.V3;
-using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Server;
 using Netcd.Server.Storage;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Simulation.Clients.V3;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Calls;
@@ -21,7 +20,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     private RunningCluster _cluster = null!; // Founded by each test.
     private Member _leader = null!;
 
-    private ApiCalls Calls => new(_leader, new V3Options(), writeAudit: null, static (_, _, _) => { });
+    private V3Calls Calls => new(_leader);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -52,7 +51,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     {
         await FoundAsync(static options => options with { QuotaBytes = 20_480 + (64 * 10) + 1 }, "a");
 
-        Assert.Equal(10, await FillAsync(_ => Calls.Leases.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, default).AsTask()));
+        Assert.Equal(10, await FillAsync(_ => Calls.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, default)));
     }
 
     [Fact]
@@ -72,7 +71,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
         await FoundAsync(static options => options with { QuotaBytes = 100_000 }, "a", "b", "c");
         var request = new TxnRequest { Failure = { Put("k", 50_000) } };
 
-        var all = Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Calls.Keys.TxnAsync(request, default).AsTask()));
+        var all = Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Calls.TxnAsync(request, default)));
 
         Assert.Equal("OK", await ResultAsync(all));
         Assert.Empty(_leader.V3.AlarmNames);
@@ -152,7 +151,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
         _leader = await _cluster.LeaderAsync();
     }
 
-    private async Task TxnAsync(RequestOp operation) => await Calls.Keys.TxnAsync(new TxnRequest { Success = { operation } }, default);
+    private async Task TxnAsync(RequestOp operation) => await Calls.TxnAsync(new TxnRequest { Success = { operation } }, default);
 
     /// <summary>Returns how many writes succeed before NOSPACE.</summary>
     private async Task<int> FillAsync(Func<int, Task> write)

@@ -63,7 +63,7 @@ public sealed class WatchStreamTests : IAsyncLifetime
             {
                 await PutAsync("a", puts);
                 await PutAsync("other", count: 30);
-                await _calls.Keys.CompactAsync(new CompactionRequest { Revision = compacts ? puts + 30 : 1 }, CancellationToken.None);
+                await _calls.CompactAsync(new CompactionRequest { Revision = compacts ? puts + 30 : 1 }, CancellationToken.None);
             }
         });
 
@@ -136,7 +136,7 @@ public sealed class WatchStreamTests : IAsyncLifetime
         var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[V3Calls.Options.WatchQueueBytesMax]) };
 
         var answers = await ReadUntilAsync(
-            IsProgress, answer => answer.WatchId == 1 ? _calls.Keys.PutAsync(large, CancellationToken.None).AsTask() : Task.CompletedTask);
+            IsProgress, answer => answer.WatchId == 1 ? _calls.PutAsync(large, CancellationToken.None) : Task.CompletedTask);
 
         Assert.True(IsProgress(answers[^1]));
         Assert.Equal(RevisionsOf(answers, id: 1)[^1], answers[^1].Header.Revision);
@@ -179,7 +179,7 @@ public sealed class WatchStreamTests : IAsyncLifetime
     {
         for (var i = 0; i < count; i++)
         {
-            await _calls.Keys.PutAsync(new PutRequest { Key = Text(key) }, CancellationToken.None);
+            await _calls.PutAsync(new PutRequest { Key = Text(key) }, CancellationToken.None);
         }
     }
 

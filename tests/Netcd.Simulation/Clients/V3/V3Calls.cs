@@ -1,44 +1,71 @@
+using Google.Protobuf;
 using Netcd.Api.V3;
-using Netcd.Api.V3.Answers;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Watching;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Clients.V3;
 
 /// <summary>What a member serves to clients of the v3 API, without the connections.</summary>
-internal sealed class V3Calls
+internal sealed class V3Calls(Member member)
 {
     /// <summary>Runs are short: with the usual limits no watch would need a second batch to catch up, and no queue would fill.</summary>
     public static readonly V3Options Options =
         new() { WatchRevisionsAtOnceMax = 3, WatchesCaughtUpAtOnceMax = 2, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
 
-    private readonly Member _member;
-    private readonly AnswerHeaders _headers;
+    private static readonly CallOrigin Anonymous = new() { ReadCredentials = static () => [] };
 
-    public V3Calls(Member member)
+    private readonly ApiCalls _api = new(member, Options, writeAudit: null, static (_, _, _) => { });
+
+    public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<RangeResponse>(request, cancellationToken);
+
+    public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken) =>
+        CallAsync<PutResponse>(request, cancellationToken);
+
+    public Task<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<DeleteRangeResponse>(request, cancellationToken);
+
+    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken) =>
+        CallAsync<TxnResponse>(request, cancellationToken);
+
+    public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken) =>
+        CallAsync<CompactionResponse>(request, cancellationToken);
+
+    public Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseGrantResponse>(request, cancellationToken);
+
+    public Task<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseRevokeResponse>(request, cancellationToken);
+
+    public Task<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseTimeToLiveResponse>(request, cancellationToken);
+
+    /// <summary>Calls the method that takes <paramref name="request"/> anonymously, and returns its last response.</summary>
+    public async Task<TResponse> CallAsync<TResponse>(IMessage request, CancellationToken cancellationToken)
+        where TResponse : IMessage
     {
-        (_member, _headers) = (member, new AnswerHeaders(member));
-        var quota = new Quota(member);
-        Keys = new KeyCalls(member, _headers, quota, Options);
-        Leases = new LeaseCalls(member, _headers, Keys, quota);
+        var method = _api.Methods.All.First(method => method.Descriptor.InputType == request.Descriptor);
+        byte[] response = [];
+        var transport = new InMemoryTransport([request.ToByteArray()], bytes => Task.FromResult(response = bytes));
+        await _api.Dispatcher.RunAsync(new V3Call(method, Anonymous, transport, cancellationToken));
+        return (TResponse)method.Descriptor.OutputType.Parser.ParseFrom(response);
     }
 
-    public KeyCalls Keys { get; }
-
-    public LeaseCalls Leases { get; }
-
-    /// <param name="sendAsync">Gets the answers.</param>
-    public WatchStream Watch(Func<WatchResponse, Task> sendAsync)
+    /// <param name="receiveAsync">Gets the responses.</param>
+    public WatchStream Watch(Func<WatchResponse, Task> receiveAsync)
     {
-        var watches = new WatchSet(_member.V3, Options);
+        var transport = new InMemoryTransport(requests: [], bytes => receiveAsync(WatchResponse.Parser.ParseFrom(bytes)));
+        var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, Anonymous, transport, CancellationToken.None);
+        var watches = new WatchSet(member.V3, Options);
         return new(
             watches,
-            _member.V3.Revisions,
-            new WatchHistory(_member.V3.Revisions, Options),
-            new WatchAnswers(_headers, _member.V3.KeyCounts, watches, new DecodedAnswers(sendAsync), Options.MessageBytesMax),
+            member.V3.Revisions,
+            new WatchHistory(member.V3.Revisions, Options),
+            new WatchAnswers(new ResponseHeaders(member), member.V3.KeyCounts, watches, call, Options.MessageBytesMax),
             Options,
-            _member.Clock);
+            member.Clock);
     }
 }

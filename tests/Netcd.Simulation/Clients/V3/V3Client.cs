@@ -62,7 +62,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         {
             try
             {
-                var answer = await calls.Keys.PutAsync(put, CancellationToken.None);
+                var answer = await calls.PutAsync(put, CancellationToken.None);
                 Checks.Answers.OnPut(put, answer, known);
                 return answer.Header.Revision;
             }
@@ -85,7 +85,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         };
         return async calls =>
         {
-            var answer = await calls.Keys.DeleteRangeAsync(deletion, CancellationToken.None);
+            var answer = await calls.DeleteRangeAsync(deletion, CancellationToken.None);
             Checks.Answers.OnDelete(deletion, answer, known);
             return answer.Header.Revision;
         };
@@ -119,7 +119,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         };
         return async calls =>
         {
-            var answer = await calls.Keys.TxnAsync(txn, CancellationToken.None);
+            var answer = await calls.TxnAsync(txn, CancellationToken.None);
             Checks.Answers.OnAnswer(txn, answer, known);
             return answer.Header.Revision;
         };
@@ -139,7 +139,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         {
             try
             {
-                var answer = await calls.Keys.RangeAsync(range, CancellationToken.None);
+                var answer = await calls.RangeAsync(range, CancellationToken.None);
                 Checks.Answers.OnRange(range, answer, known);
                 return answer.Header.Revision;
             }
@@ -162,7 +162,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         {
             try
             {
-                return (await calls.Keys.CompactAsync(compaction, CancellationToken.None)).Header.Revision;
+                return (await calls.CompactAsync(compaction, CancellationToken.None)).Header.Revision;
             }
             catch (RpcException refused) when (refused.StatusCode == StatusCode.OutOfRange)
             {
@@ -177,7 +177,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         var (askedAt, grant) = (Now, new LeaseGrantRequest { ID = (number + 1) * LeasesOfClientMax + ++_count, TTL = 1 + Chance.Below(6) });
         return async calls =>
         {
-            var answer = await calls.Leases.GrantAsync(grant, CancellationToken.None);
+            var answer = await calls.GrantAsync(grant, CancellationToken.None);
             Checks.Leases.OnPromise(grant.ID, askedAt, TimeSpan.FromSeconds(answer.TTL));
             return answer.Header.Revision;
         };
@@ -190,26 +190,20 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
             return Grant();
         }
 
-        LeaseKeepAliveRequest[] renewals = [new() { ID = Chance.Of(Checks.Leases.Open) }];
-        var (askedAt, until) = (Now, Checks.Leases.Until(renewals[0].ID));
+        var renewal = new LeaseKeepAliveRequest { ID = Chance.Of(Checks.Leases.Open) };
+        var (askedAt, until) = (Now, Checks.Leases.Until(renewal.ID));
         return async calls =>
         {
-            await calls.Leases.KeepAliveAsync(
-                renewals.ToAsyncEnumerable(),
-                answer =>
-                {
-                    if (answer.TTL > 0)
-                    {
-                        Checks.Leases.OnPromise(answer.ID, askedAt, TimeSpan.FromSeconds(answer.TTL));
-                    }
-                    else
-                    {
-                        Checks.Leases.OnGone(answer.ID, until, Now);
-                    }
+            var response = await calls.CallAsync<LeaseKeepAliveResponse>(renewal, CancellationToken.None);
+            if (response.TTL > 0)
+            {
+                Checks.Leases.OnPromise(response.ID, askedAt, TimeSpan.FromSeconds(response.TTL));
+            }
+            else
+            {
+                Checks.Leases.OnGone(response.ID, until, Now);
+            }
 
-                    return Task.CompletedTask;
-                },
-                CancellationToken.None);
             return known;
         };
     }
@@ -227,7 +221,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         {
             try
             {
-                return (await calls.Leases.RevokeAsync(revocation, CancellationToken.None)).Header.Revision;
+                return (await calls.RevokeAsync(revocation, CancellationToken.None)).Header.Revision;
             }
             catch (RpcException refused) when (refused.StatusCode == StatusCode.NotFound)
             {

@@ -1,0 +1,82 @@
+using Grpc.Core;
+using Netcd.Api.V3.Methods;
+using Netcd.Raft;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>The one path of every call, on every transport: decode, admit, execute, count, audit. Thread-safe.</summary>
+internal sealed class CallDispatcher(Member member, UserCalls users, CallAudit? audit)
+{
+    private readonly StreamLeader _streamLeader = new(member);
+
+    /// <exception cref="RpcException">The call failed with a status.</exception>
+    /// <exception cref="OperationCanceledException">The client is gone, or the deadline has passed.</exception>
+    public async ValueTask RunAsync(V3Call call)
+    {
+        var (method, startedAt, code) = (call.Method, member.Clock.GetTimestamp(), StatusCode.Unknown);
+        method.Metrics.Begin();
+        try
+        {
+            if (!method.HasRequestStream && !await call.ReceiveAsync(call.CancellationToken))
+            {
+                throw Refusals.Malformed("the call has no request message");
+            }
+
+            await AdmitAsync(call);
+            await (method.HasResponseStream ? RunStreamAsync(call) : method.HandleAsync(call.Request, call));
+            code = StatusCode.OK;
+        }
+        catch (RpcException failure)
+        {
+            code = failure.StatusCode;
+            throw;
+        }
+        catch (Exception canceled) when (canceled is OperationCanceledException or IOException)
+        {
+            code = call.Origin.IsPastDeadline ? StatusCode.DeadlineExceeded : StatusCode.Cancelled;
+            throw;
+        }
+        finally
+        {
+            member.V3.CallCounts.End(method.Metrics, (int)code, member.Clock.GetElapsedTime(startedAt));
+            if (method.IsAudited)
+            {
+                audit?.Write(call, code);
+            }
+        }
+    }
+
+    private async ValueTask AdmitAsync(V3Call call)
+    {
+        var access = call.Method.AccessOf(call.Request);
+        if (member.IsLearner && access != V3Access.AnyoneAtAnyMember)
+        {
+            throw Refusals.NotForLearners();
+        }
+
+        if (call.Origin.NeedsLeader && member.Progress.Leader == MemberId.None)
+        {
+            throw Refusals.NoLeader();
+        }
+
+        if (access is V3Access.Root or V3Access.RootLinearizable)
+        {
+            await users.RequireRootAsync(call, isLinearizable: access == V3Access.RootLinearizable);
+        }
+
+        if (call.Origin.IsPastDeadline)
+        {
+            throw new OperationCanceledException();
+        }
+    }
+
+    private async ValueTask RunStreamAsync(V3Call call) => await _streamLeader.RunAsync(
+        call.Origin,
+        cancellationToken =>
+        {
+            call.CancellationToken = cancellationToken;
+            return call.Method.HandleAsync(call.Request, call).AsTask();
+        },
+        call.CancellationToken);
+}

@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
+using Netcd.Raft.Wire;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>One call as its handler sees it, on any transport: the caller, the requests and the responses.</summary>
+internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport transport, CancellationToken cancellationToken)
+{
+    public V3Method Method => method;
+
+    /// <summary>The caller's address, certificate, credentials and deadline.</summary>
+    public CallOrigin Origin => origin;
+
+    /// <summary>Fires when the client disconnects or cancels, or the server ends the stream.</summary>
+    public CancellationToken CancellationToken { get; set; } = cancellationToken;
+
+    /// <summary>The last request that was received, decoded.</summary>
+    public object? Request { get; private set; }
+
+    /// <summary>That request as the client encoded it. Key writes go into the log in this form.</summary>
+    public ReadOnlyMemory<byte> RequestBytes { get; private set; }
+
+    /// <summary>The user whose password, token or certificate was verified, root or not.</summary>
+    public string? User { get; set; }
+
+    /// <summary>The user whose password was rejected or not verified, for the audit log.</summary>
+    public string? RefusedUser { get; set; }
+
+    /// <summary>Receives and decodes the next <see cref="Request"/>. Returns false at the end.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The request is malformed or too large.</exception>
+    public async ValueTask<bool> ReceiveAsync(CancellationToken cancellationToken)
+    {
+        if (await transport.ReceiveAsync(cancellationToken) is not { } bytes)
+        {
+            return false;
+        }
+
+        method.Metrics.Receive();
+        try
+        {
+            WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
+            (Request, RequestBytes) = (method.Decode(bytes), bytes);
+            return true;
+        }
+        catch (Exception malformed) when (malformed is WireFormatException or InvalidProtocolBufferException)
+        {
+            throw Refusals.Malformed(malformed.Message);
+        }
+    }
+
+    /// <summary>Reads the requests of a client stream.</summary>
+    public async IAsyncEnumerable<TRequest> ReadAllAsync<TRequest>([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (await ReceiveAsync(cancellationToken))
+        {
+            yield return (TRequest)Request!; // Set by ReceiveAsync.
+        }
+    }
+
+    /// <inheritdoc cref="ICallTransport.SendAsync"/>
+    public ValueTask SendAsync(V3Response response)
+    {
+        if (response.Length > int.MaxValue)
+        {
+            throw Refusals.ResponseTooLarge(response.Length);
+        }
+
+        method.Metrics.Send();
+        return transport.SendAsync(response, CancellationToken);
+    }
+
+    /// <inheritdoc cref="ICallTransport.FlushAsync"/>
+    public Task FlushAsync() => transport.FlushAsync(CancellationToken);
+
+    /// <summary>Sends one response of a stream at once.</summary>
+    public async Task SendAndFlushAsync(IMessage response)
+    {
+        await SendAsync(new MessageResponse(response));
+        await FlushAsync();
+    }
+}

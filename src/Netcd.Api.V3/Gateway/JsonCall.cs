@@ -1,0 +1,98 @@
+using Grpc.Core;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
+using Netcd.Http;
+
+namespace Netcd.Api.V3.Gateway;
+
+/// <summary>One call as a JSON POST. In a stream, each response is a line and an HTTP chunk of its own.</summary>
+internal sealed class JsonCall(HttpExchange exchange, V3Method method, JsonRequests requests) : ICallTransport
+{
+    private bool _hasHeaders;
+    private bool _isInResponse;
+
+    public async ValueTask RunAsync(CallDispatcher dispatcher, CallOrigin origin)
+    {
+        using var timer = CallDeadline.StartTimer(origin, exchange.Aborted);
+        try
+        {
+            await dispatcher.RunAsync(new V3Call(method, origin, this, timer?.Token ?? exchange.Aborted));
+            await EndStreamAsync(error: null);
+        }
+        catch (OperationCanceledException) when (exchange.Aborted.IsCancellationRequested || _isInResponse)
+        {
+            exchange.Abort(); // The client sees that the end is missing.
+        }
+        catch (OperationCanceledException) when (_hasHeaders)
+        {
+            await EndStreamAsync(CallDeadline.Exceeded);
+        }
+        catch (OperationCanceledException)
+        {
+            GatewayErrors.Refuse(exchange, CallDeadline.Exceeded);
+        }
+        catch (RpcException failure) when (method.HasResponseStream)
+        {
+            await EndStreamAsync(failure.Status);
+        }
+        catch (RpcException failure)
+        {
+            GatewayErrors.PassOnRefusal(exchange, failure.Status);
+        }
+    }
+
+    public ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken) => new(requests.Next());
+
+    public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
+    {
+        if (!_hasHeaders)
+        {
+            _hasHeaders = true;
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+            exchange.AddHeader("Grpc-Metadata-Content-Type"u8, "application/grpc"u8);
+        }
+
+        _isInResponse = true;
+        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, FlushPieceAsync);
+        _isInResponse = false;
+        if (method.HasResponseStream)
+        {
+            exchange.Write("\n"u8);
+            await exchange.FlushAsync();
+            await SocketThread.LeaveAsync();
+        }
+    }
+
+    public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async ValueTask FlushPieceAsync()
+    {
+        await exchange.FlushAsync();
+        if (exchange.IsUnread)
+        {
+            throw new OperationCanceledException("The client is gone.");
+        }
+    }
+
+    private ValueTask EndStreamAsync(Status? error)
+    {
+        if (!method.HasResponseStream)
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        if (!_hasHeaders)
+        {
+            exchange.StatusCode = HttpStatus.Of(error?.StatusCode ?? StatusCode.OK);
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        }
+
+        if (error is { } status)
+        {
+            GatewayErrors.WriteEnd(exchange.Body, status);
+        }
+
+        return exchange.FlushAsync();
+    }
+}

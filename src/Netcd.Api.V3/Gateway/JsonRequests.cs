@@ -1,0 +1,35 @@
+using Grpc.Core;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Methods;
+
+namespace Netcd.Api.V3.Gateway;
+
+/// <summary>The requests of one HTTP body or WebSocket message, transcoded to protobuf.</summary>
+internal sealed class JsonRequests
+{
+    private readonly Queue<ReadOnlyMemory<byte>> _messages;
+    private readonly int _bytesMax;
+
+    /// <exception cref="GatewayException">The first JSON value is not a request of the method.</exception>
+    public JsonRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax)
+    {
+        var type = method.Descriptor.InputType;
+        _messages = new(method.HasRequestStream ? MessageReader.ReadAll(type, json) : [MessageReader.Read(type, json)]);
+        _bytesMax = bytesMax;
+    }
+
+    /// <summary>The status for malformed JSON. As in etcd, it depends on whether the requests are a stream.</summary>
+    public static Status StatusOf(GatewayException malformed, V3Method method) =>
+        new(method.HasRequestStream ? StatusCode.Unknown : StatusCode.InvalidArgument, malformed.Message);
+
+    /// <summary>Returns the next request, or null at the end.</summary>
+    public ReadOnlyMemory<byte>? Next()
+    {
+        if (!_messages.TryDequeue(out var message))
+        {
+            return null;
+        }
+
+        return message.Length <= _bytesMax ? message : throw Refusals.RequestTooLarge(message.Length, _bytesMax);
+    }
+}

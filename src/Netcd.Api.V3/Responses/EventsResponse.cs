@@ -1,0 +1,68 @@
+using Netcd.Mvcc.History;
+
+namespace Netcd.Api.V3.Responses;
+
+/// <summary>A <c>WatchResponse</c> with events. They are copied from the store as they are sent.</summary>
+internal sealed class EventsResponse : V3Response
+{
+    private const int EventTypeBytes = 2;
+
+    private readonly List<KeyChange> _changes;
+    private readonly bool _withPrevious;
+    private byte[]? _head; // The fields before the events; null once they are written.
+    private int _next;
+
+    /// <param name="headers">Builds the header.</param>
+    /// <param name="revision">The header's revision.</param>
+    /// <param name="watchId">The watch that gets the events.</param>
+    /// <param name="changes">The events of the watch.</param>
+    /// <param name="part">The events of this response. Unless it reaches the end, the response is a fragment.</param>
+    /// <param name="withPrevious">Whether events have <c>prev_kv</c>.</param>
+    public EventsResponse(ResponseHeaders headers, long revision, long watchId, List<KeyChange> changes, Range part, bool withPrevious)
+    {
+        (_changes, _withPrevious, _next) = (changes, withPrevious, part.Start.Value);
+        var head = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax + (2 * FieldWriter.VarintFieldBytesMax)]);
+        headers.Write(ref head, revision);
+        head.Varint(field: 2, (ulong)watchId);
+        head.Varint(field: 7, part.End.Value < changes.Count ? 1u : 0u);
+        _head = head.Written.ToArray();
+        Length = _head.Length;
+        for (var i = _next; i < part.End.Value; i++)
+        {
+            Length += FieldWriter.SizeOf(SizeOf(changes[i], withPrevious));
+        }
+    }
+
+    protected override int NextItemBytes => _head?.Length ?? FieldWriter.SizeOf(SizeOf(_changes[_next], _withPrevious));
+
+    /// <summary>The size of an <c>mvccpb.Event</c>.</summary>
+    public static int SizeOf(in KeyChange change, bool withPrevious) =>
+        (change.Record.IsDeletion ? EventTypeBytes : 0)
+        + FieldWriter.SizeOf(KeyValueSizeOf(change))
+        + (withPrevious && change.Previous is { } previous ? FieldWriter.SizeOf(previous.Stored.Length) : 0);
+
+    protected override void WriteItem(ref FieldWriter writer)
+    {
+        if (_head is not null)
+        {
+            writer.Raw(_head);
+            _head = null;
+            return;
+        }
+
+        var change = _changes[_next++];
+        var isDelete = change.Record.IsDeletion;
+        writer.BeginMessage(field: 11, SizeOf(change, _withPrevious));
+        writer.Varint(field: 1, isDelete ? 1u : 0u);
+        writer.BeginMessage(field: 2, KeyValueSizeOf(change));
+        writer.Raw(change.Record.Stored);
+        writer.Varint(field: 3, isDelete ? (ulong)change.Record.Revision.Main : 0); // A tombstone stores no mod_revision.
+        if (_withPrevious && change.Previous is { } previous)
+        {
+            writer.Bytes(field: 3, previous.Stored);
+        }
+    }
+
+    private static int KeyValueSizeOf(in KeyChange change) =>
+        change.Record.Stored.Length + (change.Record.IsDeletion ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);
+}

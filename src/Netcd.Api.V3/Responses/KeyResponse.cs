@@ -1,0 +1,146 @@
+using System.Diagnostics;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
+
+namespace Netcd.Api.V3.Responses;
+
+/// <summary>The response to a range, put, delete or transaction. Keys are copied from the store as they are sent.</summary>
+/// <remarks>
+/// The constructor encodes the framing: everything but the keys. It works backwards, so the length of a nested message is known
+/// when its prefix is written. Runs of keys are noted with their position in the framing.
+/// </remarks>
+internal sealed class KeyResponse : V3Response
+{
+    private byte[] _framing = new byte[64];
+    private int _framingBytes; // Not sent yet; they fill the end of the array.
+    private KeyRun? _run; // The first run that is not sent completely.
+    private int _nextKey;
+
+    public KeyResponse(ResponseHeaders headers, KeyResult result)
+    {
+        var revision = PrependBody(result);
+        var header = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax]);
+        headers.Write(ref header, revision);
+        Prepend(header.Written);
+    }
+
+    protected override int NextItemBytes => _run is { } run && run.FramingBytesAfter == _framingBytes
+        ? SizeOf(run.Keys[_nextKey], run.KeysOnly)
+        : _framingBytes - (_run?.FramingBytesAfter ?? 0);
+
+    protected override void WriteItem(ref FieldWriter writer)
+    {
+        if (_run is not { } run || run.FramingBytesAfter != _framingBytes)
+        {
+            var length = NextItemBytes;
+            writer.Raw(_framing.AsSpan(_framing.Length - _framingBytes, length));
+            _framingBytes -= length;
+            return;
+        }
+
+        var key = run.Keys[_nextKey++];
+        var (start, omitted) = run.KeysOnly ? FindValueField(key) : default;
+        var stored = key.Stored;
+        writer.BeginMessage(run.Field, stored.Length - omitted);
+        writer.Raw(stored[..start]);
+        writer.Raw(stored[(start + omitted)..]);
+        if (_nextKey == run.Keys.Count)
+        {
+            (_run, _nextKey) = (run.Next, 0);
+        }
+    }
+
+    private static int SizeOf(KeyRecord key, bool keysOnly) =>
+        FieldWriter.SizeOf(key.Stored.Length - (keysOnly ? FindValueField(key).Length : 0));
+
+    /// <summary>Locates the value, with its tag and length, in the stored <c>KeyValue</c>.</summary>
+    private static (int Start, int Length) FindValueField(KeyRecord key)
+    {
+        var value = key.Fields.Value;
+        var length = FieldWriter.SizeOf(value.Length);
+        return key.Stored.Overlaps(value, out var offset) ? (offset + value.Length - length, length) : default;
+    }
+
+    /// <summary>Prepends all fields but the header, and returns the header's revision.</summary>
+    private long PrependBody(KeyResult result)
+    {
+        switch (result)
+        {
+            case KeyResult.Found range:
+                PrependVarint(field: 4, range.Count);
+                PrependVarint(field: 3, range.HasMore ? 1 : 0);
+                PrependKeys(field: 2, range.Keys, range.KeysOnly);
+                return range.Revision;
+            case KeyResult.Put put:
+                PrependKeys(field: 2, put.Previous is { } previous ? [previous] : [], keysOnly: false);
+                return put.Revision;
+            case KeyResult.Deleted delete:
+                PrependKeys(field: 3, delete.Previous, keysOnly: false);
+                PrependVarint(field: 2, delete.Count);
+                return delete.Revision;
+            case KeyResult.Txn txn:
+                for (var i = txn.Results.Length - 1; i >= 0; i--)
+                {
+                    PrependOperation(txn.Results[i]);
+                }
+
+                PrependVarint(field: 2, txn.Succeeded ? 1 : 0);
+                return txn.Revision;
+            default:
+                throw new UnreachableException($"{result.GetType().Name} is not the result of a key request.");
+        }
+    }
+
+    /// <summary>Prepends a <c>ResponseOp</c>. As in etcd, its header has only a revision, and is empty for a nested transaction.</summary>
+    private void PrependOperation(KeyResult result)
+    {
+        var end = Length;
+        var revision = PrependBody(result);
+        var headerEnd = Length;
+        PrependVarint(field: 3, result is KeyResult.Txn ? 0 : revision);
+        PrependMessageStart(field: 1, headerEnd);
+        PrependMessageStart(result switch { KeyResult.Found => 1, KeyResult.Put => 2, KeyResult.Deleted => 3, _ => 4 }, end);
+        PrependMessageStart(field: 3, end);
+    }
+
+    private void PrependKeys(int field, IReadOnlyList<KeyRecord> keys, bool keysOnly)
+    {
+        for (var i = 0; i < keys.Count; i++)
+        {
+            Length += SizeOf(keys[i], keysOnly);
+        }
+
+        _run = keys.Count == 0 ? _run : new KeyRun(field, keys, keysOnly, _framingBytes, _run);
+    }
+
+    private void PrependVarint(int field, long value)
+    {
+        var writer = new FieldWriter(stackalloc byte[FieldWriter.VarintFieldBytesMax]);
+        writer.Varint(field, (ulong)value);
+        Prepend(writer.Written);
+    }
+
+    /// <summary>Wraps everything that was prepended since the length was <paramref name="end"/> into a nested message.</summary>
+    private void PrependMessageStart(int field, long end)
+    {
+        var writer = new FieldWriter(stackalloc byte[FieldWriter.VarintFieldBytesMax]);
+        writer.BeginMessage(field, Length - end);
+        Prepend(writer.Written);
+    }
+
+    private void Prepend(scoped ReadOnlySpan<byte> bytes)
+    {
+        if (_framingBytes + bytes.Length > _framing.Length)
+        {
+            var larger = new byte[2 * (_framingBytes + bytes.Length)];
+            _framing.AsSpan(^_framingBytes).CopyTo(larger.AsSpan(^_framingBytes));
+            _framing = larger;
+        }
+
+        _framingBytes += bytes.Length;
+        bytes.CopyTo(_framing.AsSpan(^_framingBytes));
+        Length += bytes.Length;
+    }
+
+    private sealed record KeyRun(int Field, IReadOnlyList<KeyRecord> Keys, bool KeysOnly, int FramingBytesAfter, KeyRun? Next);
+}

@@ -1,0 +1,122 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Http;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
+using Netcd.Http.Connections;
+
+namespace Netcd.Api.V3.Rpc;
+
+/// <summary>gRPC's framing on one HTTP/2 stream: each message has a prefix with a compression flag and its length.</summary>
+internal sealed class GrpcTransport(HttpContext context, V3Method method, int requestBytesMax) : ICallTransport
+{
+    private const int PrefixBytes = 5;
+
+    /// <summary>Buffers the responses of a stream. Kestrel's HTTP/2 may spin for as long as it holds unflushed bytes.</summary>
+    private readonly PooledBuffer? _buffer = method.HasResponseStream ? new() : null;
+
+    public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
+    {
+        var body = context.Request.BodyReader;
+        while (true)
+        {
+            var read = await body.ReadAsync(cancellationToken);
+            var (isCompressed, length) = ReadPrefix(read.Buffer);
+            var excess = read.Buffer.Length - PrefixBytes - length;
+            if (length > requestBytesMax)
+            {
+                body.AdvanceTo(read.Buffer.Start);
+                await SkipAsync(body, PrefixBytes + length, cancellationToken); // Else the client sees a reset instead of the status.
+                throw Refusals.RequestTooLarge(length, requestBytesMax);
+            }
+
+            if (method.HasRequestStream ? excess >= 0 : excess == 0 && read.IsCompleted)
+            {
+                var message = read.Buffer.Slice(PrefixBytes, length).ToArray();
+                body.AdvanceTo(read.Buffer.GetPosition(PrefixBytes + length));
+                return isCompressed ? GrpcCompression.Decompress(context.Request.Headers.GrpcEncoding, message, requestBytesMax) : message;
+            }
+
+            var isEmpty = read.Buffer.IsEmpty;
+            body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            if (excess > 0)
+            {
+                throw Refusals.Malformed("the call has more than one request message");
+            }
+
+            if (read.IsCompleted)
+            {
+                return isEmpty ? null : throw Refusals.Malformed("unexpected EOF");
+            }
+        }
+    }
+
+    public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
+    {
+        if (!context.Response.HasStarted)
+        {
+            await context.Response.StartAsync(CancellationToken.None);
+        }
+
+        IBufferWriter<byte> output = _buffer is null ? context.Response.BodyWriter : _buffer;
+        WriteChunk(output, response, PrefixBytes);
+        while (!response.IsComplete)
+        {
+            await FlushAsync(cancellationToken);
+            WriteChunk(output, response, prefixBytes: 0);
+        }
+    }
+
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var body = context.Response.BodyWriter;
+        if (_buffer is not null)
+        {
+            body.Write(_buffer.Written);
+            _buffer.Clear();
+        }
+
+        if ((await body.FlushAsync(cancellationToken)).IsCompleted)
+        {
+            throw new OperationCanceledException("The client is gone.");
+        }
+    }
+
+    private static void WriteChunk(IBufferWriter<byte> output, V3Response response, int prefixBytes)
+    {
+        var chunk = output.GetSpan(prefixBytes + response.NextChunkBytes);
+        if (prefixBytes > 0)
+        {
+            chunk[0] = 0;
+            BinaryPrimitives.WriteUInt32BigEndian(chunk[1..], (uint)response.Length);
+        }
+
+        output.Advance(prefixBytes + response.WriteChunk(chunk[prefixBytes..]));
+    }
+
+    /// <summary>Returns a length of 0 while the prefix is incomplete.</summary>
+    private static (bool IsCompressed, long Length) ReadPrefix(in ReadOnlySequence<byte> body)
+    {
+        if (body.Length < PrefixBytes)
+        {
+            return default;
+        }
+
+        Span<byte> prefix = stackalloc byte[PrefixBytes];
+        body.Slice(0, PrefixBytes).CopyTo(prefix);
+        return (prefix[0] != 0, BinaryPrimitives.ReadUInt32BigEndian(prefix[1..]));
+    }
+
+    private static async Task SkipAsync(PipeReader body, long bytes, CancellationToken cancellationToken)
+    {
+        for (var isCompleted = false; bytes > 0 && !isCompleted;)
+        {
+            var read = await body.ReadAsync(cancellationToken);
+            (bytes, isCompleted) = (bytes - read.Buffer.Length, read.IsCompleted);
+            body.AdvanceTo(read.Buffer.End);
+        }
+    }
+}

@@ -5,6 +5,8 @@ namespace Netcd.Architecture.Tests;
 /// <summary>The pages of the repository lead to files and headings that are there.</summary>
 public sealed partial class LinkTests
 {
+    private static readonly string[] Folders = ["bench", "docs", "samples", "src", "tests"];
+
     [Fact]
     public void Every_link_between_pages_leads_somewhere() =>
         Assert.Empty(
@@ -17,7 +19,11 @@ public sealed partial class LinkTests
 
     private static IEnumerable<string> Pages() =>
         Directory.EnumerateFiles(Repository.Root, "*.md")
-            .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, "docs"), "*.md", SearchOption.AllDirectories));
+            .Concat(
+                from folder in Folders
+                from page in Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.md", SearchOption.AllDirectories)
+                where !Repository.IsBuildOutput(page)
+                select page);
 
     /// <summary>The anchors that GitHub gives to headings: lower case, without punctuation, with hyphens for blanks.</summary>
     private static IEnumerable<string> Headings(string file) =>

@@ -5,7 +5,7 @@ using Netcd.LoadTest.Workloads.V3;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>Every workload in the order in which they run. docs/performance.md describes each.</summary>
+/// <summary>Every workload in the order in which they run. bench/README.md describes each.</summary>
 internal static class AllWorkloads
 {
     public static IEnumerable<Workload> Of(LoadTestOptions options)

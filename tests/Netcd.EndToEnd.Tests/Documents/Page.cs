@@ -15,7 +15,10 @@ internal sealed partial class Page(string name)
     /// <summary>Pages with commands, by their paths in the repository.</summary>
     public static IEnumerable<string> Names =>
         Directory.EnumerateFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
-            .Append(Path.Combine(Repository, "README.md"))
+            .Concat(
+                from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests")).Concat(["", "bench", "tests"])
+                select Path.Combine(Repository, folder, "README.md"))
+            .Where(File.Exists)
             .Select(file => Path.GetRelativePath(Repository, file))
             .Where(name => new Page(name).Blocks.Count > 0)
             .Order(StringComparer.Ordinal);

@@ -4,8 +4,8 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Installing;
 
 /// <summary>
-/// What <c>docs/install.md</c> and <c>docs/upgrade.md</c> tell operators to do, done to the letter on new machines: a Debian that is
-/// booted with its systemd, and a container. Needs root.
+/// Runs the commands of <c>docs/install.md</c>, <c>docs/upgrade.md</c> and <c>docs/migration.md</c> on fresh machines: a Debian booted
+/// with systemd, and a container. Needs root.
 /// </summary>
 public sealed class InstallingTests
 {

@@ -13,12 +13,12 @@ systemctl restart etcd
 curl --silent --show-error http://127.0.0.1:2379/v2/keys/message -XPUT -d value=of-etcd
 
 cp /repository/artifacts/packages/netcd_*_amd64.deb .
-follow upgrade.md 'From etcd'
+follow migration.md 'From etcd'
 expect "inactive active" "$(systemctl is-active etcd netcd | tr '\n' ' ' | sed 's/ $//')"
 expect of-etcd "$(value)"
 curl --silent --show-error http://127.0.0.1:2379/v2/keys/message -XPUT -d value=of-netcd
 
-follow upgrade.md 'Back to etcd'
+follow migration.md 'Back to etcd'
 expect of-netcd "$(value)"
 
 # Whichever is started stops the other.

@@ -8,7 +8,7 @@ namespace Netcd.Raft.Tests.Scenarios;
 
 /// <summary>
 /// Carries out the commands of a scenario. The output of a block is what its commands print, then one line for each
-/// member whose state is not what it was after the block before. docs/testing.md lists the commands.
+/// member whose state is not what it was after the block before. The README lists the commands.
 /// </summary>
 internal sealed class ScenarioRunner
 {

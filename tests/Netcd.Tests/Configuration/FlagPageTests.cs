@@ -4,12 +4,14 @@ using Netcd.Flags;
 namespace Netcd.Tests.Configuration;
 
 /// <summary>
-/// The table of <c>docs/flags.md</c> is made from the flags themselves. With <c>NETCD_REWRITE=1</c> it is written anew: look
-/// at the difference before it is committed.
+/// Checks <c>docs/configuration.md</c> against the flags. <c>NETCD_REWRITE=1</c> regenerates its last table: review the
+/// difference before you commit it.
 /// </summary>
 public sealed class FlagPageTests
 {
-    private const string Heading = "| Flag | Version | In netcd |\n| --- | --- | --- |\n";
+    private const string Heading = "| Flags | In netcd |\n| --- | --- |\n";
+
+    private static readonly string PagePath = Path.Combine(SourceTree.Root, "docs", "configuration.md");
 
     /// <summary>All that the source of etcd 2.3.8 defines.</summary>
     private static readonly string[] Of23 =
@@ -61,29 +63,33 @@ public sealed class FlagPageTests
         Assert.Empty(Of23.Union(Of34).Except(EtcdFlags.All.Select(flag => flag.Name)));
 
     [Fact]
-    public void The_page_tells_what_netcd_does_with_each()
+    public void The_page_lists_the_ignored_and_refused_flags()
     {
-        var path = Path.Combine(SourceTree.Root, "docs", "flags.md");
-        var page = File.ReadAllText(path);
+        var page = File.ReadAllText(PagePath);
         var expected = page[..page.IndexOf(Heading, StringComparison.Ordinal)] + Table();
         if (Environment.GetEnvironmentVariable("NETCD_REWRITE") == "1")
         {
-            File.WriteAllText(path, expected);
+            File.WriteAllText(PagePath, expected);
             return;
         }
 
         Assert.Equal(expected, page);
     }
 
+    [Fact]
+    public void The_page_names_every_flag_of_etcd()
+    {
+        var page = File.ReadAllText(PagePath);
+
+        Assert.All(Of23.Union(Of34), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
+    }
+
     private static string Table() => Heading + string.Concat(
         from name in Of23.Union(Of34).Order(StringComparer.Ordinal)
-        let versions = (Of23.Contains(name), Of34.Contains(name)) switch
-        {
-            (true, true) => "2.3, 3.4",
-            (true, false) => "2.3",
-            _ => "3.4",
-        }
-        select $"| `--{name}` | {versions} | {Fate(EtcdFlags.All.Single(flag => flag.Name == name))} |\n");
+        group $"`--{name}`" by Fate(EtcdFlags.All.Single(flag => flag.Name == name)) into flags
+        where flags.Key != "served"
+        orderby flags.Key.StartsWith("refused", StringComparison.Ordinal)
+        select $"| {string.Join(", ", flags)} | {flags.Key} |\n");
 
     private static string Fate(Flag flag) =>
         OtherEtcdFlags.Refused.TryGetValue(flag, out var instead) ? $"refused: {instead}"

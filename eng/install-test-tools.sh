@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs what the tests run against besides the .NET SDK: Debian's real etcd, its client, python-etcd, python-etcd3, Patroni and
 # PostgreSQL, curl, libfaketime, qemu, a DNS server, Chromium with a Chinese font, what makes and runs new machines and containers,
-# and the shells for which netcdctl has completions; and gcc, which links the native file.
+# and the shells for which netcdctl has completions; gcc, which links the native file; and the tools of eng/lint.sh.
 # Needs root and apt. Does nothing when everything is there; leaves no service running.
 set -eu
 
@@ -19,12 +19,13 @@ command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
 
 missing=""
 for package in etcd-server etcd-client etcd-discovery python3-etcd python3-etcd3 patroni postgresql libfaketime prometheus qemu-user \
-    dnsmasq-base zsh fish debootstrap systemd-container podman runc chromium fonts-wqy-microhei; do
+    dnsmasq-base zsh fish debootstrap systemd-container podman runc chromium fonts-wqy-microhei shellcheck flake8 mypy; do
     is_installed "$package" || missing="$missing $package"
 done
 for command in curl python3 gcc; do
     [ -x "/usr/bin/$command" ] || missing="$missing $command"
 done
+command -v npm >/dev/null 2>&1 || missing="$missing npm"
 # The tests tie each server's life to the test host's with setpriv.
 [ -x /usr/bin/setpriv ] || missing="$missing util-linux"
 # One test gives each member a network namespace of its own.

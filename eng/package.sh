@@ -139,6 +139,7 @@ pack_libraries Netcd.Aspire.Hosting Netcd.Client Netcd.Embedded Netcd.Extensions
 for target in "$@"; do
     [ "$target" != dotnet ] || continue
     compile "$target"
+    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg"
     name="netcd-$version-$target"
     gather "$work/$name" "$target"
     archive "$work" "$name" "$name"

@@ -37,6 +37,8 @@ if [ "${1:-}" = --quick ]; then
         --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long' "$@" || status=$?
 else
     dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/
+    eng/lint.sh || status=$?
+    eng/run.sh --version >/dev/null # Builds now what the test of the README runs, so that it does not compile under load.
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;

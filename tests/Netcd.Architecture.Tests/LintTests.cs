@@ -1,0 +1,69 @@
+using System.Diagnostics;
+
+namespace Netcd.Architecture.Tests;
+
+/// <summary>Runs <c>eng/lint.sh</c> on small trees, to show that each check can fail and that skipped files do not.</summary>
+[Trait("Takes", "Long")]
+public sealed class LintTests : IDisposable
+{
+    private const string UnquotedShell = "#!/bin/sh\nrm $1\n";
+    private const string MistypedPython = "count: int = 'one'\n";
+    private const string MistypedJavaScript = "export const half = 'one' / 2;\n";
+
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("netcd-lint-");
+
+    public void Dispose() => _root.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("eng/new.sh", UnquotedShell, "shellcheck")]
+    [InlineData("packaging/new", UnquotedShell, "shellcheck")]
+    [InlineData("tests/new.py", "import os\n", "flake8")]
+    [InlineData("eng/new.py", MistypedPython, "mypy")]
+    [InlineData("tests/new.js", "const unused = 1;\n", "eslint")]
+    [InlineData("src/Netcd.Console/Web/new.js", MistypedJavaScript, "tsc")]
+    public async Task A_bad_new_file_fails_its_check(string path, string text, string check)
+    {
+        Write(path, text);
+
+        var (exitCode, output) = await LintAsync();
+
+        Assert.EndsWith($"lint: failed: {check}\n", output, StringComparison.Ordinal);
+        Assert.Equal(1, exitCode);
+    }
+
+    [Fact]
+    public async Task Exempt_files_are_skipped_and_tests_are_not_type_checked()
+    {
+        Write("eng/run.sh", UnquotedShell);
+        Write("bench/h2load.py", MistypedPython);
+        Write("src/Netcd.Console/Web/start.js", MistypedJavaScript);
+        Write("src/Netcd.Console/Web/new.js", "import { half } from './start.js';\ndocument.title = String(half);\n");
+        Write("tests/new.py", MistypedPython);
+        Write("tests/new.js", MistypedJavaScript);
+
+        var (exitCode, output) = await LintAsync();
+
+        Assert.EndsWith("lint: passed: 0 shell, 1 Python, 2 JavaScript\n", output, StringComparison.Ordinal);
+        Assert.Equal(0, exitCode);
+    }
+
+    private void Write(string path, string text)
+    {
+        var file = new FileInfo(Path.Combine(_root.FullName, path));
+        file.Directory!.Create();
+        File.WriteAllText(file.FullName, text);
+    }
+
+    private async Task<(int ExitCode, string Output)> LintAsync()
+    {
+        var start = new ProcessStartInfo(Path.Combine(Repository.Root, "eng", "lint.sh"), [_root.FullName])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var lint = Process.Start(start)!;
+        var streams = await Task.WhenAll(lint.StandardError.ReadToEndAsync(), lint.StandardOutput.ReadToEndAsync());
+        await lint.WaitForExitAsync();
+        return (lint.ExitCode, string.Concat(streams));
+    }
+}

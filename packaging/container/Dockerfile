@@ -1,4 +1,4 @@
-# An image with netcd in the place of etcd's. Built from an unpacked tarball of eng/package.sh (docs/install.md):
+# A replacement for etcd's image. Built from an unpacked tarball of eng/package.sh (docs/install.md):
 #   docker build --tag netcd --file Dockerfile netcd-VERSION-linux-x64
 FROM debian:bookworm-slim
 RUN apt-get update \
@@ -6,7 +6,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && mkdir --mode 700 /var/lib/etcd
 COPY netcd netcdctl healthy /usr/local/bin/
-# Compose files and manifests that start etcd by its name, or have etcdctl check its health, go on working.
+# Compose files and manifests that run etcd, or check its health with etcdctl, keep working.
 RUN ln -s netcd /usr/local/bin/etcd && ln -s netcdctl /usr/local/bin/etcdctl
 ENV ETCD_DATA_DIR=/var/lib/etcd \
     ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \

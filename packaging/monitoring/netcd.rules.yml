@@ -1,15 +1,15 @@
-# Alert rules for Prometheus. Those of etcd find their series, too.
+# Alert rules for Prometheus. etcd's rules work too.
 groups:
 - name: netcd
   rules:
-  - alert: NetcdRefusesWrites      # Free space on the disk of --data-dir; writes then go on by themselves.
+  - alert: NetcdRefusesWrites      # Free space on the disk of --data-dir; writes then resume.
     expr: netcd_server_refuses_writes == 1
     labels: {severity: critical}
   - alert: NetcdNoLeader           # See "Half the cluster is gone" in operations.md.
     expr: etcd_server_has_leader == 0
     for: 1m
     labels: {severity: critical}
-  - alert: NetcdMemberDown         # The others go on without it, as long as they are more than half.
+  - alert: NetcdMemberDown         # The others continue while they have a quorum.
     expr: up{job="netcd"} == 0
     for: 3m
     labels: {severity: warning}
@@ -17,11 +17,11 @@ groups:
     expr: netcd_data_size_in_bytes / (netcd_data_size_in_bytes + netcd_data_free_in_bytes) > 0.8
     for: 10m
     labels: {severity: warning}
-  - alert: NetcdQuotaAlmostUsed    # Keys of the v3 API: compact old revisions, or raise --quota-backend-bytes.
+  - alert: NetcdQuotaAlmostUsed    # Compact old v3 revisions, or raise --quota-backend-bytes.
     expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
     for: 10m
     labels: {severity: warning}
-  - alert: NetcdSlowDisk           # Give the log a disk of its own: --wal-dir.
+  - alert: NetcdSlowDisk           # Give the WAL its own disk: --wal-dir.
     expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
     for: 10m
     labels: {severity: warning}

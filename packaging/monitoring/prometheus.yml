@@ -1,4 +1,4 @@
-# Watches over three members by their --listen-metrics-urls.
+# Scrapes three members at their --listen-metrics-urls.
 global:
   scrape_interval: 15s
 rule_files:

@@ -1,19 +1,29 @@
+using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace Netcd.Client;
 
 /// <summary>How a cluster is reached, and how patiently.</summary>
 public sealed record NetcdClientOptions
 {
+    private static readonly Uri DefaultEndpoint = new("http://127.0.0.1:2379");
+
     /// <summary>Under this key a request to a socket file has its path, for handlers that <see cref="Wrap"/> adds.</summary>
     public static HttpRequestOptionsKey<string> SocketFile { get; } = new("Netcd.SocketFile");
 
     /// <summary>
     /// Client URLs of members, such as <c>http://10.0.0.1:2379</c>, or <c>unix:///run/netcd.sock</c> for a socket file of this machine.
-    /// Default: a member on this machine.
+    /// Default: a member on this machine. Endpoints that are appended to the default replace it.
     /// </summary>
-    public IReadOnlyList<Uri> Endpoints { get; init; } = [new("http://127.0.0.1:2379")];
+    public IReadOnlyList<Uri> Endpoints
+    {
+        get;
+
+        // The configuration binder appends to the list that it finds here.
+        init => field = value is [var first, _, ..] && ReferenceEquals(first, DefaultEndpoint) ? [.. value.Skip(1)] : value;
+    } = [DefaultEndpoint];
 
     /// <summary>The user in whose name requests are made; null to make them as a guest.</summary>
     public string? UserName { get; init; }
@@ -56,4 +66,18 @@ public sealed record NetcdClientOptions
     /// it. Null for none.
     /// </summary>
     public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }
+
+    /// <summary>Writes the members for <see cref="ToString"/>, without passwords.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        var endpoints = Endpoints.Select(url => url is { IsAbsoluteUri: true, UserInfo.Length: > 0 }
+            ? url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)
+            : url.OriginalString);
+        builder.Append(
+            CultureInfo.InvariantCulture,
+            $"Endpoints = [{string.Join(", ", endpoints)}], UserName = {UserName}, Password = {(Password is null ? "" : "***")}, "
+            + $"Certificate = {Certificate?.Subject}, ConnectTimeout = {ConnectTimeout}, RequestTimeout = {RequestTimeout}, "
+            + $"LongestBackOff = {LongestBackOff}, KeysPath = {KeysPath}");
+        return true;
+    }
 }

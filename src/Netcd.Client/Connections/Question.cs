@@ -13,7 +13,8 @@ internal sealed record Question(HttpMethod Method, string Target)
     /// A change always has one, if only an empty one: the connection pool sends a request without a body a second time by itself
     /// when an old connection ends instead of an answer, and a DELETE that is done twice says that there is no such key.
     /// </remarks>
-    public ReadOnlyMemory<byte>? Content { get; init; } = Method == HttpMethod.Get ? null : ReadOnlyMemory<byte>.Empty;
+    public ReadOnlyMemory<byte>? Content { get; init; } =
+        Method == HttpMethod.Get ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
 
     public string ContentType { get; init; } = Form;
 

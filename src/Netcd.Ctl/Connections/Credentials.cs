@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
@@ -8,7 +9,7 @@ internal static class Credentials
     /// <summary>The user in whose name the command runs; null to run it as a guest.</summary>
     public static (string Name, string Password)? OfCommand(Invocation call)
     {
-        var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : call.Variable("ETCDCTL_USERNAME");
+        var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : ReadVariable(call, "ETCDCTL_USERNAME");
         return user.Length == 0 ? null : Of(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
     }
 
@@ -16,6 +17,7 @@ internal static class Credentials
     /// <exception cref="CommandException">The file can't be read.</exception>
     public static (string Name, string Password) Of(Invocation call, string text, string file, string variable, string question)
     {
+        RequireUtf8(text, "The user name or password on the command line");
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         return colon >= 0
             ? (text[..colon], text[(colon + 1)..])
@@ -31,19 +33,35 @@ internal static class Credentials
             return Read(file);
         }
 
-        return variable.Length > 0 && call.Variable(variable) is { Length: > 0 } password ? password : call.Console.AskPassword(question);
+        return variable.Length > 0 && ReadVariable(call, variable) is { Length: > 0 } password
+            ? password
+            : RequireUtf8(call.Console.AskPassword(question), "The password");
     }
 
-    /// <summary>Editors end a file with a line end, which belongs to no password.</summary>
+    /// <summary>The password is the file's first line.</summary>
     private static string Read(string file)
     {
         try
         {
-            return File.ReadAllText(file).TrimEnd('\r', '\n');
+            return TextDecoder.Decode(File.ReadAllBytes(file)).Split(['\r', '\n'], count: 2)[0];
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new CommandException(ExitCode.BadArguments, $"The password can't be read: {problem.Message}");
         }
+        catch (FormatException problem)
+        {
+            throw new CommandException(ExitCode.BadArguments, $"The password can't be read from {file}: {problem.Message}");
+        }
     }
+
+    /// <summary>The runtime has already replaced invalid bytes in a variable, so that different passwords may have become one.</summary>
+    private static string ReadVariable(Invocation call, string name) => call.Variable(name).Contains('\ufffd', StringComparison.Ordinal)
+        ? throw new CommandException(ExitCode.BadArguments, $"{name} is not UTF-8. Set it in UTF-8, or use a password file.")
+        : call.Variable(name);
+
+    private static string RequireUtf8(string text, string source) => ArgumentBytes.Encode(text) is var bytes && Utf8.IsValid(bytes)
+        ? text
+        : throw new CommandException(
+            ExitCode.BadArguments, $"{source} is not UTF-8; it looks like {TextDecoder.GuessEncoding(bytes)}. Set the terminal to UTF-8.");
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Output;
 
@@ -79,6 +80,6 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
             line.Add((byte)next);
         }
 
-        return Encoding.UTF8.GetString([.. line]).TrimEnd('\r');
+        return ArgumentBytes.Decode([.. line]).TrimEnd('\r'); // Keeps invalid bytes, so that the caller can refuse them.
     }
 }

@@ -32,7 +32,7 @@ internal sealed class EntryFields(string path)
         }
     }
 
-    /// <exception cref="FormatException">It is a directory with a value, or no key has this name.</exception>
+    /// <exception cref="FormatException">It is a directory with a value, it is ambiguous, or no key has this name.</exception>
     public SubtreeEntry ToEntry()
     {
         var name = path.Trim('/');
@@ -41,8 +41,16 @@ internal sealed class EntryFields(string path)
             throw new FormatException($"key {path}: no part of a key is empty, . or ..");
         }
 
+        if (!_isDirectory && _value is null)
+        {
+            throw new FormatException(_timeToLive is { } ttl
+                ? $"key {path} is ambiguous: it has a ttl and no value. Write \"{path}/ttl\": {ttl} for a setting named ttl, "
+                    + "or add \"value\" or \"dir\": true for a key or directory that expires"
+                : $"key {path} is ambiguous: it has no value. Write \"\" for an empty key, or {{\"dir\": true}} for a directory");
+        }
+
         return _isDirectory && _value is not null
             ? throw new FormatException($"key {path}: a directory has no value")
-            : new SubtreeEntry(name, _isDirectory ? null : _value ?? "", _timeToLive);
+            : new SubtreeEntry(name, _value, _timeToLive);
     }
 }

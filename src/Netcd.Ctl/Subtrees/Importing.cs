@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -97,8 +96,10 @@ internal static class Importing
         try
         {
             call.Console.IsInputRead = file == "-";
-            using var reader = new StreamReader(file == "-" ? call.Console.Input : File.OpenRead(file), Encoding.UTF8);
-            return SubtreeFile.Read(file, await reader.ReadToEndAsync().ConfigureAwait(false));
+            using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
+            using var content = new MemoryStream();
+            await input.CopyToAsync(content).ConfigureAwait(false);
+            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)));
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -45,6 +45,10 @@ internal static class SubtreeJson
         {
             throw new FormatException($"line {problem.LineNumber + 1}: {problem.Message.Split(". ")[0]}", problem);
         }
+        catch (InvalidOperationException problem)
+        {
+            throw new FormatException("a \\u escape is half of a surrogate pair, which is no character", problem);
+        }
     }
 
     private static void WriteEntry(Utf8JsonWriter json, SubtreeEntry entry)

@@ -23,6 +23,15 @@ public sealed class OptionsTests
     }
 
     [Fact]
+    public void ToString_shows_no_password()
+    {
+        var options = new NetcdClientOptions { Endpoints = [new("http://jo:secret@a:1")], UserName = "root", Password = "secret" };
+
+        Assert.DoesNotContain("secret", options.ToString(), StringComparison.Ordinal);
+        Assert.Contains("Endpoints = [http://a:1/], UserName = root, Password = ***", options.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_certificate_comes_with_its_key()
     {
         using var directory = new TemporaryDirectory();

@@ -92,12 +92,17 @@ public sealed class MovingTests(Browser browser)
     [Theory]
     [InlineData("{\"../../auth/enable\": \"\"}", "No key can be called . or ..")] // A browser would take it for another part of the API.
     [InlineData("{\"colour/dark\": \"x\"}", "A key is in the way of a directory")]
+    [InlineData("{\"a\": \"gr\u00fcn, gr\u00f6\u00dfe\"}", "it looks like Windows-1252")]
+    [InlineData("{\"a\": \"\u00c5\u00e4\u00d6\u00c3\"}", "it looks like GBK")]
+    [InlineData("{\"Cache\": {\"ttl\": 5}}", "Key Cache is ambiguous: it has a ttl and no value. Write Cache/ttl")]
+    [InlineData("{\"Log\": {\"dir\": \"/var/log\"}}", "Key Log: dir is not understood")]
     public Task A_file_that_does_not_fit_is_refused_by_the_dry_run(string file, string reason) => browser.VisitAsync(async visit =>
     {
         await visit.Cluster.PutAsync("/app/colour", "red");
         await visit.OpenAsync("keys/app");
         await visit.PressAsync("Import");
-        await visit.Dialog.GetByLabel("File").SetInputFilesAsync(new FilePayload { Name = "keys.json", MimeType = "application/json", Buffer = Encoding.UTF8.GetBytes(file) });
+        await visit.Dialog.GetByLabel("File").SetInputFilesAsync(
+            new FilePayload { Name = "keys.json", MimeType = "application/json", Buffer = Encoding.Latin1.GetBytes(file) });
         await visit.ConfirmAsync("Dry run");
 
         await visit.SeesAsync(reason);

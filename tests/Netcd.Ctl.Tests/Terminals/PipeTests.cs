@@ -137,7 +137,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     public async Task Passwords_come_from_files_and_variables_too()
     {
         var file = _directory.Child("password");
-        await File.WriteAllTextAsync(file, "se:cret\n");
+        await File.WriteAllTextAsync(file, "se:cret\r\nOnly the first line counts.\n");
 
         var run = await NetcdctlProcess.ShellAsync(
             $"""
@@ -151,6 +151,16 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(
             "User root created\nAuthentication Enabled\nby-file\nby-variable\nby-both\nPassword: \nby-pipe\n", run.Output);
+    }
+
+    [Theory]
+    [InlineData("ETCDCTL_PASSWORD=$(printf 'gr\\374n')", "ETCDCTL_PASSWORD is not UTF-8")]
+    [InlineData("printf 'gr\\374n\\n' |", "The password is not UTF-8; it looks like Windows-1252")]
+    public async Task A_password_that_is_not_UTF_8_is_refused(string source, string reason)
+    {
+        var run = await NetcdctlProcess.ShellAsync($"{source} {Ctl} --username root get /a");
+
+        Assert.Contains(reason, run.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

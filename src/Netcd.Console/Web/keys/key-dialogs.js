@@ -4,7 +4,7 @@ import { count, read, remove, write } from '../api/keys.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { fill, h, named } from '../parts/element.js';
 import { t } from '../parts/words.js';
-import { carryOut, entriesOf, fromFile, plan, removeCopied, toFile } from './subtree.js';
+import { carryOut, decodeFile, entriesOf, fromFile, plan, removeCopied, toFile } from './subtree.js';
 import { hasLostBytes } from './value-forms.js';
 
 /** As many steps of a plan are listed; their number tells the rest. */
@@ -108,7 +108,8 @@ export function importInto(directory, ondone) {
     ],
     makePlan: async (data) => {
       const target = clean(data.get('target'));
-      return { target, steps: await plan(await fromFile(await data.get('file').text()), target) };
+      const text = decodeFile(new Uint8Array(await data.get('file').arrayBuffer()));
+      return { target, steps: await plan(await fromFile(text), target) };
     },
     finish: ({ target }) => ondone(target),
   });

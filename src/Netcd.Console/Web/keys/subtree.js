@@ -38,6 +38,30 @@ export async function toFile(entries, isYaml) {
   return `{\n${lines.join(',\n')}\n}\n`;
 }
 
+/** Decodes a file without loss: UTF-8, or UTF-16 with a byte order mark. Refuses any other encoding and names it. */
+export function decodeFile(bytes) {
+  const encoding = { 0xfffe: 'UTF-16LE', 0xfeff: 'UTF-16BE' }[(bytes[0] << 8) | bytes[1]];
+  if (!encoding && bytes.length > 1 && (bytes[0] === 0 || bytes[1] === 0)) {
+    throw new Error(t('fileNotUtf8', { encoding: 'UTF-16' }));
+  }
+  try {
+    return new TextDecoder(encoding ?? 'UTF-8', { fatal: true }).decode(bytes);
+  } catch {
+    throw new Error(t('fileNotUtf8', { encoding: encoding ?? guessEncoding(bytes) }));
+  }
+}
+
+/** In GBK, non-ASCII bytes come in runs. In Western text they stand alone, or in the middle of a word. */
+function guessEncoding(bytes) {
+  const text = new TextDecoder('windows-1252').decode(bytes); // One character per byte.
+  let gbkScore = 0;
+  for (const { 0: run, index } of text.matchAll(/[^\0-\x7f]+/g)) {
+    const isInWord = /^[a-z]{2}$/i.test(text.charAt(index - 1) + text.charAt(index + run.length));
+    gbkScore += run.length >= (isInWord ? 4 : 2) ? run.length : -run.length;
+  }
+  return gbkScore > 0 ? 'GBK' : 'Windows-1252';
+}
+
 /** Reads such a file; JSON is YAML, too. What is wrong with it is told with its place. */
 export async function fromFile(text) {
   const yaml = await import('../vendor/js-yaml.mjs');
@@ -54,7 +78,14 @@ export async function fromFile(text) {
     if (unknown !== undefined || (ttl !== undefined && !(Number.isInteger(ttl) && ttl > 0))) {
       throw new Error(t('fileBadEntry', { key: name, field: unknown ?? 'ttl' }));
     }
-    return { path, ...(fields.dir === 'true' ? { dir: true } : { value: fields.value ?? '' }), ...(ttl && { ttl }) };
+    const isDirectory = fields.dir?.toLowerCase() === 'true';
+    if (!/^(true|false)$/i.test(fields.dir ?? 'false') || (isDirectory && fields.value !== undefined)) {
+      throw new Error(t('fileBadEntry', { key: name, field: 'dir' }));
+    }
+    if (!isDirectory && fields.value === undefined) {
+      throw new Error(t(ttl ? 'fileAmbiguousTtl' : 'fileAmbiguous', { key: name }));
+    }
+    return { path, ...(isDirectory ? { dir: true } : { value: fields.value }), ...(ttl && { ttl }) };
   });
 }
 

@@ -120,6 +120,11 @@ internal static partial class Log
             + "check the disk of the data directory")]
     public static partial void CheckpointFailed(ILogger logger, string file, string reason);
 
+    [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
+        Message = "authentication is on, but it protects only v2 keys: every client can read and write all v3 keys. "
+            + "To close the v3 API, start every member with --enable-v3=false")]
+    public static partial void V3IsOpen(ILogger logger);
+
     [LoggerMessage(EventId = 3023, Level = LogLevel.Information, Message = "compacted raft log at {Index}")]
     public static partial void Compacted(ILogger logger, ulong index);
 

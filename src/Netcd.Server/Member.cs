@@ -60,6 +60,8 @@ public sealed class Member : IAsyncDisposable
 
     public MemberId Id => _parts.Id;
 
+    public BuildInfo Build => _parts.Options.Build;
+
     public ClusterId ClusterId => _parts.Membership.ClusterId;
 
     /// <summary>The keys, to read and to watch. They are written by what the log says, and by nothing else.</summary>
@@ -274,8 +276,22 @@ public sealed class Member : IAsyncDisposable
         LeftAlone = publisher.LeftAlone;
         Published = publisher.RunAsync();
         Observe(Published);
+        Observe(WarnIfV3IsOpenAsync());
         Observe(new ClusterVersionMonitor(
             _parts.Membership, Dialect, Proposals, _parts.Leaders, _parts.Life, _parts.Inquiry, _parts.Clock, _parts.Logger).RunAsync());
+    }
+
+    private async Task WarnIfV3IsOpenAsync()
+    {
+        if (!AuthRecords.IsEnabledIn(Store))
+        {
+            await Published; // A member that joins, or is behind, learns of it from the leader.
+        }
+
+        if (V3.IsServed && AuthRecords.IsEnabledIn(Store))
+        {
+            Log.V3IsOpen(_parts.Logger);
+        }
     }
 
     /// <summary>The result of a task may be asked for; it need not be.</summary>

@@ -15,6 +15,9 @@ public sealed record MemberOptions
     /// <summary>Name for people (<c>--name</c>); unique in the cluster, free to change at a restart.</summary>
     public required string Name { get; init; }
 
+    /// <summary>The build that the member reports. Default: that of this assembly.</summary>
+    public BuildInfo Build { get; init; } = BuildInfo.Of(typeof(MemberOptions).Assembly);
+
     /// <summary>Where everything is kept (<c>--data-dir</c>).</summary>
     public required string DataDirectory { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
@@ -18,14 +19,16 @@ internal sealed class StatusEndpoint(Member member)
             return;
         }
 
-        if (await member.AskLeaderForStatusAsync(exchange.Aborted) is { } answer)
+        ReadOnlyMemory<byte> status = await member.AskLeaderForStatusAsync(exchange.Aborted);
+        if (!status.Span.EndsWith("}\n"u8))
         {
-            exchange.AddHeader("Content-Type"u8, "application/json"u8);
-            exchange.Write(answer);
-            return;
+            var own = new ArrayBufferWriter<byte>();
+            StatusJson.Write(own, await member.ReadStatusAsync());
+            status = own.WrittenMemory;
         }
 
-        await WriteOwnAsync(exchange);
+        exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        StatusJson.WriteWithSelf(exchange.Body, status.Span, member);
     }
 
     /// <summary>For another member: what this one knows.</summary>
@@ -33,7 +36,9 @@ internal sealed class StatusEndpoint(Member member)
     {
         if (IsGet(exchange))
         {
-            await WriteOwnAsync(exchange);
+            var status = await member.ReadStatusAsync();
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+            StatusJson.Write(exchange.Body, status);
         }
     }
 
@@ -46,12 +51,5 @@ internal sealed class StatusEndpoint(Member member)
 
         TextPage.MethodNotAllowed(exchange, "GET"u8);
         return false;
-    }
-
-    private async ValueTask WriteOwnAsync(HttpExchange exchange)
-    {
-        var status = await member.ReadStatusAsync();
-        exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        StatusJson.Write(exchange.Body, status);
     }
 }

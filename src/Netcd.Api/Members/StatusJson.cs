@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using Netcd.GoText;
 using Netcd.Raft;
+using Netcd.Server;
 using Netcd.Server.Membership;
 
 namespace Netcd.Api.Members;
@@ -49,6 +50,22 @@ internal static class StatusJson
         }
 
         json.Raw("]}\n"u8);
+        json.Flush();
+    }
+
+    /// <summary>Copies a status, which may be the leader's, and adds <c>self</c>: the member that got the request.</summary>
+    public static void WriteWithSelf(IBufferWriter<byte> output, ReadOnlySpan<byte> status, Member member)
+    {
+        output.Write(status.TrimEnd((byte)'\n')[..^1]);
+        var json = new GoJsonWriter(output);
+        json.Raw(",\"self\":{\"id\":"u8);
+        json.Text(member.Id.ToString());
+        json.Raw(",\"netcdVersion\":"u8);
+        json.Text(member.Build.Version);
+        json.Raw(",\"commit\":"u8);
+        json.Text(member.Build.Commit);
+        json.Raw(",\"servesV3\":"u8);
+        json.Raw(member.V3.IsServed ? "true}}\n"u8 : "false}}\n"u8);
         json.Flush();
     }
 

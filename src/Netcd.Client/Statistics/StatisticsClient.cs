@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using Netcd.Client.Connections;
@@ -30,6 +31,23 @@ public sealed class StatisticsClient
         using var json = await AskAsync("/version", cancellationToken).ConfigureAwait(false);
         return AnswerJson.Read(
             json, root => new VersionAnswer(AnswerJson.Text(root, "etcdserver"), AnswerJson.Text(root, "etcdcluster")));
+    }
+
+    /// <summary>Which netcd the responding member is; null for an etcd.</summary>
+    public async Task<NetcdInfo?> GetNetcdInfoAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            using var json = await AskAsync("/netcd/members", cancellationToken).ConfigureAwait(false);
+            return AnswerJson.Read(json, root => root.TryGetProperty("self", out var self)
+                ? new NetcdInfo(
+                    AnswerJson.Text(self, "netcdVersion"), AnswerJson.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean())
+                : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _)));
+        }
+        catch (NetcdException missing) when (missing.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
     }
 
     /// <summary>Which member answers.</summary>

@@ -3,6 +3,7 @@ using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Keys;
+using Netcd.Ctl.Users;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -81,12 +82,17 @@ internal static class Doctor
 
         bool[] voters = [.. members.Zip(examined).Where(pair => HasVote(pair.First, entrances[0])).Select(pair => pair.Second.Answer is { IsHealthy: true })];
         findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy)));
-        if (reached.Select(member => member.Version.Server).Distinct().Count() > 1)
+        if (reached.Select(member => member.VersionText).Distinct().Count() > 1)
         {
             findings.Add(new(
                 FindingLevel.Warning,
-                $"The members have different versions: {string.Join(", ", reached.Select(member => member.Version.Server).Distinct())}",
+                $"The members have different versions: {string.Join(", ", reached.Select(member => member.VersionText).Distinct())}",
                 "Fine during an upgrade; finish it, since the cluster does what its oldest member can."));
+        }
+
+        if (reached.Any(member => member.HasOpenV3))
+        {
+            findings.Add(new(FindingLevel.Warning, OpenV3Warning.Problem, OpenV3Warning.Remedy));
         }
     }
 

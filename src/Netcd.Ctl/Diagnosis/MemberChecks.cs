@@ -46,7 +46,7 @@ internal static class MemberChecks
     public static IEnumerable<Finding> OfAnswer(ClusterMember member, ReachedMember answer)
     {
         yield return answer.IsHealthy
-            ? new(FindingLevel.Good, $"Member {NameOf(member)} answers at {answer.Url.OriginalString}, version {answer.Version.Server}")
+            ? new(FindingLevel.Good, $"Member {NameOf(member)} answers at {answer.Url.OriginalString}, version {answer.VersionText}")
             : Explain(NameOf(member), answer.Figures);
         if (answer.HasSpaceAlarm)
         {

@@ -17,19 +17,23 @@ internal static class MemberProbe
         var version = await client.Statistics.GetVersionAsync().ConfigureAwait(false);
         var isHealthy = await client.Statistics.IsHealthyAsync().ConfigureAwait(false);
         var hasSpaceAlarm = isHealthy && !await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
-        var figures = MemberFigures.Read(await MetricsAsync(client).ConfigureAwait(false));
-        return new ReachedMember(url, version, isHealthy, hasSpaceAlarm, clock?.Ahead, figures);
+
+        // An operator may serve /metrics on another port, and a proxy may pass only etcd's paths.
+        var figures = MemberFigures.Read(await OptionalAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
+        var netcd = await OptionalAsync(client.Statistics.GetNetcdInfoAsync()).ConfigureAwait(false);
+        var hasOpenV3 = netcd is { ServesV3: true } && await OptionalAsync(client.Auth.IsEnabledAsync()).ConfigureAwait(false);
+        return new ReachedMember(url, version, isHealthy, hasSpaceAlarm, clock?.Ahead, figures) { Netcd = netcd, HasOpenV3 = hasOpenV3 };
     }
 
-    private static async Task<string> MetricsAsync(NetcdClient client)
+    private static async Task<T?> OptionalAsync<T>(Task<T> request)
     {
         try
         {
-            return await client.Statistics.GetMetricsAsync().ConfigureAwait(false);
+            return await request.ConfigureAwait(false);
         }
         catch (NetcdException)
         {
-            return ""; // An operator may keep /metrics to another port.
+            return default;
         }
     }
 }

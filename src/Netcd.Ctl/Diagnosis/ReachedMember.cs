@@ -10,4 +10,15 @@ namespace Netcd.Ctl.Diagnosis;
 /// <param name="ClockAhead">How far its clock is ahead of the one here; null if it does not say.</param>
 /// <param name="Figures">What it measures.</param>
 internal sealed record ReachedMember(
-    Uri Url, VersionAnswer Version, bool IsHealthy, bool HasSpaceAlarm, TimeSpan? ClockAhead, MemberFigures Figures);
+    Uri Url, VersionAnswer Version, bool IsHealthy, bool HasSpaceAlarm, TimeSpan? ClockAhead, MemberFigures Figures)
+{
+    /// <summary>Which netcd it is; null for an etcd.</summary>
+    public NetcdInfo? Netcd { get; init; }
+
+    /// <summary>Whether v2 authentication is on while it serves v3 keys to every client.</summary>
+    public bool HasOpenV3 { get; init; }
+
+    /// <summary>The etcd version that it reports, and which netcd it is.</summary>
+    public string VersionText =>
+        Netcd is { Version.Length: > 0 } netcd ? $"{Version.Server} (netcd {netcd.Version}, commit {netcd.Commit})" : Version.Server;
+}

@@ -1,3 +1,4 @@
+using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 
@@ -22,6 +23,23 @@ internal static class AuthSwitchCommands
         {
             await (enable ? client.Auth.EnableAsync(patience) : client.Auth.DisableAsync(patience)).ConfigureAwait(false);
             AdminRequest.Confirm(call, enable ? "Authentication Enabled" : "Authentication Disabled");
+            if (enable && await ServesV3Async(client, patience).ConfigureAwait(false))
+            {
+                await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
+                call.Console.Errors.WriteLine($"Warning: {OpenV3Warning.Problem}. {OpenV3Warning.Remedy}");
+            }
         });
+    }
+
+    private static async Task<bool> ServesV3Async(NetcdClient client, CancellationToken timeout)
+    {
+        try
+        {
+            return await client.Statistics.GetNetcdInfoAsync(timeout).ConfigureAwait(false) is { ServesV3: true };
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            return false; // Authentication is on, so the command must not fail.
+        }
     }
 }

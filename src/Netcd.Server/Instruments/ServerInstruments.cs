@@ -31,6 +31,9 @@ internal static class ServerInstruments
             "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.");
         AddFact("etcd_server_version", "server_version", DialectVersions.Own(member.Dialect).ToString,
             "Which version is running. 1 for 'server_version' label with current version.");
+        meter.CreateObservableGauge(
+            "netcd_build_info", () => new Measurement<long>(1, new("commit", member.Build.Commit), new("version", member.Build.Version)),
+            unit: null, "Which netcd is running. 1, with its version and commit as labels.");
 
         void AddFact(string name, string label, Func<string?> read, string help) => meter.CreateObservableGauge(
             name,

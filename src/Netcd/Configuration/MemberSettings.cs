@@ -26,6 +26,7 @@ internal static class MemberSettings
     public static MemberOptions OptionsOf(NetcdSettings settings) => new()
     {
         Name = settings.Name,
+        Build = VersionText.Build,
         DataDirectory = settings.DataDir,
         WalDirectory = WalDirectoryOf(settings),
         AdvertiseClientUrls = [.. settings.AdvertiseClientUrls],

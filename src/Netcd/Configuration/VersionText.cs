@@ -1,5 +1,5 @@
-using System.Reflection;
 using System.Runtime.InteropServices;
+using Netcd.Server;
 
 namespace Netcd.Configuration;
 
@@ -9,16 +9,13 @@ internal static class VersionText
     /// <summary>The release of etcd whose answers and files netcd gives in its 3.4 dialect.</summary>
     public const string EtcdVersion = "3.4.23";
 
+    public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
+
     /// <summary>The version of netcd, such as "0.1.0".</summary>
-    public static string Version { get; } =
-        typeof(VersionText).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "unknown";
+    public static string Version => Build.Version;
 
     /// <summary>The commit that was built, if the build knew it.</summary>
-    public static string Commit { get; } =
-        typeof(VersionText).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
-            is { } text && text.IndexOf('+', StringComparison.Ordinal) is var plus and > 0
-            ? text[(plus + 1)..]
-            : "unknown";
+    public static string Commit => Build.Commit;
 
     public static IReadOnlyList<string> Lines { get; } =
     [

@@ -16,6 +16,8 @@ public sealed class QuorumTests(Browser browser)
         await visit.Page.GotoAsync($"{visit.Cluster.ConsoleOf(watched)}#/members/");
         await Expect(visit.Page.Locator(".large")).ToHaveTextAsync("1");
         await visit.SeesAsync("3 of 3 voting members are there");
+        var version = typeof(QuorumTests).Assembly.GetName().Version!.ToString(fieldCount: 3);
+        await Expect(visit.Page.GetByRole(AriaRole.Row, new() { Name = watched.Options.Name })).ToContainTextAsync($"netcd {version}");
 
         await leader.KillAsync();
         await visit.SeesAsync("2 of 3 voting members are there");

@@ -19,6 +19,7 @@ public sealed class AccessTests(Browser browser)
         await visit.FillAsync("Password of root", "r00t");
         await visit.ConfirmAsync("Turn on");
         await visit.SeesAsync("Authentication is on");
+        await Expect(visit.Page.Locator(".quorum.warn")).ToContainTextAsync("all v3 keys. To close the v3 API, start every member with");
 
         await visit.PressAsync("New role");
         await visit.FillAsync("Name", "app");

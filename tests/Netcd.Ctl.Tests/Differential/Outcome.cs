@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Netcd.Ctl.Users;
 
 namespace Netcd.Ctl.Tests.Differential;
 
@@ -18,7 +19,10 @@ internal sealed partial record Outcome(int ExitCode, string Output, string Error
         return this with
         {
             Output = Members().Replace(output, static found => string.Join(',', found.Value.Split(',').Order(StringComparer.Ordinal))),
-            Errors = string.Concat(Endpoint().Replace(Errors, "").Split('\n').Where(line => !line.StartsWith("stty:", StringComparison.Ordinal)).Select(line => line + "\n")),
+            Errors = string.Concat(Endpoint().Replace(Errors, "").Split('\n')
+                .Where(line => !line.StartsWith("stty:", StringComparison.Ordinal))
+                .Where(line => !line.Contains(OpenV3Warning.Problem, StringComparison.Ordinal)) // Only netcdctl warns of this.
+                .Select(line => line + "\n")),
         };
     }
 

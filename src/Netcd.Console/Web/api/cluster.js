@@ -36,6 +36,9 @@ async function ownAccount() {
   }
 }
 
+/** Whether this member is a netcd that serves the v3 API, whose keys v2 authentication does not protect. */
+export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) => body.self?.servesV3 ?? 'v3Revision' in body, () => false);
+
 /** etcd tells only who belongs to the cluster and who leads: whether the others are there, each has to say itself. */
 async function askAll(members) {
   const leader = await request('GET', 'v2/members/leader').then(({ body }) => body.id, (failure) => {
@@ -98,7 +101,10 @@ function figuresOf(text) {
   const used = isNetcd ? value('netcd_data_size_in_bytes') ?? value('etcd_mvcc_db_total_size_in_bytes') : null;
   const quota = isNetcd ? value('etcd_server_quota_backend_bytes') : null;
   const syncs = value('etcd_disk_wal_fsync_duration_seconds_count');
+  const [, commit, netcdVersion] = text.match(/^netcd_build_info\{commit="([^"]*)",version="([^"]*)"\}/m) ?? [];
   return {
+    netcdVersion,
+    commit,
     usedBytes: used,
     freeBytes: value('netcd_data_free_in_bytes') ?? (quota === null ? null : quota - used),
     isDiskFull: value('netcd_server_refuses_writes') === 1,

@@ -66,7 +66,8 @@ export function membersView(page) {
       h('th', { scope: 'row', role: 'rowheader' }, named(member.name || t('neverStarted')), h('small', null, member.id)),
       cell('state', h('span', { class: ['tag', member.isLeader ? 'good' : !isThere && 'bad'] }, t(state))),
       figure('lag', isThere ? member.lag : null, (lag) => (lag === 0 ? t('none') : t('entries', { n: lag })), member.lag > lagMax),
-      figure('version', detail?.version, (version) => version),
+      figure('version', detail?.version, (version) =>
+        (detail.netcdVersion ? h('span', { title: `etcd ${version}, commit ${detail.commit}` }, `netcd ${detail.netcdVersion}`) : version)),
       figure('clock', clockOf(detail), clockText, Math.abs(clockOf(detail)) > clockMaxMs),
       figure('disk', detail?.usedBytes, (used) => t(detail.isDiskFull ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.isDiskFull),
       figure('sync', detail?.syncMs, (ms) => `${number(ms, 1)} ms`, detail?.syncMs > syncMaxMs),

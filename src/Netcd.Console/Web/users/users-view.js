@@ -1,6 +1,7 @@
 // Who may do what: users, roles, and the answer to "may alice read this?".
 import { changeRole, changeUser, createRole, createUser, isOn, removeRole, removeUser, roles as readRoles, turn, users as readUsers } from '../api/auth.js';
 import { explain, logIn, Refusal, user } from '../api/client.js';
+import { servesV3 } from '../api/cluster.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { fill, h, named, readable } from '../parts/element.js';
 import { t } from '../parts/words.js';
@@ -11,12 +12,13 @@ const guest = 'guest';
 
 export function usersView(page) {
   let [enabled, users, roles] = [false, [], []];
+  let isV3Open = false;
   const element = h('section', { class: 'users' });
   return { element, open: refresh, draw: () => {}, onevent: () => {}, close: () => {} };
 
   async function refresh() {
     try {
-      enabled = await isOn();
+      [enabled, isV3Open] = await Promise.all([isOn(), servesV3()]);
       page.isAuthOn = enabled;
       page.drawHeader();
       [users, roles] = await Promise.all([readUsers(), readRoles()]);
@@ -45,8 +47,10 @@ export function usersView(page) {
   }
 
   function state() {
-    return h('div', { class: ['quorum', enabled ? 'good' : 'warn'] },
-      h('p', { class: 'large-text' }, t(enabled ? 'authOn' : 'authOff')),
+    return h('div', { class: ['quorum', enabled && !isV3Open ? 'good' : 'warn'] },
+      h('div', null,
+        h('p', { class: 'large-text' }, t(enabled ? 'authOn' : 'authOff')),
+        enabled && isV3Open && h('p', null, t('v3IsOpen'))),
       h('button', { type: 'button', class: 'writes', onclick: enabled ? turnOff : turnOn }, t(enabled ? 'turnOff' : 'turnOn')));
   }
 
@@ -89,7 +93,8 @@ export function usersView(page) {
       title: t('turnOn'),
       action: t('turnOn'),
       body: [
-        h('ul', { class: 'consequences' }, h('li', null, t('turnOnMeans')), h('li', null, t('guestMeans'))),
+        h('ul', { class: 'consequences' }, h('li', null, t('turnOnMeans')), h('li', null, t('guestMeans')),
+          isV3Open && h('li', null, t('v3IsOpen'))),
         passwordField(t('rootPassword'), 'current-password', t(hasRoot ? 'knowRoot' : 'createsRoot'), true),
       ],
       act: async (data) => {

@@ -1,0 +1,16 @@
+namespace Netcd.Client.Statistics;
+
+/// <summary>What a netcd reports about itself beyond etcd's API. Immutable.</summary>
+public sealed class NetcdInfo
+{
+    internal NetcdInfo(string version, string commit, bool servesV3) => (Version, Commit, ServesV3) = (version, commit, servesV3);
+
+    /// <summary>The version of netcd, such as <c>0.1.0</c>; empty if the member is too old to report it.</summary>
+    public string Version { get; }
+
+    /// <summary>The commit that it was built from; empty if the member is too old to report it.</summary>
+    public string Commit { get; }
+
+    /// <summary>Whether it serves the v3 API. Authentication of the v2 API does not protect v3 keys.</summary>
+    public bool ServesV3 { get; }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json.Nodes;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Ctl.Tests.Diagnosis;
+
+/// <summary>What a real member and the tools report about its build and its open v3 API.</summary>
+[Trait("Takes", "Long")]
+public sealed class SelfReportTests : IDisposable
+{
+    private const string Warning =
+        "every client can read and write all v3 keys. To close the v3 API, start every member with --enable-v3=false";
+
+    private static readonly ServerProgram Server = ServerProgram.Netcd(typeof(SelfReportTests).Assembly);
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_log_auth_enable_and_doctor_warn_while_authentication_leaves_v3_open(bool servesV3)
+    {
+        var options = new ServerOptions { DataDir = _directory.Path, Extra = servesV3 ? [] : ["--enable-v3=false"] };
+        using (var first = await ServerProcess.StartAsync(Server, options))
+        {
+            Assert.False(Warns((await Netcdctl.AskAsync(options.ClientUrl, "doctor")).Output));
+            await Netcdctl.AskAsync(options.ClientUrl, "user", "add", "root:secret");
+
+            var enabled = await Netcdctl.AskAsync(options.ClientUrl, "auth", "enable");
+
+            Assert.Equal((0, "Authentication Enabled\n", servesV3), (enabled.ExitCode, enabled.Output, Warns(enabled.Errors)));
+            Assert.Equal(servesV3, Warns((await Netcdctl.AskAsync(options.ClientUrl, "doctor")).Output));
+            await first.StopAsync();
+            Assert.False(Warns(first.Log));
+        }
+
+        using var second = await ServerProcess.StartAsync(Server, options);
+        await second.StopAsync();
+        Assert.Equal(servesV3, Warns(second.Log));
+    }
+
+    [Fact]
+    public async Task Leader_and_follower_each_report_their_own_build()
+    {
+        ServerOptions[] members = [.. ((string[])["a", "b"]).Select(name => new ServerOptions
+        {
+            Name = name,
+            DataDir = _directory.Child(name),
+            HeartbeatMs = 100,
+            ElectionMs = 1000,
+        })];
+        var cluster = string.Join(',', members.Select(member => $"{member.Name}={member.PeerUrl}"));
+        var starting = members.Select(member => ServerProcess.StartAsync(Server, member with { InitialCluster = cluster })).ToArray();
+        using var one = await starting[0];
+        using var other = await starting[1];
+        var doctor = await Netcdctl.AskAsync(members[0].ClientUrl, "doctor");
+
+        foreach (var member in (ServerProcess[])[one, other])
+        {
+            var self = JsonNode.Parse((await member.GetAsync("/netcd/members")).Body)!["self"]!;
+            var (version, commit) = (self["netcdVersion"], self["commit"]);
+            Assert.Equal($"{JsonNode.Parse((await member.GetAsync("/v2/stats/self")).Body)!["id"]}", $"{self["id"]}");
+            Assert.Contains($"netcd Version: {version} (commit {commit})", member.Log, StringComparison.Ordinal);
+            Assert.Contains(
+                $"\nnetcd_build_info{{commit=\"{commit}\",version=\"{version}\"}} 1\n",
+                (await member.GetAsync("/metrics")).Body,
+                StringComparison.Ordinal);
+            Assert.Matches($@"{member.Options.ClientUrl}, version \S+ \(netcd {version}, commit {commit}\)", doctor.Output);
+        }
+    }
+
+    /// <summary>doctor prints the remedy on a line of its own.</summary>
+    private static bool Warns(string text) =>
+        text.Replace("\n         ", ". ", StringComparison.Ordinal).Contains(Warning, StringComparison.Ordinal);
+}

@@ -1,6 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk;
 

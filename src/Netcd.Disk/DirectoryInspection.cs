@@ -5,7 +5,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Server.Membership;
+using Netcd.Wire;
 
 namespace Netcd.Server;
 
@@ -83,7 +84,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 3091, Level = LogLevel.Warning,
         Message = "entry {Index} is a malformed {Kind} request and changes nothing, on every member: {Reason}")]
-    public static partial void MalformedRequestSkipped(ILogger logger, ulong index, Mvcc.Commands.RequestField kind, string reason);
+    public static partial void MalformedRequestSkipped(ILogger logger, ulong index, EntryKind kind, string reason);
 
     [LoggerMessage(EventId = 3013, Level = LogLevel.Warning,
         Message = "rejecting request to add a member at {PeerUrls}: {Reason}: {Explanation}. A request with "

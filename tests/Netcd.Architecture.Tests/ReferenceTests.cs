@@ -8,8 +8,9 @@ public sealed class ReferenceTests
     /// <summary>Every project of the product and all that it may reference. A new project must be added here.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        // Level 0 knows nobody.
-        ["Netcd.Raft"] = [],
+        // Level 0 knows only the wire format.
+        ["Netcd.Wire"] = [],
+        ["Netcd.Raft"] = ["Netcd.Wire"],
         ["Netcd.GoText"] = [],
         ["Netcd.Client"] = [],
         ["Netcd.Aspire.Hosting"] = [],
@@ -17,32 +18,33 @@ public sealed class ReferenceTests
         // Level 1: the key tree and HTTP, which write as Go does; the data directory, which holds consensus' log, and bytes that
         // it does not look into.
         ["Netcd.Store"] = ["Netcd.GoText"],
-        ["Netcd.Mvcc"] = ["Netcd.Raft"], // For the wire form of requests in the log.
+        ["Netcd.Mvcc"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText"],
-        ["Netcd.Disk"] = ["Netcd.Raft"],
-        ["Netcd.Transport"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
+        ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft"],
+        ["Netcd.Transport"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
 
         // Level 2: one member, without HTTP.
-        ["Netcd.Server"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport"],
+        ["Netcd.Server"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport"],
 
         // The console, in front of whatever API.
         ["Netcd.Console"] = ["Netcd.Http"],
 
         // Level 3: the HTTP API.
         ["Netcd.Api"] =
-            ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server"],
+            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server"],
 
         // The tools for a cluster from outside, and for data directories, whose log they replay with the server's applier.
-        ["Netcd.Ctl"] = ["Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk", "Netcd.Server"],
+        ["Netcd.Ctl"] =
+            ["Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk", "Netcd.Server"],
 
         // The v3 API.
-        ["Netcd.Api.V3"] = ["Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
+        ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
 
         // Level 4: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.
         ["Netcd.Embedded"] =
         [
             "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
-            "Netcd.Api",
+            "Netcd.Api", "Netcd.Wire",
         ],
         ["Netcd.Extensions.Configuration"] = ["Netcd.Client"],
         ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Embedded"],

@@ -1,8 +1,8 @@
-using Netcd.Mvcc.Commands;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 using Netcd.Store.Events;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests;
 
@@ -129,7 +129,7 @@ public class MemberTests
         byte[] put = [0x0a, 1, (byte)'k', 0x12, 100, .. new byte[100]];
         for (var i = 0; i < Puts; i++)
         {
-            await running.Member.Proposals.ProposeRequestAsync(RequestField.Put, put, bytesMax: 1000, CancellationToken.None);
+            await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, put, bytesMax: 1000, CancellationToken.None);
             do
             {
                 await running.Member.TurnAsync();

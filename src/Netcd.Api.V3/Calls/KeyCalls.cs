@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
+using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -21,13 +21,13 @@ internal sealed class KeyCalls(Member member, ResponseHeaders headers, RaftReque
     {
         RequestCheck.Check(request);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        return await raft.ProposeAsync(RequestField.Put, call);
+        return await raft.ProposeAsync(EntryKind.Put, call);
     }
 
     public async ValueTask<KeyResult> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         RequestCheck.Check(request);
-        return await raft.ProposeAsync(RequestField.DeleteRange, call);
+        return await raft.ProposeAsync(EntryKind.DeleteRange, call);
     }
 
     public async ValueTask<KeyResult> TxnAsync(TxnRequest request, V3Call call)
@@ -49,14 +49,14 @@ internal sealed class KeyCalls(Member member, ResponseHeaders headers, RaftReque
 
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
-        var compacted = await raft.ProposeAsync<KeyResult.Compacted>(RequestField.Compaction, request, call);
+        var compacted = await raft.ProposeAsync<KeyResult.Compacted>(EntryKind.Compaction, request, call);
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 
     private async ValueTask<KeyResult> WriteAsync(TxnRequest request, V3Call call)
     {
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        return await raft.ProposeAsync(RequestField.Txn, call);
+        return await raft.ProposeAsync(EntryKind.Txn, call);
     }
 
     /// <summary>Executes a range or a read-only transaction, without a log entry.</summary>

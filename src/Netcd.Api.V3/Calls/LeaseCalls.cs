@@ -2,8 +2,8 @@ using Google.Protobuf;
 using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Commands;
 using Netcd.Server.Scheduling;
+using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -20,7 +20,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         }
 
         using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
-        var granted = await raft.ProposeAsync<KeyResult.Granted>(RequestField.LeaseGrant, request, call);
+        var granted = await raft.ProposeAsync<KeyResult.Granted>(EntryKind.LeaseGrant, request, call);
         return new LeaseGrantResponse
         {
             Header = headers.At(granted.Revision),
@@ -31,7 +31,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
-        var done = await raft.ProposeAsync<KeyResult.Done>(RequestField.LeaseRevoke, request, call);
+        var done = await raft.ProposeAsync<KeyResult.Done>(EntryKind.LeaseRevoke, request, call);
         return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
 

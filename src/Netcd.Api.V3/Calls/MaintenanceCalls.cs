@@ -3,8 +3,8 @@ using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
-using Netcd.Mvcc.Commands;
 using Netcd.Raft;
+using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -99,7 +99,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         }
         else
         {
-            alarms = (await raft.ProposeAsync<KeyResult.Alarms>(RequestField.Alarm, request, call)).List;
+            alarms = (await raft.ProposeAsync<KeyResult.Alarms>(EntryKind.Alarm, request, call)).List;
         }
 
         var answer = new AlarmResponse();

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Commands;
 using Netcd.Server.Proposals;
+using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -18,11 +18,11 @@ internal sealed class RaftRequests(Member member, V3Options options)
             _ => throw new UnreachableException($"{typeof(TResult).Name} was expected, not {result.GetType().Name}."),
         };
 
-    public ValueTask<TResult> ProposeAsync<TResult>(RequestField field, IMessage request, V3Call call)
+    public ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
         where TResult : KeyResult => ProposeAsync<TResult>(field, request.ToByteArray(), completeInline: false, call);
 
     /// <summary>Proposes the request of a call as its client encoded it. The driver thread may run the continuation.</summary>
-    public ValueTask<KeyResult> ProposeAsync(RequestField field, V3Call call) =>
+    public ValueTask<KeyResult> ProposeAsync(EntryKind field, V3Call call) =>
         ProposeAsync<KeyResult>(field, call.RequestBytes, completeInline: true, call);
 
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
@@ -34,7 +34,7 @@ internal sealed class RaftRequests(Member member, V3Options options)
         }
     }
 
-    private async ValueTask<TResult> ProposeAsync<TResult>(RequestField field, ReadOnlyMemory<byte> body, bool completeInline, V3Call call)
+    private async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, ReadOnlyMemory<byte> body, bool completeInline, V3Call call)
         where TResult : KeyResult =>
         await member.Proposals.ProposeRequestAsync(field, body, options.RequestBytesMax, completeInline, call.CancellationToken) switch
         {

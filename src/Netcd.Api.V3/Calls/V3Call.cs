@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
 

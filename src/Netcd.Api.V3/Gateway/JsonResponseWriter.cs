@@ -5,7 +5,7 @@ using Google.Protobuf.Reflection;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.GoText;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Gateway;
 

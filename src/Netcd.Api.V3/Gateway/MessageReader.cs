@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf.Reflection;
 using Netcd.GoText;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Gateway;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf.Reflection;
 using Netcd.Api.V3.Calls;
 using Netcd.Mvcc.Requests;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Methods;
 

@@ -1,9 +1,9 @@
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Raft.Roles;
-using Netcd.Raft.Wire;
 using Netcd.Server;
 using Netcd.Server.Leases;
+using Netcd.Wire;
 
 namespace Netcd.Api.Peers;
 

@@ -6,10 +6,10 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
 using Netcd.Server.Apply;
 using Netcd.Server.Startup;
 using Netcd.Store.Persistence;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.GoText;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

@@ -2,10 +2,10 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
-using Netcd.Raft.Wire;
 using Netcd.Store;
 using Netcd.Store.Persistence;
 using Netcd.Store.Tree;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

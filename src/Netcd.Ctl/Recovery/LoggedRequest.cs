@@ -1,6 +1,6 @@
 using System.Text;
 using Netcd.GoText;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

@@ -3,7 +3,7 @@ using Netcd.GoText;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

@@ -2,9 +2,9 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
 using Netcd.Store;
 using Netcd.Store.Persistence;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 

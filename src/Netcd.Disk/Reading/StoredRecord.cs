@@ -1,6 +1,7 @@
 using Netcd.Disk.Segments;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Reading;
 

@@ -1,4 +1,4 @@
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

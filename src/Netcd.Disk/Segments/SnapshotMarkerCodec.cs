@@ -1,6 +1,6 @@
 using System.Buffers;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

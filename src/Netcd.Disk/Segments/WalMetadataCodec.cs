@@ -1,6 +1,6 @@
 using System.Buffers;
 using Netcd.Raft;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

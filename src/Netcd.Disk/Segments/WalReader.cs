@@ -1,5 +1,6 @@
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

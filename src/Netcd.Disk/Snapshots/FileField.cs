@@ -1,5 +1,5 @@
 using Netcd.Disk.Files;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Snapshots;
 

@@ -2,6 +2,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Snapshots;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Requests;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Commands;
 
@@ -32,7 +33,7 @@ public abstract record LogCommand
     public sealed record OfAlarm(AlarmAction Action, Alarm Alarm) : LogCommand;
 
     /// <summary>A request of a known kind whose body cannot be decoded. It is never proposed, and is a no-op in an older log.</summary>
-    public sealed record Malformed(RequestField Field, string Reason) : LogCommand;
+    public sealed record Malformed(EntryKind Field, string Reason) : LogCommand;
 }
 
 /// <summary>What to do about an alarm.</summary>

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Requests;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Commands;
 
@@ -16,7 +16,7 @@ public static class LogCommandCodec
     /// <param name="requestId">By which the member that proposes it finds its waiter.</param>
     /// <param name="field">What is asked for.</param>
     /// <param name="request">The message of the v3 API.</param>
-    public static ReadOnlyMemory<byte> Encode(ulong requestId, RequestField field, ReadOnlySpan<byte> request)
+    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request)
     {
         var data = new ArrayBufferWriter<byte>(request.Length + HeadersBytesMax);
         var writer = new ProtoWriter(data);
@@ -28,11 +28,11 @@ public static class LogCommandCodec
 
     /// <summary>Makes the data of an entry that ends a lease.</summary>
     public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease) =>
-        EncodeNumber(requestId, RequestField.LeaseRevoke, lease);
+        EncodeNumber(requestId, EntryKind.LeaseRevoke, lease);
 
     /// <summary>Makes the data of an entry that gives up old revisions.</summary>
     public static ReadOnlyMemory<byte> EncodeCompaction(ulong requestId, long revision) =>
-        EncodeNumber(requestId, RequestField.Compaction, revision);
+        EncodeNumber(requestId, EntryKind.Compaction, revision);
 
     /// <summary>Decodes an entry. Returns null if it is not for this store: v2 keys, the cluster, users, or an unknown kind.</summary>
     /// <exception cref="WireFormatException">The envelope is malformed. A malformed body is a <see cref="LogCommand.Malformed"/>.</exception>
@@ -48,8 +48,8 @@ public static class LogCommandCodec
                 case HeaderField:
                     requestId = (ulong)Numbers(reader.Bytes(), fields: 1)[0];
                     break;
-                case >= (int)RequestField.Range and <= (int)RequestField.LeaseCheckpoint:
-                    command = DecodeBody((RequestField)reader.Field, data[reader.Place()]);
+                case >= (int)EntryKind.Range and <= (int)EntryKind.LeaseCheckpoint:
+                    command = DecodeBody((EntryKind)reader.Field, data[reader.Place()]);
                     break;
                 case 2:
                     return null; // A bare request of the v2 API, whose other fields have other meanings.
@@ -63,23 +63,23 @@ public static class LogCommandCodec
     }
 
     /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
-    public static LogCommand DecodeBody(RequestField field, ReadOnlyMemory<byte> body)
+    public static LogCommand DecodeBody(EntryKind field, ReadOnlyMemory<byte> body)
     {
         try
         {
             return field switch
             {
-                RequestField.Range => new LogCommand.Keys(KeyRequestCodec.DecodeRange(body)),
-                RequestField.Put => new LogCommand.Keys(KeyRequestCodec.DecodePut(body)),
-                RequestField.DeleteRange => new LogCommand.Keys(KeyRequestCodec.DecodeDeleteRange(body)),
-                RequestField.Txn => new LogCommand.Keys(KeyRequestCodec.DecodeTxn(body)),
-                RequestField.Compaction => new LogCommand.Compaction(Numbers(body.Span, fields: 1)[0]),
-                RequestField.LeaseGrant when Numbers(body.Span, fields: 2) is [var ttlSeconds, var id] =>
+                EntryKind.Range => new LogCommand.Keys(KeyRequestCodec.DecodeRange(body)),
+                EntryKind.Put => new LogCommand.Keys(KeyRequestCodec.DecodePut(body)),
+                EntryKind.DeleteRange => new LogCommand.Keys(KeyRequestCodec.DecodeDeleteRange(body)),
+                EntryKind.Txn => new LogCommand.Keys(KeyRequestCodec.DecodeTxn(body)),
+                EntryKind.Compaction => new LogCommand.Compaction(Numbers(body.Span, fields: 1)[0]),
+                EntryKind.LeaseGrant when Numbers(body.Span, fields: 2) is [var ttlSeconds, var id] =>
                     new LogCommand.Grant(id, ttlSeconds),
-                RequestField.LeaseRevoke => new LogCommand.Revocation(Numbers(body.Span, fields: 1)[0]),
-                RequestField.Alarm when Numbers(body.Span, fields: 3) is [var action, var member, var kind] =>
+                EntryKind.LeaseRevoke => new LogCommand.Revocation(Numbers(body.Span, fields: 1)[0]),
+                EntryKind.Alarm when Numbers(body.Span, fields: 3) is [var action, var member, var kind] =>
                     new LogCommand.OfAlarm((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
-                RequestField.LeaseCheckpoint => new LogCommand.Checkpoint(DecodeCheckpoints(body.Span)),
+                EntryKind.LeaseCheckpoint => new LogCommand.Checkpoint(DecodeCheckpoints(body.Span)),
                 _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Not a request of the v3 store."),
             };
         }
@@ -89,7 +89,7 @@ public static class LogCommandCodec
         }
     }
 
-    private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, RequestField field, long number)
+    private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, EntryKind field, long number)
     {
         var request = new ArrayBufferWriter<byte>();
         new ProtoWriter(request).Varint(field: 1, (ulong)number);

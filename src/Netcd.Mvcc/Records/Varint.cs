@@ -1,5 +1,5 @@
 using Netcd.Mvcc.Persistence;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Records;
 

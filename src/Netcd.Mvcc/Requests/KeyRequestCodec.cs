@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Requests;
 

@@ -1,3 +1,5 @@
+using Netcd.Wire;
+
 namespace Netcd.Raft.Wire;
 
 /// <summary>Where a field of bytes stands in a message of which only the start is there.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Raft.Log;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 

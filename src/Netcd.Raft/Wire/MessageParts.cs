@@ -1,5 +1,6 @@
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 

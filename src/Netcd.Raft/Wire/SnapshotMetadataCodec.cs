@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Netcd.Raft.Log;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 

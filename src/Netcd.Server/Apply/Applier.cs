@@ -7,6 +7,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tracing;
+using Netcd.Wire;
 
 namespace Netcd.Server.Apply;
 

@@ -5,6 +5,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Store;
+using Netcd.Wire;
 
 namespace Netcd.Server.Apply;
 

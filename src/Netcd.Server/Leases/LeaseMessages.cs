@@ -1,5 +1,5 @@
 using System.Buffers;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Server.Leases;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Netcd.Raft.Wire;
 using Netcd.Store;
+using Netcd.Wire;
 
 namespace Netcd.Server.Proposals;
 

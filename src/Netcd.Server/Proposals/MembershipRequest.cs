@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
 using Netcd.Raft;
-using Netcd.Raft.Wire;
 using Netcd.Server.Membership;
 using Netcd.Store;
+using Netcd.Wire;
 
 namespace Netcd.Server.Proposals;
 

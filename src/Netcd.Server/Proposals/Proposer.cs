@@ -4,6 +4,7 @@ using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.Reads;
 using Netcd.Server.Tracing;
+using Netcd.Wire;
 
 namespace Netcd.Server.Proposals;
 
@@ -86,9 +87,9 @@ public sealed class Proposer
         return await result.WaitAsync(cancellationToken);
     }
 
-    /// <inheritdoc cref="ProposeRequestAsync(RequestField, ReadOnlyMemory{byte}, int, bool, CancellationToken)"/>
+    /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, int, bool, CancellationToken)"/>
     public ValueTask<ProposalResult> ProposeRequestAsync(
-        RequestField field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
+        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
         ProposeRequestAsync(field, request, bytesMax, isBriefAfter: false, cancellationToken);
 
     /// <summary>Has a request of the v3 API replicated and applied, in the same way.</summary>
@@ -98,7 +99,7 @@ public sealed class Proposer
     /// <param name="isBriefAfter">See <see cref="ProposeAsync(KeyCommand, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
-        RequestField field, ReadOnlyMemory<byte> request, int bytesMax, bool isBriefAfter, CancellationToken cancellationToken)
+        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, bool isBriefAfter, CancellationToken cancellationToken)
     {
         // Every v3 request passes here, so the log gets none that the applier cannot decode.
         if (LogCommandCodec.DecodeBody(field, request) is LogCommand.Malformed malformed)

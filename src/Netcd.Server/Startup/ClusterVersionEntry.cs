@@ -1,7 +1,7 @@
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
+using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 

@@ -6,6 +6,7 @@ using Netcd.Raft.Wire;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Store;
+using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 

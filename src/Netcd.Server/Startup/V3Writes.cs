@@ -1,9 +1,9 @@
 using Netcd.Disk.Backend;
 using Netcd.Raft.Log;
-using Netcd.Raft.Wire;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Transport.Inquiry;
+using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 

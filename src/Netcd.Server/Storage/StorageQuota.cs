@@ -4,9 +4,9 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
-using Netcd.Raft.Wire;
 using Netcd.Server.Proposals;
 using Netcd.Server.Stats;
+using Netcd.Wire;
 
 namespace Netcd.Server.Storage;
 
@@ -125,7 +125,7 @@ public sealed class StorageQuota
             StorageLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
         }
 
-        await _proposals.ProposeRequestAsync(RequestField.Alarm, EncodeAlarm(), int.MaxValue, CancellationToken.None);
+        await _proposals.ProposeRequestAsync(EntryKind.Alarm, EncodeAlarm(), int.MaxValue, CancellationToken.None);
     }
 
     /// <summary>Encodes an <c>AlarmRequest</c>.</summary>

@@ -1,5 +1,6 @@
 using Netcd.Raft.Messages;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Framing;
 

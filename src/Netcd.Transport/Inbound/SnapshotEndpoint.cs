@@ -4,6 +4,7 @@ using Netcd.Http.Responses;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Wire;
 using Netcd.Transport.Framing;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
 

@@ -1,6 +1,7 @@
 using Netcd.Raft.Messages;
 using Netcd.Raft.Wire;
 using Netcd.Transport.Framing;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Netcd.Http;
 using Netcd.Raft;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Outbound;
 

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.EndToEnd.Tests.Telemetry;
 

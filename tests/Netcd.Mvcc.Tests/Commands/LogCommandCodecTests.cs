@@ -1,5 +1,5 @@
 using Netcd.Mvcc.Commands;
-using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Tests.Commands;
 
@@ -36,9 +36,9 @@ public sealed class LogCommandCodecTests
     }
 
     [Theory]
-    [InlineData(RequestField.Put, "0a0161120131", "22060a0161120131")]
-    [InlineData(RequestField.Alarm, "", "5200")]
-    public void An_entry_is_written_as_etcd_writes_it(RequestField field, string request, string entry) =>
+    [InlineData(EntryKind.Put, "0a0161120131", "22060a0161120131")]
+    [InlineData(EntryKind.Alarm, "", "5200")]
+    public void An_entry_is_written_as_etcd_writes_it(EntryKind field, string request, string entry) =>
         Assert.Equal(
             entry + Header,
             Convert.ToHexStringLower(LogCommandCodec.Encode(RequestId, field, Convert.FromHexString(request)).Span));

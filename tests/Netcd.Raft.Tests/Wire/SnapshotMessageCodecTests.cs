@@ -1,6 +1,7 @@
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests.Wire;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
+using Netcd.Wire;
 
 namespace Netcd.Raft.Tests.Wire;
 

@@ -4,6 +4,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Compaction;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -17,7 +18,7 @@ public sealed class MalformedEntryTests
         await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a");
         var leader = await cluster.LeaderAsync();
 
-        var result = await leader.Proposals.ProposeRequestAsync(RequestField.LeaseRevoke, IdAsBytes, bytesMax: 1000, CancellationToken.None);
+        var result = await leader.Proposals.ProposeRequestAsync(EntryKind.LeaseRevoke, IdAsBytes, bytesMax: 1000, CancellationToken.None);
 
         Assert.Equal(new ProposalResult.Malformed("field 1 has wire type 2, expected 0"), result);
     }
@@ -27,8 +28,8 @@ public sealed class MalformedEntryTests
     {
         await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
         byte[] putWithGroup = [.. RevisionTests.Put("k", "v").Span, 0x7b, 0x7c];
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, RequestField.LeaseRevoke, IdAsBytes));
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 2, RequestField.Put, putWithGroup));
+        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, EntryKind.LeaseRevoke, IdAsBytes));
+        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 2, EntryKind.Put, putWithGroup));
         await cluster.TickUntilAsync(() => cluster.Members.All(HasOnlyThePut), "all members to apply the put");
 
         await cluster.CrashAsync("a", CrashKind.LoseUnsynced);
@@ -45,7 +46,7 @@ public sealed class MalformedEntryTests
         await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
         var leader = await cluster.LeaderAsync();
 
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, (RequestField)50, request: []));
+        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, (EntryKind)50, request: []));
 
         var failure = await Assert.ThrowsAsync<EntryNotUnderstoodException>(() => leader.Completion);
         Assert.Contains("later version", failure.Message, StringComparison.Ordinal);

@@ -1,12 +1,11 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
-using Netcd.Raft.Wire;
 using Netcd.Server.Compaction;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -69,7 +68,7 @@ public sealed class RevisionTests
         cluster.Network.Status = "{}"u8.ToArray(); // That of a netcd without the v3 API.
         var leader = await cluster.LeaderAsync();
 
-        var refused = Assert.IsType<ProposalResult.Failed>(await ProposeAsync(cluster, leader, RequestField.Put, Put("a", "1")));
+        var refused = Assert.IsType<ProposalResult.Failed>(await ProposeAsync(cluster, leader, EntryKind.Put, Put("a", "1")));
         Assert.StartsWith("etcdserver: not capable: member ", refused.Cause, StringComparison.Ordinal);
         Assert.Equal(1, leader.V3.Revisions.CurrentRevision);
     }
@@ -84,7 +83,7 @@ public sealed class RevisionTests
             writer.Varint(field: 1, LeaseSeconds);
             writer.Varint(field: 2, value: 7);
         });
-        await ProposeAsync(cluster, first, RequestField.LeaseGrant, grant);
+        await ProposeAsync(cluster, first, EntryKind.LeaseGrant, grant);
         await cluster.TickAsync(count: (LeaseSeconds - 1) * 10);
 
         cluster.Network.Isolate(first.Id);
@@ -109,7 +108,7 @@ public sealed class RevisionTests
             writer.Varint(field: 1, value: 60);
             writer.Varint(field: 2, value: 7);
         });
-        await ProposeAsync(cluster, leader, RequestField.LeaseGrant, grant);
+        await ProposeAsync(cluster, leader, EntryKind.LeaseGrant, grant);
         var other = cluster.Members.Single(member => member != leader);
         await cluster.WhileTimePassesAsync(leader.Changes.RemoveAsync(other.Id, isForced: true, CancellationToken.None).AsTask());
         await cluster.TickAsync(count: 20);
@@ -128,10 +127,10 @@ public sealed class RevisionTests
     }
 
     internal static async Task PutAsync(RunningCluster cluster, Member member, string key, string value) => Assert.IsType<KeyResult.Put>(
-        Assert.IsType<ProposalResult.Revised>(await ProposeAsync(cluster, member, RequestField.Put, Put(key, value))).Result);
+        Assert.IsType<ProposalResult.Revised>(await ProposeAsync(cluster, member, EntryKind.Put, Put(key, value))).Result);
 
     private static Task<ProposalResult> ProposeAsync(
-        RunningCluster cluster, Member member, RequestField field, ReadOnlyMemory<byte> request) => cluster.WhileTimePassesAsync(
+        RunningCluster cluster, Member member, EntryKind field, ReadOnlyMemory<byte> request) => cluster.WhileTimePassesAsync(
             member.Proposals.ProposeRequestAsync(field, request, BytesMax, CancellationToken.None).AsTask());
 
     internal static ReadOnlyMemory<byte> Put(string key, string value) => Message(writer =>

@@ -7,6 +7,7 @@ using Netcd.Server.Proposals;
 using Netcd.Store;
 using Netcd.Store.Persistence;
 using Netcd.TestKit;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Faults;
 

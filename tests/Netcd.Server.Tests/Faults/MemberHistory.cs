@@ -1,10 +1,10 @@
 using System.Globalization;
 using Netcd.Disk;
-using Netcd.Mvcc.Commands;
 using Netcd.Server.Proposals;
 using Netcd.Server.Startup;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Faults;
 
@@ -112,7 +112,7 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
         var proposals = running.Member.Proposals;
         var result = IsOfV3(number)
             ? await proposals.ProposeRequestAsync(
-                RequestField.Put, RevisionTests.Put(Key(number), Value(number)), RequestBytesMax, CancellationToken.None)
+                EntryKind.Put, RevisionTests.Put(Key(number), Value(number)), RequestBytesMax, CancellationToken.None)
             : await proposals.ProposeAsync(RunningMember.Put(Key(number), Value(number)), CancellationToken.None);
         if (result is ProposalResult.Applied or ProposalResult.Revised)
         {

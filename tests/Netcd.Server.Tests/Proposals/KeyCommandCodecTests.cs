@@ -1,6 +1,6 @@
-using Netcd.Raft.Wire;
 using Netcd.Server.Proposals;
 using Netcd.Store;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Proposals;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
-using Netcd.Mvcc.Commands;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
+using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Snapshots;
 
@@ -126,7 +126,7 @@ public sealed class CheckpointTests
 
     private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.Revised>(
         await running.Member.Proposals.ProposeRequestAsync(
-            RequestField.Put, RevisionTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));
+            EntryKind.Put, RevisionTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));
 
     /// <summary>Advances the clock by seconds, and waits for what each of them starts.</summary>
     private static async Task PassAsync(RunningMember running, int seconds)

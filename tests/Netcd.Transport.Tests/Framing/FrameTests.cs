@@ -2,8 +2,8 @@ using System.Buffers;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Raft.Wire;
 using Netcd.Transport.Framing;
+using Netcd.Wire;
 
 namespace Netcd.Transport.Tests.Framing;
 

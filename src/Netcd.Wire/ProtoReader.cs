@@ -1,4 +1,4 @@
-namespace Netcd.Raft.Wire;
+namespace Netcd.Wire;
 
 /// <summary>Reads protocol buffer fields one after another (proto2 wire format); unknown ones can be skipped.</summary>
 /// <remarks>Malformed input throws <see cref="WireFormatException"/>; nothing else can come out of bad bytes.</remarks>

@@ -1,4 +1,4 @@
-namespace Netcd.Raft.Wire;
+namespace Netcd.Wire;
 
 /// <summary>Bytes that should be a protocol buffer message are not one.</summary>
 public sealed class WireFormatException(string message) : FormatException(message);

@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Numerics;
 
-namespace Netcd.Raft.Wire;
+namespace Netcd.Wire;
 
 /// <summary>Writes protocol buffer fields in the order in which it is called (proto2 wire format).</summary>
 /// <remarks>etcd writes every non-nullable field, zero or not; so does every call here.</remarks>
 public readonly ref struct ProtoWriter(IBufferWriter<byte> output)
 {
-    internal const int VarintBytesMax = 10;
+    public const int VarintBytesMax = 10;
 
     private readonly IBufferWriter<byte> _output = output;
 

@@ -33,6 +33,9 @@ public sealed record ApiOptions
     /// <summary>Answers what is asked below <c>/v3/</c> and <c>/v3beta/</c>; null if the v3 API is not served.</summary>
     public IHttpHandler? V3 { get; init; }
 
+    /// <summary>Whether <c>/v2/</c> and <c>/new</c> are served (<c>--enable-v2</c>). Default true.</summary>
+    public bool ServesV2 { get; init; } = true;
+
     /// <summary>Whether <c>/new</c> makes directories in which new clusters find their members.</summary>
     public bool IsDiscoveryService { get; init; }
 

@@ -12,6 +12,7 @@ using Netcd.Api.Stats;
 using Netcd.Api.Tracing;
 using Netcd.Api.Versions;
 using Netcd.Http;
+using Netcd.Http.Responses;
 using Netcd.Http.Routing;
 using Netcd.Server;
 
@@ -26,6 +27,7 @@ public sealed class ClientApi : IHttpHandler
     private readonly AuthEndpoint _auth;
     private readonly AuditLog? _audit;
     private readonly IHttpHandler? _v3;
+    private readonly bool _servesV2;
 
     /// <summary>The endpoints that are a single path.</summary>
     private readonly (byte[] Path, Func<HttpExchange, ValueTask> Handle)[] _routes;
@@ -54,6 +56,7 @@ public sealed class ClientApi : IHttpHandler
         _auth = new AuthEndpoint(member, access, clusterId, logger);
         _audit = options.WriteAudit is { } write ? new AuditLog(member.Clock, write) : null;
         _v3 = options.V3;
+        _servesV2 = options.ServesV2;
         _routes =
         [
             ("/health"u8.ToArray(), health.HandleAsync),
@@ -67,7 +70,7 @@ public sealed class ClientApi : IHttpHandler
             ("/debug/vars"u8.ToArray(), AtOnce(new DebugVarsEndpoint(member, options.CommandLine).Handle)),
             ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(options.SetLogLevel, logger).HandleAsync),
             (AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
-            .. options.IsDiscoveryService
+            .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new NewTokenEndpoint(member).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
         ];
@@ -139,6 +142,12 @@ public sealed class ClientApi : IHttpHandler
     private ValueTask RouteAsync(HttpExchange exchange)
     {
         var path = exchange.Path;
+        if (!_servesV2 && IsAt(path, "/v2"u8))
+        {
+            TextPage.NotFound(exchange);
+            return ValueTask.CompletedTask;
+        }
+
         if (IsAt(path, KeysEndpoint.Prefix))
         {
             return _keys.HandleAsync(exchange);

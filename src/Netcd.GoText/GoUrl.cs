@@ -5,7 +5,7 @@ namespace Netcd.GoText;
 /// <summary>Judges URLs of members as etcd does with Go's URL parser, and says in the same words what is wrong.</summary>
 public static class GoUrl
 {
-    /// <summary>Empty if the URL may be that of a member: a known scheme, <c>host:port</c>, no path.</summary>
+    /// <summary>Empty if the URL may be that of a member: a known scheme and <c>host:port</c>, or the path of a Unix socket.</summary>
     public static string MemberUrlProblem(string url)
     {
         var rest = url.Split('#', count: 2)[0];
@@ -31,6 +31,11 @@ public static class GoUrl
             return $"URL scheme must be http, https, unix, or unixs: {url}";
         }
 
+        if (scheme is "unix" or "unixs" && path.Length > 1 && url.AsSpan().IndexOfAny('?', '#', '@') < 0 && HasSocketPath(url))
+        {
+            return ""; // Since etcd 3.5.
+        }
+
         if (!IsHostAndPort(authority[(authority.LastIndexOf('@') + 1)..]))
         {
             return $"URL address does not have the form \"host:port\": {url}";
@@ -43,6 +48,11 @@ public static class GoUrl
     /// <param name="url">A URL without a <see cref="MemberUrlProblem"/>.</param>
     public static string Canonical(string url)
     {
+        if (HasSocketPath(url))
+        {
+            return url[..url.IndexOf(':')].ToLowerInvariant() + url[url.IndexOf(':')..];
+        }
+
         var whole = url.IndexOf('#') == url.Length - 1 ? url[..^1] : url;
         var colon = whole.IndexOf(':');
         var host = colon + "://".Length;
@@ -55,6 +65,9 @@ public static class GoUrl
 
         return canonical.Append(whole, hostEnd, whole.Length - hostEnd).ToString();
     }
+
+    private static bool HasSocketPath(string url) =>
+        url.Split("://", count: 2) is [var scheme, var rest] && scheme.ToLowerInvariant() is "unix" or "unixs" && rest.Contains('/');
 
     /// <summary>False for a colon at the start. Without a scheme the whole text is the rest.</summary>
     private static bool TrySplitScheme(string text, out string scheme, out string rest)

@@ -324,6 +324,7 @@ internal sealed class ServerProcess : IDisposable
         CorsOrigins = [.. _settings.AllowedOrigins],
         CommandLine = [Environment.ProcessPath ?? "netcd", .. _arguments],
         ClientCertAuth = _settings.ClientTls.ClientCertAuth,
+        ServesV2 = _settings.ServesV2,
         IsDiscoveryService = _settings.IsDiscoveryService,
         WriteAudit = WriteAudit,
         SetLogLevel = level => _levels.SetAll(EtcdLevels.Of(level, eventId: default)),

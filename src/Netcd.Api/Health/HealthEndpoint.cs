@@ -9,7 +9,7 @@ namespace Netcd.Api.Health;
 
 /// <summary>
 /// Serves <c>/health</c>: whether there is a leader, the member gets its work done and no alarm of the v3 API stands, of which
-/// <c>?exclude=NOSPACE</c> leaves out a kind.
+/// <c>?exclude=NOSPACE</c> leaves out a kind. <c>?serializable=true</c> is a liveness probe: it needs no leader or quorum.
 /// </summary>
 internal sealed class HealthEndpoint
 {
@@ -40,7 +40,7 @@ internal sealed class HealthEndpoint
             return;
         }
 
-        if (await IsHealthyAsync(FindAlarm(exchange)))
+        if (await IsHealthyAsync(ProbeQuery.Parse(exchange.RawQuery)))
         {
             Interlocked.Increment(ref _successCount);
             exchange.AddSniffedTextType();
@@ -53,15 +53,11 @@ internal sealed class HealthEndpoint
         }
     }
 
-    private string? FindAlarm(HttpExchange exchange)
+    private async ValueTask<bool> IsHealthyAsync(ProbeQuery query)
     {
-        var excluded = ProbeEndpoint.ReadQuery(exchange.RawQuery).Excluded;
-        return _member.V3.AlarmNames.FirstOrDefault(name => !excluded.Contains(name));
-    }
-
-    private async ValueTask<bool> IsHealthyAsync(string? alarm)
-    {
-        var isHealthy = alarm is null && await _member.IsHealthyAsync(Patience, CancellationToken.None);
+        var alarm = _member.V3.AlarmNames.FirstOrDefault(name => !query.Excluded.Contains(name));
+        var isHealthy = alarm is null
+            && (query.IsSerializable ? !_member.Completion.IsCompleted : await _member.IsHealthyAsync(Patience, CancellationToken.None));
         if (isHealthy)
         {
             _member.Store.Get(KeyPath.Root); // etcd asks with a read of the root, which its statistics count.
@@ -78,7 +74,7 @@ internal sealed class HealthEndpoint
             }
         }
 
-        _wasUnhealthy = !isHealthy;
+        _wasUnhealthy = !isHealthy || (_wasUnhealthy && query.IsSerializable); // A liveness probe says nothing about the quorum.
         return isHealthy;
     }
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using Netcd.Http;
-using Netcd.Http.Forms;
 using Netcd.Http.Responses;
 using Netcd.Server;
 
@@ -29,7 +28,7 @@ internal sealed class ProbeEndpoint
     public static ProbeEndpoint Ready(Member member, ProbeMetrics metrics) => new(
         "readyz",
         metrics,
-        new Check("data_corruption", () => ValueTask.FromResult<string?>(null)), // A member with damaged data does not run.
+        new Check("data_corruption", () => ValueTask.FromResult(FindCorruption(member))),
         new Check("serializable_read", () => ReadAsync(member)),
         new Check("linearizable_read", () => ReadFromQuorumAsync(member)),
         new Check("non_learner", () => ValueTask.FromResult(member.IsLearner ? "this member has not caught up with the others yet" : null)),
@@ -57,7 +56,7 @@ internal sealed class ProbeEndpoint
             return true;
         }
 
-        var (isVerbose, excluded) = ReadQuery(exchange.RawQuery);
+        var (isVerbose, _, excluded) = ProbeQuery.Parse(exchange.RawQuery);
         await AnswerAsync(exchange, checks.Where(check => below.Length > 0 || !excluded.Contains(check.Name)), isVerbose);
         return true;
     }
@@ -84,21 +83,7 @@ internal sealed class ProbeEndpoint
         exchange.Write(Encoding.UTF8.GetBytes(isVerbose ? $"{report}ok\n" : "ok\n"));
     }
 
-    internal static (bool IsVerbose, HashSet<string> Excluded) ReadQuery(ReadOnlySpan<byte> query)
-    {
-        var (isVerbose, excluded) = (false, new HashSet<string>(StringComparer.Ordinal));
-        var reader = new FormReader(query);
-        while (reader.Read())
-        {
-            isVerbose |= reader.Name.SequenceEqual("verbose"u8);
-            if (reader.Name.SequenceEqual("exclude"u8))
-            {
-                excluded.Add(Encoding.UTF8.GetString(reader.Value));
-            }
-        }
-
-        return (isVerbose, excluded);
-    }
+    private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT" : null;
 
     private static ValueTask<string?> ReadAsync(Member member) =>
         ValueTask.FromResult(member.Completion.IsCompleted ? "etcdserver: server stopped" : null);

@@ -84,6 +84,11 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             return [peerUrl]; // What somebody else has to judge.
         }
 
+        if (UnixSocketUrl.From(url) is { } unix)
+        {
+            return [$"unix:{Path.GetFullPath(unix.Path)}"];
+        }
+
         try
         {
             var addresses = await Dns.GetHostAddressesAsync(url.Host, cancellationToken);
@@ -115,7 +120,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             var url = new Uri(peerUrl, UriKind.Absolute);
             try
             {
-                using var request = new HttpRequestMessage(method, new Uri(url, path));
+                using var request = PeerHttp.CreateRequest(method, url, path);
                 request.Content = question;
                 using var response = await _http.SendAsync(request, either.Token);
                 await response.Content.LoadIntoBufferAsync(answerBytesMax, either.Token);

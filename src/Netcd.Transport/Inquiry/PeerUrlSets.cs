@@ -19,7 +19,8 @@ public static class PeerUrlSets
     /// <summary>The URL with an address for its host; as it is if the host is unknown.</summary>
     private static string Resolve(string url)
     {
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.HostNameType != UriHostNameType.Dns)
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.HostNameType != UriHostNameType.Dns
+            || parsed.Scheme is "unix" or "unixs")
         {
             return url;
         }

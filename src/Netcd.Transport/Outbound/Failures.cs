@@ -37,6 +37,14 @@ internal static class Failures
 
     private static PeerFailure OfSocket(SocketException exception, Uri url) => exception.SocketErrorCode switch
     {
+        _ when UnixSocketUrl.From(url) is { } unix => exception.SocketErrorCode switch
+        {
+            SocketError.ConnectionRefused or SocketError.AddressNotAvailable => new PeerFailure(
+                "refused",
+                $"dial unix {unix.Path}: connection refused",
+                "nothing listens there: start that member, or correct its peer URL"),
+            _ => new PeerFailure("socket", $"unix {unix.Path}: {exception.Message}", Advice: null),
+        },
         SocketError.ConnectionRefused => new PeerFailure(
             "refused",
             $"dial tcp {Place(url)}: connection refused",
@@ -56,5 +64,5 @@ internal static class Failures
         _ => new PeerFailure("socket", $"tcp {Place(url)}: {exception.Message}", Advice: null),
     };
 
-    private static string Place(Uri url) => $"{url.Host}:{url.Port}";
+    private static string Place(Uri url) => UnixSocketUrl.From(url)?.Path ?? $"{url.Host}:{url.Port}";
 }

@@ -44,6 +44,10 @@ public sealed class PeerHttp : IDisposable
         return reason is not null;
     }
 
+    /// <summary>Creates a request for a path at a member's peer URL, which may name a Unix socket.</summary>
+    internal static HttpRequestMessage CreateRequest(HttpMethod method, Uri peerUrl, string path) =>
+        UnixSocketUrl.From(peerUrl)?.CreateRequest(method, path) ?? new HttpRequestMessage(method, new Uri(peerUrl, path));
+
     /// <summary>Sends the request and reads the head of the response.</summary>
     /// <exception cref="HttpRequestException">No response came.</exception>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -73,9 +77,11 @@ public sealed class PeerHttp : IDisposable
     /// <summary>A stream that is TLS already is taken as it is: that is how each handshake has the certificates of its time.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        var stream = await DialAsync(context, cancellationToken);
+        context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
+        var stream = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
+        var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
         return context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
-            ? await SecureAsync(stream, context.DnsEndPoint, _tls, cancellationToken)
+            ? await SecureAsync(stream, server, _tls, cancellationToken)
             : stream;
     }
 
@@ -102,6 +108,27 @@ public sealed class PeerHttp : IDisposable
                     PeerTlsFailures.Of(failure, handshake.Refusal(), $"{place.Host}:{place.Port}"), failure),
                 _ => failure,
             };
+        }
+    }
+
+    /// <summary>Needs no timeout: connecting to a Unix socket succeeds or fails at once.</summary>
+    private static async ValueTask<Stream> DialAsync(UnixSocketUrl url, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(url.Path), cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            socket.Dispose();
+            throw new SocketException((int)SocketError.InvalidArgument, "the path is too long for a socket");
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
         }
     }
 

@@ -72,7 +72,7 @@ internal sealed class Pipeline(PeerContact contact)
         MessageCodec.Encode(encoded, message, Local.Options.Dialect);
         using var deadline = new CancellationTokenSource(PostTimeMax, Local.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(url, "/raft"));
+        using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, "/raft");
         PeerHeaders.Add(request, Local.Options);
         request.Content = new ReadOnlyMemoryContent(encoded.WrittenMemory);
         request.Content.Headers.ContentType = Protobuf;

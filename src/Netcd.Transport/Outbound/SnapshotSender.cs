@@ -82,8 +82,8 @@ internal sealed class SnapshotSender(PeerContact contact, CancellationToken stop
     private async Task<long> PostAsync(Message message, ISnapshotContent content, Uri url)
     {
         var dialect = Local.Options.Dialect;
-        var place = new Uri(url, dialect == PeerDialect.Etcd23 ? "/raft" : "/raft/snapshot");
-        using var request = new HttpRequestMessage(HttpMethod.Post, place);
+        var path = dialect == PeerDialect.Etcd23 ? "/raft" : "/raft/snapshot";
+        using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path);
         PeerHeaders.Add(request, Local.Options);
         var body = new SnapshotBody(message, content, dialect);
         request.Content = body;

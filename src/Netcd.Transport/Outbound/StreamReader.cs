@@ -55,8 +55,8 @@ internal sealed class StreamReader(PeerContact contact, StreamKind kind, Message
     {
         using var deadline = new CancellationTokenSource(Local.Options.DialTimeout + SilenceMax, Local.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
-        var place = new Uri(url, $"/raft/stream/{StreamKinds.PathOf(kind)}/{Local.Options.Id}");
-        using var request = new HttpRequestMessage(HttpMethod.Get, place);
+        var path = $"/raft/stream/{StreamKinds.PathOf(kind)}/{Local.Options.Id}";
+        using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, path);
         PeerHeaders.Add(request, Local.Options);
         PeerHeaders.AddRecipient(request, contact.Member);
         try

@@ -42,7 +42,7 @@ internal sealed class Prober(PeerContact contact)
     {
         using var deadline = new CancellationTokenSource(AnswerTimeMax, Local.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(url, "/raft/probing"));
+        using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, "/raft/probing");
         try
         {
             using var response = await Local.Http.SendAsync(request, either.Token);

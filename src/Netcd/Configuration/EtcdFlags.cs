@@ -105,7 +105,7 @@ internal static class EtcdFlags
         "File with name:password of a user with the role root, for --rejoin where authentication is on.");
 
     public static readonly Flag<bool> EnableV2 = new(
-        "enable-v2", "true", FlagReaders.Boolean, "Accepted, since etcd 3.4 needs it; netcd always serves the v2 API.");
+        "enable-v2", "true", FlagReaders.Boolean, "Serve etcd's v2 API; false answers /v2/ with 404 and keeps the data.");
 
     public static readonly Flag<bool> Debug =
         new("debug", "false", FlagReaders.Boolean, "Log at level DEBUG; also prints the stack trace of a failure.");
@@ -166,8 +166,8 @@ internal static class EtcdFlags
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service]),
         new("Proxy", ProxyFlags.All),
         new("Security", [
-            .. TlsFlags.Client.All, .. TlsFlags.Peer.All, TlsFlags.PeerAllowedCommonName,
-            TlsFlags.PeerSkipsAddressCheck, TlsFlags.CipherSuites]),
+            .. TlsFlags.Client.All, .. TlsFlags.Peer.All, TlsFlags.PeerSkipsAddressCheck, TlsFlags.CipherSuites, TlsFlags.MinVersion,
+            TlsFlags.MaxVersion]),
         new("Disaster recovery", [ForceNewCluster, ForceDespiteQuorum, Rejoin, RejoinLoginFile]),
         new("Logging", [Debug, Logger, LogOutputs, LogOutput, LogLevel, LogPackageLevels, AuditLog]),
         new("Telemetry", TelemetryFlags.All),

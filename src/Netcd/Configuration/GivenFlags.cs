@@ -26,8 +26,9 @@ internal sealed record GivenFlags(
         }
 
         var file = ConfigFileReader.Read(path, flags.NameOf(EtcdFlags.ConfigFile));
-        return new(
-            new FlagValues(file), file.Problems, file.Oddities, [.. NotesOn(path, arguments, environment)], file.IsWhole);
+        var fileFlags = new FlagValues(file);
+        string[] problems = [.. file.Problems, .. file.Problems.Count == 0 ? AccessFlags.DroppedBy(fileFlags, path, flags) : []];
+        return new(fileFlags, problems, file.Oddities, [.. NotesOn(path, arguments, environment)], file.IsWhole);
     }
 
     /// <summary>As in etcd 3.4, a file is not added to by flags and variables, but stands for all of them.</summary>

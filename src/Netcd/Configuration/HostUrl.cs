@@ -5,21 +5,24 @@ using Netcd.Flags;
 namespace Netcd.Configuration;
 
 /// <summary>A URL that names only a place: "http://host:port" or "https://host:port", as every URL flag takes it.</summary>
-/// <param name="Scheme">"http" or "https"; "unix" or "unixs" for the same on a socket file that is called "host:port".</param>
+/// <param name="Scheme">"http" or "https"; "unix" or "unixs" for the same on a Unix socket.</param>
 /// <param name="Host">Name or address as typed, an IPv6 address without its brackets; empty means every address.</param>
 /// <param name="Port">0 to 65535; 0 lets the system choose.</param>
 internal sealed record HostUrl(string Scheme, string Host, int Port)
 {
+    /// <summary>The socket file of a URL such as "unix:///run/etcd.sock"; null if the URL has the form "host:port".</summary>
+    public string? SocketPath { get; private init; }
+
     /// <summary>Whether TLS is spoken there.</summary>
     public bool IsSecure => Scheme is "https" or "unixs";
 
-    /// <summary>Whether it is a file in the working directory and no port of the network.</summary>
+    /// <summary>Whether it is a Unix socket, whose path is <see cref="Authority"/>.</summary>
     public bool IsSocketFile => Scheme is "unix" or "unixs";
 
-    /// <summary>"host:port", with the brackets that an IPv6 address needs.</summary>
-    public string Authority => Host.Contains(':', StringComparison.Ordinal)
+    /// <summary>"host:port", with the brackets that an IPv6 address needs; or the socket's path.</summary>
+    public string Authority => SocketPath ?? (Host.Contains(':', StringComparison.Ordinal)
         ? string.Create(CultureInfo.InvariantCulture, $"[{Host}]:{Port}")
-        : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+        : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}"));
 
     /// <summary>Reads one URL; the problem is in etcd's words, which end with the URL itself.</summary>
     public static bool TryParse(
@@ -42,6 +45,11 @@ internal sealed record HostUrl(string Scheme, string Host, int Port)
         problem = SplitAuthority(authority, shown, out var host, out var port)
             ?? ProblemWithRest(authorityEnd < 0 ? "" : rest[authorityEnd..], shown);
         url = problem is null ? new HostUrl(scheme, host, port) : null;
+        if (url is null && scheme is "unix" or "unixs" && rest.Length > 0 && rest.IndexOfAny(['?', '#', '\0']) < 0)
+        {
+            (url, problem) = (new HostUrl(scheme, "localhost", Port: 0) { SocketPath = rest }, null);
+        }
+
         return problem is null;
     }
 

@@ -94,6 +94,8 @@ internal sealed record NetcdSettings
     /// <summary>"3.4", "2.3", or null to go by what the data directory is.</summary>
     public required string? Dialect { get; init; }
 
+    public required bool ServesV2 { get; init; }
+
     public required bool AllowV3Keys { get; init; }
 
     /// <summary>How the v3 API is served; null if it is not.</summary>
@@ -174,6 +176,7 @@ internal sealed record NetcdSettings
             AllowedOrigins = flags.Get(EtcdFlags.Cors).Origins,
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
+            ServesV2 = flags.Get(EtcdFlags.EnableV2),
             AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
             V3 = V3Settings.From(flags),
             Discovery = DiscoverySettings.From(flags),

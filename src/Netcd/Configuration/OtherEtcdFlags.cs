@@ -35,6 +35,10 @@ internal static class OtherEtcdFlags
         [Switch("enable-log-rotation")] = "use logrotate",
         [Switch("socket-reuse-port")] = "a port belongs to one server",
         [Switch("socket-reuse-address")] = "it is always so",
+        [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
+        [Text("auth-token", "simple")] = V3,
+        [Text("auth-token-ttl", "300")] = "a token is valid for one hour",
+        [Text("bcrypt-cost", "10")] = "passwords of the v2 API have the cost 10, as in etcd",
     };
 
     /// <summary>
@@ -47,9 +51,6 @@ internal static class OtherEtcdFlags
         [Text("metrics", "basic")] = "every series is always there",
         [Text("backend-batch-interval", "")] = V3Keys,
         [Text("backend-batch-limit", "0")] = V3Keys,
-        [Text("auth-token", "simple")] = V3,
-        [Text("bcrypt-cost", "10")] = "passwords of the v2 API have the cost 10, as in etcd",
-        [Text("auth-token-ttl", "300")] = V3,
         [Text("experimental-auto-compaction-retention", "0")] = V3Keys,
         [Text("experimental-corrupt-check-time", "0s")] = V3Keys,
         [Text("experimental-backend-bbolt-freelist-type", "array")] = V3Keys,
@@ -61,7 +62,6 @@ internal static class OtherEtcdFlags
         [Text("corrupt-check-time", "0s")] = V3Keys,
         [Text("compaction-batch-limit", "1000")] = V3Keys,
         [Text("feature-gates", "")] = "it switches parts of etcd that netcd does not have",
-        [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API",
         [Text("backend-bbolt-freelist-type", "map")] = V3Keys,
         [Text("raft-read-timeout", "5s")] = Limits,
         [Text("raft-write-timeout", "5s")] = Limits,

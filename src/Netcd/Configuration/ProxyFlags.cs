@@ -35,7 +35,7 @@ internal static class ProxyFlags
     [
         EtcdFlags.Name, EtcdFlags.DataDir, EtcdFlags.ListenClientUrls, EtcdFlags.ListenClientHttpUrls,
         EtcdFlags.ListenMetricsUrls, EtcdFlags.ConsoleUrls, EtcdFlags.EnableConsole, EtcdFlags.Cors, EtcdFlags.HostWhitelist,
-        EtcdFlags.EnableV2, EtcdFlags.InitialCluster,
+        EtcdFlags.InitialCluster,
         DiscoveryFlags.Url, DiscoveryFlags.Proxy, DiscoveryFlags.Domain, DiscoveryFlags.ServiceName,
     ];
 

@@ -68,11 +68,6 @@ internal static class SettingsCheck
             }
         }
 
-        if (cluster.Names.Count > 1 && cluster.AllUrls.FirstOrDefault(IsSocketFile) is { } file)
-        {
-            yield return $"{flag}: members cannot reach each other by the socket file {file} (give http or https URLs)";
-        }
-
         if (!settings.InitialClusterIsNew)
         {
             foreach (var problem in Joining(settings, cluster))
@@ -92,8 +87,6 @@ internal static class SettingsCheck
                 $"(forgot to set {flag} or {peerUrls}?)";
         }
     }
-
-    private static bool IsSocketFile(string url) => HostUrl.TryParse(url, out var parsed, out _) && parsed.IsSocketFile;
 
     /// <summary>Whether this member's name has its own URLs and more: those of a member whose name was not changed.</summary>
     private static bool IsGivenTwice(NetcdSettings settings, InitialCluster cluster)

@@ -9,7 +9,7 @@ internal static class TlsCheck
 {
     public static IEnumerable<string> Problems(NetcdSettings settings, DateTimeOffset now) =>
     [
-        .. CipherSuites(settings),
+        .. VersionsAndSuites(settings.ClientTls),
         .. Problems(settings.ClientTls, settings.UrlsWithClientTls, now),
         .. Problems(settings.PeerTls, settings.ListenPeerUrls, now),
     ];
@@ -21,13 +21,43 @@ internal static class TlsCheck
         .. Notes(settings.PeerTls, settings.ListenPeerUrls, "peer"),
     ];
 
-    private static IEnumerable<string> CipherSuites(NetcdSettings settings)
+    private static IEnumerable<string> VersionsAndSuites(TlsSettings tls)
     {
-        if (settings.ClientTls.CipherSuites.Length > 0 && CipherSuiteNames.ProblemWith(settings.ClientTls.CipherSuites) is { } problem)
+        var (min, max, suites) = (TlsFlags.MinVersion, TlsFlags.MaxVersion, TlsFlags.CipherSuites);
+        if (tls is { AllowsTls12: false, AllowsTls13: false })
         {
-            yield return $"{settings.NameOf(TlsFlags.CipherSuites)}: {problem}";
+            yield return $"min version (TLS1.3) is greater than max version (TLS1.2) (change {tls.NameOf(min)} or {tls.NameOf(max)})";
+        }
+        else if (tls.CipherSuites.Length == 0)
+        {
+            yield break;
+        }
+        else if (CipherSuiteNames.ProblemWith(tls.CipherSuites) is { } problem)
+        {
+            yield return $"{tls.NameOf(suites)}: {problem}";
+        }
+        else if (!tls.AllowsTls12 && !CipherSuiteNames.Parse(tls.CipherSuites).Any(CipherSuiteNames.IsTls13))
+        {
+            yield return "cipher suites cannot be configured when only TLS1.3 is enabled "
+                + $"(name suites of TLS 1.3 in {tls.NameOf(suites)}, remove it, or lower {tls.NameOf(min)})";
+        }
+        else if (!tls.AllowsTls13 && CipherSuiteNames.Parse(tls.CipherSuites).All(CipherSuiteNames.IsTls13))
+        {
+            yield return $"{tls.NameOf(suites)} names only suites of TLS 1.3, which {tls.NameOf(max)} turns off "
+                + "(add one of TLS 1.2, or raise the version)";
         }
     }
+
+    /// <summary>Finds the flags that restrict certificates, where no client is asked for one.</summary>
+    private static IEnumerable<string> UnenforcedRestrictions(TlsSettings tls) =>
+        from given in new[]
+        {
+            (Flag: tls.Flags.AllowedCommonName, Value: tls.AllowedCommonName), (Flag: tls.Flags.AllowedHostname, Value: tls.AllowedHostname),
+            (Flag: tls.Flags.CrlFile, Value: tls.CrlFile),
+        }
+        where given.Value.Length > 0 && !tls.RequiresClientCertificate
+        select $"{tls.NameOf(given.Flag)} keeps nobody from connecting: no {(tls.IsForPeers ? "peer" : "client")} is asked for a "
+            + $"certificate (give {tls.Flags.ClientCertAuth} and {tls.Flags.TrustedCaFile}, or remove it)";
 
     private static IEnumerable<string> Problems(TlsSettings tls, IReadOnlyList<HostUrl> urls, DateTimeOffset now)
     {
@@ -58,8 +88,13 @@ internal static class TlsCheck
         if (tls.AllowedCommonName.Length > 0 && tls.AllowedHostname.Length > 0)
         {
             yield return $"AllowedCN and AllowedHostname are mutually exclusive (cn=\"{tls.AllowedCommonName}\", "
-                + $"hostname=\"{tls.AllowedHostname}\") (give one of {tls.NameOf(TlsFlags.PeerAllowedCommonName)} and "
+                + $"hostname=\"{tls.AllowedHostname}\") (give one of {tls.NameOf(tls.Flags.AllowedCommonName)} and "
                 + $"{tls.NameOf(tls.Flags.AllowedHostname)})";
+        }
+
+        foreach (var unenforced in urls.Any(url => url.IsSecure) ? UnenforcedRestrictions(tls) : [])
+        {
+            yield return unenforced;
         }
 
         if (tls.HasFiles && (!tls.HasCertificate || (tls.CertFile.Length > 0 && tls.KeyFile.Length > 0))
@@ -90,13 +125,16 @@ internal static class TlsCheck
             yield return new(LogLevel.Warning, $"ignoring {whose} auto TLS since certs given");
         }
 
-        if (tls is { RequiresClientCertificate: false } && (tls.AllowedCommonName.Length > 0 || tls.AllowedHostname.Length > 0))
+        foreach (var unenforced in UnenforcedRestrictions(tls))
         {
-            var flag = tls.NameOf(
-                tls.AllowedCommonName.Length > 0 ? TlsFlags.PeerAllowedCommonName : tls.Flags.AllowedHostname);
+            yield return new(LogLevel.Warning, unenforced); // Without an https URL; with one it stops the start.
+        }
+
+        if (tls is { IsAuto: true, TrustedCaFile.Length: > 0 })
+        {
             yield return new(
-                LogLevel.Warning, $"{flag} keeps nobody from connecting: no {whose} is asked for a certificate "
-                    + $"(give {tls.Flags.ClientCertAuth} and {tls.Flags.TrustedCaFile})");
+                LogLevel.Warning, $"{tls.NameOf(tls.Flags.TrustedCaFile)} keeps nobody from connecting: with {tls.NameOf(tls.Flags.AutoTls)} "
+                    + $"no {whose} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})");
         }
 
         if (tls.CaFile.Length > 0)

@@ -1,4 +1,6 @@
+using System.Security.Authentication;
 using Netcd.Flags;
+using Netcd.Tls;
 
 namespace Netcd.Configuration;
 
@@ -28,6 +30,10 @@ internal sealed record TlsSettings
     public required bool ChecksAddress { get; init; }
 
     public required string CipherSuites { get; init; }
+
+    public required bool AllowsTls12 { get; init; }
+
+    public required bool AllowsTls13 { get; init; }
 
     /// <summary>Whether --auto-tls is set; a certificate that is given wins.</summary>
     public required bool WantsAuto { get; init; }
@@ -66,14 +72,30 @@ internal sealed record TlsSettings
             CrlFile = flags.Get(side.CrlFile),
             ClientCertAuth = flags.Get(side.ClientCertAuth),
             AllowedHostname = flags.Get(side.AllowedHostname),
-            AllowedCommonName = isForPeers ? flags.Get(TlsFlags.PeerAllowedCommonName) : "",
+            AllowedCommonName = flags.Get(side.AllowedCommonName),
             ChecksAddress = isForPeers && !flags.Get(TlsFlags.PeerSkipsAddressCheck),
             CipherSuites = flags.Get(TlsFlags.CipherSuites),
+            AllowsTls12 = flags.Get(TlsFlags.MinVersion) != "TLS1.3",
+            AllowsTls13 = flags.Get(TlsFlags.MaxVersion) != "TLS1.2",
             WantsAuto = flags.Get(side.AutoTls),
             AutoDirectory = Path.Combine(dataDir, "fixtures", isForPeers ? "peer" : "client"),
             NameOf = flags.NameOf,
         };
     }
+
+    /// <summary>Returns the rules for handshakes. The settings must have passed <see cref="TlsCheck"/>.</summary>
+    public TlsPolicy ToPolicy() => new()
+    {
+#pragma warning disable CA5398 // The user chooses the versions.
+        Protocols = !AllowsTls12 ? SslProtocols.Tls13 : !AllowsTls13 ? SslProtocols.Tls12 : SslProtocols.Tls12 | SslProtocols.Tls13,
+#pragma warning restore CA5398
+        CipherSuites = CipherSuiteNames.PolicyOf(CipherSuites),
+        RequiresClientCertificate = RequiresClientCertificate,
+        SkipsVerification = IsAuto, // No CA vouches for self-signed certificates; etcd skips the check, too.
+        VerifiesClientAddress = ChecksAddress,
+        AllowedCommonNames = SplitNames(AllowedCommonName),
+        AllowedHostnames = SplitNames(AllowedHostname),
+    };
 
     /// <summary>As etcd logs them.</summary>
     public override string ToString() =>
@@ -81,4 +103,7 @@ internal sealed record TlsSettings
         + $"key = {(IsAuto ? Path.Combine(AutoDirectory, "key.pem") : KeyFile)}, "
         + $"trusted-ca = {string.Join(", ", AuthorityFiles)}, "
         + $"client-cert-auth = {(RequiresClientCertificate ? "true" : "false")}, crl-file = {CrlFile}";
+
+    /// <summary>Keeps empty entries, which match nothing: a list of commas must not allow everyone.</summary>
+    private static string[] SplitNames(string list) => list.Length == 0 ? [] : list.Split(',', StringSplitOptions.TrimEntries);
 }

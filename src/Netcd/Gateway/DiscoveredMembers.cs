@@ -55,7 +55,7 @@ internal sealed class DiscoveredMembers(
         }
 
         var verdict = new CertificateVerdict(
-            new CertificateRules(), new TlsMaterial(Own: null, authorities, Revoked: null), TimeProvider.System, [domain]);
+            new TlsPolicy(), new TlsMaterial(Own: null, authorities, Revoked: null), TimeProvider.System, [domain]);
         using var deadline = new CancellationTokenSource(AnswerTime);
         using var connection = new TcpClient();
         try
@@ -66,7 +66,7 @@ internal sealed class DiscoveredMembers(
                 new SslClientAuthenticationOptions
                 {
                     TargetHost = domain,
-                    EnabledSslProtocols = TlsVersions.Taken,
+                    EnabledSslProtocols = new TlsPolicy().Protocols,
                     CertificateChainPolicy = verdict.Policy,
                     RemoteCertificateValidationCallback = verdict.Judge,
                 },

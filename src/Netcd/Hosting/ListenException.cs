@@ -22,6 +22,8 @@ internal sealed class ListenException : IOException
                 "permission denied", $"start netcd in a directory that it may write to, or change {flag}"),
             SocketError.AccessDenied => (
                 "permission denied", $"choose a port above 1023 in {flag} or grant CAP_NET_BIND_SERVICE"),
+            SocketError.AddressNotAvailable when endPoint is not IPEndPoint => (
+                "no such file or directory", $"create the socket's directory, or change {flag}"),
             SocketError.AddressNotAvailable => (
                 "cannot assign requested address", $"give an address of this machine in {flag}"),
             SocketError.AddressFamilyNotSupported => (

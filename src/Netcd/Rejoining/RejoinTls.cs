@@ -28,14 +28,15 @@ internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider t
         var (client, peer) = (clients.Current, peers.Current);
         var own = new[] { client.Own, peer.Own }.FirstOrDefault(MayBeClient);
         var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
-        var rules = new CertificateRules { TakesAnybody = TakesAnybody(clients.Settings, peers.Settings) };
+        var rules = new TlsPolicy { SkipsVerification = TakesAnybody(clients.Settings, peers.Settings) };
         var verdict = new CertificateVerdict(rules, material, time, [host]);
         return new PeerHandshake(
             new SslClientAuthenticationOptions
             {
                 TargetHost = host,
                 ClientCertificateContext = own,
-                EnabledSslProtocols = TlsVersions.Taken,
+                EnabledSslProtocols = clients.Policy.Protocols,
+                CipherSuitesPolicy = clients.Policy.CipherSuites,
                 CertificateChainPolicy = verdict.Policy,
                 RemoteCertificateValidationCallback = verdict.Judge,
                 AllowRenegotiation = false,

@@ -10,7 +10,7 @@ namespace Netcd.Tls;
 /// <param name="material">The authorities and the revoked ones.</param>
 /// <param name="time">Tells whether a certificate is valid now.</param>
 /// <param name="hosts">The names of which a server has to have one; null for a client.</param>
-internal sealed class CertificateVerdict(CertificateRules rules, TlsMaterial material, TimeProvider time, string[]? hosts)
+internal sealed class CertificateVerdict(TlsPolicy rules, TlsMaterial material, TimeProvider time, string[]? hosts)
 {
     public const string ServerUse = "1.3.6.1.5.5.7.3.1";
     public const string ClientUse = "1.3.6.1.5.5.7.3.2";
@@ -62,7 +62,7 @@ internal sealed class CertificateVerdict(CertificateRules rules, TlsMaterial mat
 
     private string? ProblemOf(X509Certificate2 certificate, X509Chain? chain)
     {
-        if (rules.TakesAnybody)
+        if (rules.SkipsVerification)
         {
             return null;
         }
@@ -157,13 +157,14 @@ internal sealed class CertificateVerdict(CertificateRules rules, TlsMaterial mat
             return $"x509: certificate is not valid for {string.Join(" or ", hosts)}";
         }
 
-        if (rules.AllowedCommonName.Length > 0 && TlsPeer.CommonNameOf(certificate) != rules.AllowedCommonName)
+        var commonName = TlsPeer.CommonNameOf(certificate);
+        if (rules.AllowedCommonNames.Count > 0 && (commonName is not { Length: > 0 } || !rules.AllowedCommonNames.Contains(commonName)))
         {
-            return $"CommonName authentication failed: it is {TlsPeer.CommonNameOf(certificate) ?? "none"}, not {rules.AllowedCommonName}";
+            return $"CommonName authentication failed: it is {commonName ?? "none"}, not {string.Join(" or ", rules.AllowedCommonNames)}";
         }
 
-        return rules.AllowedHostname.Length > 0 && !IsFor(certificate, rules.AllowedHostname)
-            ? $"client certificate authentication failed: it is not made out to {rules.AllowedHostname}"
+        return rules.AllowedHostnames.Count > 0 && !rules.AllowedHostnames.Any(host => IsFor(certificate, host))
+            ? $"client certificate authentication failed: it is not made out to {string.Join(" or ", rules.AllowedHostnames)}"
             : null;
     }
 
@@ -182,5 +183,5 @@ internal sealed class CertificateVerdict(CertificateRules rules, TlsMaterial mat
 
     /// <summary>As Go since 1.15: a common name is no host name.</summary>
     private static bool IsFor(X509Certificate2 certificate, string host) =>
-        certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false);
+        Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false);
 }

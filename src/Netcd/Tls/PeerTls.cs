@@ -9,20 +9,18 @@ namespace Netcd.Tls;
 /// <param name="names">What those of members have to be made out to; null for the host that is dialed.</param>
 internal sealed class PeerTls(TlsFiles files, TimeProvider time, MemberNames? names = null) : IPeerTls
 {
-    private readonly CipherSuitesPolicy? _suites = CipherSuiteNames.PolicyOf(files.Settings.CipherSuites);
-
     public PeerHandshake Begin(string host)
     {
         var material = files.Current;
         var expected = names?.At(host) ?? [host];
-        var verdict = new CertificateVerdict(CertificateRules.Of(files.Settings), material, time, expected);
+        var verdict = new CertificateVerdict(files.Policy, material, time, expected);
         return new PeerHandshake(
             new SslClientAuthenticationOptions
             {
                 TargetHost = expected[0],
                 ClientCertificateContext = material.Own,
-                EnabledSslProtocols = TlsVersions.Taken,
-                CipherSuitesPolicy = _suites,
+                EnabledSslProtocols = files.Policy.Protocols,
+                CipherSuitesPolicy = files.Policy.CipherSuites,
                 CertificateChainPolicy = verdict.Policy,
                 RemoteCertificateValidationCallback = verdict.Judge,
                 AllowRenegotiation = false,

@@ -26,6 +26,7 @@ internal sealed class TlsFiles
     public TlsFiles(TlsSettings settings, TimeProvider time, ILogger logger)
     {
         (_settings, _time, _logger) = (settings, time, logger);
+        Policy = settings.ToPolicy();
         _files = [.. FilesOf(settings)];
         _stamps = StampsOfNow();
         if (settings.HasFiles) // Else a start would wait for libraries that it does not need.
@@ -35,6 +36,8 @@ internal sealed class TlsFiles
     }
 
     public TlsSettings Settings => _settings;
+
+    public TlsPolicy Policy { get; }
 
     /// <summary>What the files hold now, or held when they were last good.</summary>
     public TlsMaterial Current

@@ -11,25 +11,20 @@ namespace Netcd.Tls;
 /// <param name="speaksHttp2">Whether clients that want nothing but HTTP/2, as those of gRPC, are served.</param>
 internal sealed class TlsServer(TlsFiles files, TimeProvider time, bool speaksHttp2) : ITlsServer
 {
-    /// <summary>
-    /// In this order, unlike etcd: clients that offer both, such as curl, mostly want the v2 API, which over HTTP/2 is slower and refuses
-    /// <c>%00</c> in a key.
-    /// </summary>
-    private static readonly List<SslApplicationProtocol> Both = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2];
-
-    private readonly CipherSuitesPolicy? _suites = CipherSuiteNames.PolicyOf(files.Settings.CipherSuites);
+    /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC.</summary>
+    private static readonly List<SslApplicationProtocol> Both = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
 
     public ServerHandshake Begin()
     {
         var material = files.Current;
-        var verdict = new CertificateVerdict(CertificateRules.Of(files.Settings), material, time, hosts: null);
-        var asksClient = files.Settings.RequiresClientCertificate;
+        var verdict = new CertificateVerdict(files.Policy, material, time, hosts: null);
+        var asksClient = files.Policy.RequiresClientCertificate;
         return new ServerHandshake(
             new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = material.Own,
-                EnabledSslProtocols = TlsVersions.Taken,
-                CipherSuitesPolicy = _suites,
+                EnabledSslProtocols = files.Policy.Protocols,
+                CipherSuitesPolicy = files.Policy.CipherSuites,
                 ClientCertificateRequired = asksClient,
                 CertificateChainPolicy = asksClient ? verdict.Policy : null,
                 RemoteCertificateValidationCallback = asksClient ? verdict.Judge : null,
@@ -42,7 +37,7 @@ internal sealed class TlsServer(TlsFiles files, TimeProvider time, bool speaksHt
 
     public async ValueTask<string?> CheckAsync(
         X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken) =>
-        files.Settings.ChecksAddress && client is not null && from is IPEndPoint place
+        files.Policy.VerifiesClientAddress && client is not null && from is IPEndPoint place
             ? await AddressCheck.ProblemOfAsync(client, place.Address, cancellationToken)
             : null;
 }

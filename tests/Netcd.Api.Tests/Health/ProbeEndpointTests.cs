@@ -54,6 +54,19 @@ public sealed class ProbeEndpointTests
         Assert.Equal(200, (await server.GetAsync("/livez")).Status);
     }
 
+    [Theory]
+    [InlineData("/health", 503)]
+    [InlineData("/health?serializable=false", 503)]
+    [InlineData("/health?serializable=true", 200)]
+    public async Task A_serializable_health_check_needs_no_leader(string target, int status)
+    {
+        await using var server = await ApiServer.StartLearnerAsync();
+
+        Assert.Equal(status, (await server.GetAsync(target)).Status);
+        await server.Member.StopAsync();
+        Assert.Equal(503, (await server.GetAsync(target)).Status);
+    }
+
     [Fact]
     public async Task Each_check_is_counted()
     {

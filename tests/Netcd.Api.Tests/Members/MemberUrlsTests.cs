@@ -47,7 +47,7 @@ public sealed class MemberUrlsTests
         { Urls("http://a"), HostPort + "http://a" },
         { Urls("http://a:1:2"), HostPort + "http://a:1:2" },
         { Urls("unix://a"), HostPort + "unix://a" },
-        { Urls("unix:///a"), HostPort + "unix:///a" },
+        { Urls("unix:///"), HostPort + "unix:///" },
         { Urls("http://a:1/"), "URL must not contain a path: http://a:1/" },
         { Urls("%zz"), "parse \"%zz\": invalid URL escape \"%zz\"" },
         { Urls("http://a b:1"), "parse \"http://a b:1\": invalid character \" \" in host name" },
@@ -70,6 +70,7 @@ public sealed class MemberUrlsTests
     [InlineData("{\"x\":{\"y\":[1.5e3]},\"peerURLs\":[\"http:\\u002f/a:1\"]}", "http://a:1")]
     [InlineData("{\"peerURLs\":[\"http://a:1\"],\"peerURLs\":[\"unix://b:2\"]}", "unix://b:2")] // The last one counts.
     [InlineData("{\"peerURLs\":[\"http://u@a:1?x#y\"]}", "http://u@a:1?x#y")]
+    [InlineData("{\"peerURLs\":[\"UNIX:///run/P\u00e9er.sock\"]}", "unix:///run/P\u00e9er.sock")]
     [InlineData("{\"peerURLs\":[\"HTTP://Ab:1\"]}", "http://Ab:1")]
     [InlineData("{\"peerURLs\":[\"http://a:1#\",\"http://a:1?\"]}", "http://a:1,http://a:1?")]
     [InlineData("{\"peerURLs\":[\"http://\u00e9:1?\u00e9\"]}", "http://%C3%A9:1?\u00e9")]

@@ -48,6 +48,7 @@ public sealed class Http2ClientTests : IAsyncLifetime, IDisposable
             ("HEAD", "/v2/keys/long", ""),
             ("GET", "/v2/keys/nothing", ""),
             ("GET", $"/v2/keys/long?x={new string('x', 60_000)}", ""),
+            ("GET", "/v2/keys/a%00b%25", ""),
             ("GET", "/v2/members", ""),
             ("GET", "/health", ""),
             ("GET", "/nothing", ""),
@@ -59,6 +60,20 @@ public sealed class Http2ClientTests : IAsyncLifetime, IDisposable
         }
 
         Assert.Contains("\netcd_server_has_leader 1\n", await AskAsync(HttpVersion.Version20, "GET", "/metrics", ""), StringComparison.Ordinal);
+    }
+
+    /// <summary>Proxies such as Traefik and HAProxy offer both protocols for gRPC.</summary>
+    [Fact]
+    public async Task A_client_that_offers_both_protocols_gets_HTTP_2()
+    {
+        using var http = NewClient(HttpVersion.Version20);
+        http.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionOrLower;
+        using var put = new ByteArrayContent([0, 0, 0, 0, 3, 10, 1, (byte)'k']) { Headers = { ContentType = new("application/grpc") } };
+
+        using var response = await http.PostAsync(new Uri($"{Url}/etcdserverpb.KV/Put"), put);
+
+        Assert.Equal(HttpVersion.Version20, response.Version);
+        Assert.Equal(["0"], response.TrailingHeaders.GetValues("grpc-status"));
     }
 
     [Fact]

@@ -15,6 +15,8 @@ public sealed class HostUrlTests
     [InlineData("http://a:0", "http://a:0")]
     [InlineData("unix://localhost:1", "unix://localhost:1")]
     [InlineData("unixs://localhost:1", "unixs://localhost:1")]
+    [InlineData("unix:///run/etcd.sock", "unix:///run/etcd.sock")]
+    [InlineData("UNIXS://run/Etcd.sock", "unixs://run/Etcd.sock")]
     public void A_URL_is_a_scheme_a_host_and_a_port(string text, string expected)
     {
         Assert.True(HostUrl.TryParse(text, out var url, out _));
@@ -26,7 +28,7 @@ public sealed class HostUrlTests
     [InlineData("foo", "URL scheme must be http, https, unix, or unixs: foo")]
     [InlineData("127.0.0.1:2379", "URL scheme must be http, https, unix, or unixs: 127.0.0.1:2379")]
     [InlineData("ftp://a:1", "URL scheme must be http, https, unix, or unixs: ftp://a:1")]
-    [InlineData("unix:///run/etcd.sock", "URL address does not have the form \"host:port\": unix:///run/etcd.sock")]
+    [InlineData("unix://", "URL address does not have the form \"host:port\": unix://")]
     [InlineData("http://127.0.0.1", "URL address does not have the form \"host:port\": http://127.0.0.1")]
     [InlineData("http://127.0.0.1:", "URL address does not have the form \"host:port\": http://127.0.0.1:")]
     [InlineData("http://[::1]", "URL address does not have the form \"host:port\": http://[::1]")]

@@ -49,10 +49,6 @@ public sealed class NewClusterTests
             "--initial-advertise-peer-urls too)"
         },
         {
-            "--initial-cluster default=http://localhost:2380,b=unix://b:1",
-            "--initial-cluster: members cannot reach each other by the socket file unix://b:1 (give http or https URLs)"
-        },
-        {
             "--advertise-client-urls http://localhost:2380",
             "--initial-cluster: http://localhost:2380 is where this member answers clients " +
             "(give peer URLs, for this member those of --listen-peer-urls)"
@@ -77,6 +73,7 @@ public sealed class NewClusterTests
     [InlineData("")]
     [InlineData("--name n1")]
     [InlineData("--initial-advertise-peer-urls unix://localhost:2380")]
+    [InlineData("--initial-cluster default=http://localhost:2380,b=unix://b:1,c=unix:///run/c.sock")]
     [InlineData("--name n1 --initial-cluster n1=http://a:1 --initial-advertise-peer-urls http://a:1")]
     [InlineData("--name n1 --initial-advertise-peer-urls http://a:1")] // Without --initial-cluster it is alone.
     [InlineData("--initial-cluster default=http://localhost:2380,b=http://b:1,c=http://c:1")]

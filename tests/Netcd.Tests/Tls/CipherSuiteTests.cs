@@ -47,13 +47,26 @@ public sealed class CipherSuiteTests : IDisposable
     }
 
     [Fact]
-    public async Task The_suites_of_TLS_1_3_are_always_there()
+    public async Task The_suites_of_TLS_1_3_are_there_unless_some_are_named()
     {
         await using var host = await StartAsync();
 
         Assert.Equal(
             TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256,
             await SuiteAsync(host, SslProtocols.Tls13, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256));
+    }
+
+    [Fact]
+    public async Task Named_suites_of_TLS_1_3_are_the_only_ones()
+    {
+        const TlsCipherSuite Aes = TlsCipherSuite.TLS_AES_256_GCM_SHA384;
+        const TlsCipherSuite ChaCha = TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256;
+        await using var host = await TlsHost.StartAsync(TlsSettingsOf.Flags(
+            "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--cipher-suites", $"{Aes},{Named}").ClientTls);
+
+        Assert.Equal(Aes, await SuiteAsync(host, SslProtocols.Tls13, ChaCha, Aes));
+        Assert.Equal(Named, await SuiteAsync(host, SslProtocols.Tls12, Named));
+        await Assert.ThrowsAsync<AuthenticationException>(() => SuiteAsync(host, SslProtocols.Tls13, ChaCha));
     }
 
     [Theory]

@@ -32,6 +32,20 @@ public sealed class TlsFlagTests
     [InlineData(
         "--auto-tls --trusted-ca-file /nowhere/ca.pem",
         "--trusted-ca-file: open /nowhere/ca.pem: no such file or directory (correct the path)")]
+    [InlineData(
+        "--peer-auto-tls --peer-cert-allowed-cn c --listen-peer-urls https://a:1",
+        "--peer-cert-allowed-cn keeps nobody from connecting: no peer is asked for a certificate " +
+        "(give --peer-client-cert-auth and --peer-trusted-ca-file, or remove it)")]
+    [InlineData(
+        "--tls-min-version TLS1.3 --tls-max-version TLS1.2",
+        "min version (TLS1.3) is greater than max version (TLS1.2) (change --tls-min-version or --tls-max-version)")]
+    [InlineData(
+        "--tls-min-version TLS1.3 --cipher-suites TLS_RSA_WITH_AES_128_GCM_SHA256",
+        "cipher suites cannot be configured when only TLS1.3 is enabled " +
+        "(name suites of TLS 1.3 in --cipher-suites, remove it, or lower --tls-min-version)")]
+    [InlineData(
+        "--tls-max-version TLS1.2 --cipher-suites TLS_AES_128_GCM_SHA256",
+        "--cipher-suites names only suites of TLS 1.3, which --tls-max-version turns off (add one of TLS 1.2, or raise the version)")]
     public void A_mistake_has_its_line(string arguments, string line) => Assert.Equal(
         [line], TlsCheck.Problems(TlsSettingsOf.Flags(arguments.Split(' ')), DateTimeOffset.UtcNow));
 
@@ -55,9 +69,13 @@ public sealed class TlsFlagTests
         "--client-cert-auth without --trusted-ca-file: certificates are taken from the certificate authorities " +
         "that this machine trusts")]
     [InlineData(
-        "--peer-cert-file a --peer-key-file b --peer-cert-allowed-cn c --listen-peer-urls https://a:1",
+        "--peer-cert-allowed-cn c",
         "--peer-cert-allowed-cn keeps nobody from connecting: no peer is asked for a certificate " +
-        "(give --peer-client-cert-auth and --peer-trusted-ca-file)")]
+        "(give --peer-client-cert-auth and --peer-trusted-ca-file, or remove it)")]
+    [InlineData(
+        "--auto-tls --trusted-ca-file c --listen-client-urls https://a:1",
+        "--trusted-ca-file keeps nobody from connecting: with --auto-tls no client is asked for a certificate " +
+        "(give --cert-file and --key-file)")]
     public void What_has_no_effect_is_a_warning(string arguments, string line) => Assert.Equal(
         line, Assert.Single(TlsCheck.Notes(TlsSettingsOf.Flags(arguments.Split(' ')))).Text);
 

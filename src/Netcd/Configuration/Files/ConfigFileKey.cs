@@ -15,7 +15,6 @@ internal sealed record ConfigFileKey(string Section, string Name, Flag Flag)
     [
         .. Of("client-transport-security", TlsFlags.Client),
         .. Of("peer-transport-security", TlsFlags.Peer),
-        new("peer-transport-security", "allowed-cn", TlsFlags.PeerAllowedCommonName),
         new("peer-transport-security", "skip-client-san-verification", TlsFlags.PeerSkipsAddressCheck),
     ];
 
@@ -42,6 +41,7 @@ internal sealed record ConfigFileKey(string Section, string Name, Flag Flag)
         new(section, "trusted-ca-file", flags.TrustedCaFile),
         new(section, "auto-tls", flags.AutoTls),
         new(section, "allowed-hostname", flags.AllowedHostname),
+        new(section, "allowed-cn", flags.AllowedCommonName),
         new(section, "crl-file", flags.CrlFile),
         new(section, "ca-file", flags.CaFile),
     ];

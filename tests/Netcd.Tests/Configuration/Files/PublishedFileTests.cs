@@ -40,15 +40,12 @@ public sealed partial class PublishedFileTests : IDisposable
         ["rke2-with-options-of-3.5"] =
         [
             "FILE:26: unknown key socket-options - ignoring",
+            "listen-client-http-urls (FILE:12) adds URLs, but does not take HTTP away from listen-client-urls (FILE:13) as in etcd "
+            + "(close those APIs with --enable-v2=false and --enable-grpc-gateway=false)",
         ],
         ["sample-of-etcd-3.4"] =
         [
             "flag \"enable-pprof (FILE:25)\" has no effect in netcd - ignoring (use perf).",
-        ],
-        ["sample-of-etcd-3.6"] =
-        [
-            "FILE:33: unknown key tls-min-version - ignoring",
-            "FILE:34: unknown key tls-max-version - ignoring",
         ],
         ["script-with-own-keys"] =
         [

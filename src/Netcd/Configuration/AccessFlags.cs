@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Configuration.Files;
+using Netcd.Flags;
+
+namespace Netcd.Configuration;
+
+/// <summary>The flags that restrict access. None is dropped silently: it acts, stops the start, or gets a warning.</summary>
+internal static class AccessFlags
+{
+    private static readonly Flag[] All =
+    [
+        .. Of(TlsFlags.Client), .. Of(TlsFlags.Peer), TlsFlags.CipherSuites, TlsFlags.MinVersion, TlsFlags.MaxVersion, EtcdFlags.Cors,
+        EtcdFlags.HostWhitelist, EtcdFlags.EnableV2, V3Flags.Enable, V3Flags.Gateway,
+    ];
+
+    /// <summary>Finds restrictions that a configuration file would drop, since it replaces all flags and variables.</summary>
+    public static IEnumerable<string> DroppedBy(FlagValues file, string path, FlagValues others) =>
+        from flag in All
+        where IsChanged(flag, others) && !IsChanged(flag, file) && !IsCoveredBy(file, flag)
+        select $"{others.NameOf(flag)} restricts access, but would be ignored, since the settings come from {StrayText.Shown(path)} "
+            + $"(write {ConfigFileKey.TextFor(flag)} there, or remove it)";
+
+    /// <summary>Warns where netcd serves more than etcd would.</summary>
+    public static IEnumerable<StartupNote> Notes(FlagValues flags, NetcdSettings settings)
+    {
+        if (settings is { ListenClientHttpUrls.Count: > 0, RunsAsProxy: false })
+        {
+            yield return new(
+                LogLevel.Warning, $"{flags.NameOf(EtcdFlags.ListenClientHttpUrls)} adds URLs, but does not take HTTP away from "
+                    + $"{flags.NameOf(EtcdFlags.ListenClientUrls)} as in etcd (close those APIs with {EtcdFlags.EnableV2}=false and "
+                    + $"{V3Flags.Gateway}=false)");
+        }
+    }
+
+    private static Flag[] Of(TlsFlags side) =>
+        [side.ClientCertAuth, side.TrustedCaFile, side.CaFile, side.CrlFile, side.AllowedHostname, side.AllowedCommonName];
+
+    /// <summary>A CA in the file already makes client certificates mandatory.</summary>
+    private static bool IsCoveredBy(FlagValues file, Flag flag) => new[] { TlsFlags.Client, TlsFlags.Peer }.Any(
+        side => flag == side.ClientCertAuth && (IsChanged(side.TrustedCaFile, file) || IsChanged(side.CaFile, file)));
+
+    private static bool IsChanged(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
+        ? flags.Get(isOn) != isOn.Read(isOn.DefaultText)
+        : OtherEtcdFlags.AsksForSomething(flag, flags);
+}

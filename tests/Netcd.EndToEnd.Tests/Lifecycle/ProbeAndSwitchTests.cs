@@ -1,0 +1,60 @@
+using Netcd.TestKit.Processes;
+
+namespace Netcd.EndToEnd.Tests.Lifecycle;
+
+public sealed class ProbeAndSwitchTests : IDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("NOSPACE", "[+]data_corruption ok\n")]
+    [InlineData("CORRUPT", "[-]data_corruption failed: alarm activated: CORRUPT\n")]
+    public async Task Only_corruption_makes_a_member_unready(string alarm, string line)
+    {
+        using var server = await ServerProcess.StartAsync(Programs.Netcd, new ServerOptions { DataDir = _folder.Child("data") });
+
+        Assert.Equal(200, await PostAsync(server, "/v3/maintenance/alarm", $$"""{"action":"ACTIVATE","memberID":1,"alarm":"{{alarm}}"}"""));
+
+        var ready = await server.GetAsync("/readyz?verbose");
+        Assert.Equal(alarm == "CORRUPT" ? 503 : 200, ready.Status);
+        Assert.StartsWith(line, ready.Body, StringComparison.Ordinal);
+        Assert.Equal(200, (await server.GetAsync("/livez")).Status);
+        Assert.Equal(503, (await server.GetAsync("/health?serializable=true")).Status);
+        Assert.Equal(200, (await server.GetAsync($"/health?serializable=true&exclude={alarm}")).Status);
+    }
+
+    [Fact]
+    public async Task Turning_the_v2_API_off_closes_it_and_keeps_its_keys()
+    {
+        var options = new ServerOptions { DataDir = _folder.Child("data") };
+        using (var before = await ServerProcess.StartAsync(Programs.Netcd, options))
+        {
+            Assert.Equal(201, await PostAsync(before, "/v2/keys/queue?value=1", ""));
+            await before.StopAsync();
+        }
+
+        using (var off = await ServerProcess.StartAsync(Programs.Netcd, options with { Extra = ["--enable-v2=false"] }))
+        {
+            foreach (var path in new[] { "/v2/keys/queue", "/v2/members", "/v2/auth/users", "/v2/stats/self", "/v2/machines" })
+            {
+                Assert.Equal(404, (await off.GetAsync(path)).Status);
+            }
+
+            Assert.Equal(200, await PostAsync(off, "/v3/kv/put", """{"key":"YQ=="}"""));
+            await off.StopAsync();
+        }
+
+        using var after = await ServerProcess.StartAsync(Programs.Netcd, options);
+        Assert.Equal(200, (await after.GetAsync("/v2/keys/queue")).Status);
+    }
+
+    private static async Task<int> PostAsync(ServerProcess server, string target, string body)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var content = new StringContent(body);
+        using var response = await http.PostAsync(new Uri(server.Options.ClientUrl + target), content);
+        return (int)response.StatusCode;
+    }
+}

@@ -1,17 +1,11 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Api;
 using Netcd.Api.Metrics;
-using Netcd.Embedded.Ports;
 using Netcd.Embedded.Tls;
-using Netcd.Http;
-using Netcd.Http.Accepting;
-using Netcd.Server;
+using Netcd.Host;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
 using Netcd.Server.Startup;
-using Netcd.Transport;
-using Netcd.Transport.Inbound;
-using Netcd.Transport.Inquiry;
 
 namespace Netcd.Embedded;
 
@@ -21,28 +15,28 @@ public sealed class EmbeddedMember : IAsyncDisposable
 {
     private static readonly TimeSpan HealthTimeMax = TimeSpan.FromSeconds(1);
 
-    private readonly Member _member;
-    private readonly HttpListeners _peers;
-    private readonly IDisposable[] _owned;
+    private readonly MemberHost _host;
+    private readonly ListenPorts _ports;
+    private readonly MeterReader _meters;
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _stopAsked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _stop = new();
     private readonly Lazy<Task> _stopped;
-    private readonly Lazy<Task> _freed;
+    private readonly Lazy<Task> _disposed;
     private readonly Task _serving;
 
-    private EmbeddedMember(
-        Member member, IReadOnlyList<Uri> endpoints, HttpListeners peers, Func<Task<HttpListeners>> serveClients, IDisposable[] owned)
+    private EmbeddedMember(MemberHost host, ListenPorts ports, MeterReader meters, IReadOnlyList<Uri> endpoints, ILoggerFactory loggers)
     {
-        (_member, Endpoints, _peers, _owned) = (member, endpoints, peers, owned);
+        (_host, _ports, _meters, Endpoints) = (host, ports, meters, endpoints);
 
         // On the pool: a caller that blocks while it waits would block these tasks, too, if they went on in its context.
         _stopped = new Lazy<Task>(() => Task.Run(StopOnceAsync));
-        _freed = new Lazy<Task>(() => Task.Run(FreeOnceAsync));
-        _serving = ServeClientsAsync(serveClients);
+        _disposed = new Lazy<Task>(() => Task.Run(DisposeOnceAsync));
+        var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
+        _serving = ServeAsync(new PortServer(ports, PortLimits.Default, refusals, loggers));
     }
 
     /// <summary>Its ID in the cluster, as hexadecimal digits.</summary>
-    public string Id => _member.Id.ToString();
+    public string Id => _host.Member.Id.ToString();
 
     /// <summary>Where clients in this process reach it.</summary>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -57,10 +51,10 @@ public sealed class EmbeddedMember : IAsyncDisposable
     /// Ends when the member has ended: it was stopped, or removed from the cluster. Faulted if it had to, because its disk
     /// failed, for example.
     /// </summary>
-    public Task Completion => _member.Completion;
+    public Task Completion => _host.Member.Completion;
 
     /// <summary>Whether it leads the cluster, as far as it knows.</summary>
-    public bool IsLeader => _member.Progress.Leader == _member.Id;
+    public bool IsLeader => _host.Member.Progress.Leader == _host.Member.Id;
 
     /// <summary>Starts a member. When the task ends it takes part in its cluster; see <see cref="Ready"/>.</summary>
     /// <param name="options">How it runs.</param>
@@ -71,12 +65,13 @@ public sealed class EmbeddedMember : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The options do not fit the data directory or the running cluster.</exception>
     public static Task<EmbeddedMember> StartAsync(
         EmbeddedMemberOptions options, ILoggerFactory? loggers = null, CancellationToken cancellationToken = default) =>
-        Task.Run(() => StartAsync(options, new Surroundings(), loggers ?? NullLoggerFactory.Instance, cancellationToken), cancellationToken);
+        Task.Run(
+            () => StartAsync(options, new HostDependencies(), loggers ?? NullLoggerFactory.Instance, cancellationToken), cancellationToken);
 
     /// <summary>Whether the cluster has a leader, and this member takes writes and gets work done.</summary>
     /// <param name="cancellationToken">Ends the question, which takes a second at most.</param>
     public Task<bool> IsHealthyAsync(CancellationToken cancellationToken = default) =>
-        _member.IsHealthyAsync(HealthTimeMax, cancellationToken);
+        _host.Member.IsHealthyAsync(HealthTimeMax, cancellationToken);
 
     /// <summary>
     /// Stops it: clients are served no more, what was written is on disk, and a leader hands over to another member first.
@@ -84,10 +79,10 @@ public sealed class EmbeddedMember : IAsyncDisposable
     public Task StopAsync() => _stopped.Value;
 
     /// <summary>Stops it, if that was not done, and frees everything.</summary>
-    public ValueTask DisposeAsync() => new(_freed.Value);
+    public ValueTask DisposeAsync() => new(_disposed.Value);
 
     internal static async Task<EmbeddedMember> StartAsync(
-        EmbeddedMemberOptions options, Surroundings around, ILoggerFactory loggers, CancellationToken cancellationToken)
+        EmbeddedMemberOptions options, HostDependencies dependencies, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         if (options.Problems() is { Count: > 0 } problems)
@@ -95,35 +90,21 @@ public sealed class EmbeddedMember : IAsyncDisposable
             throw new ArgumentException(string.Join(' ', problems), nameof(options));
         }
 
-        var dialing = options.PeerTls is { } tls ? new DialingSide(tls) : null;
-        var ports = MemberPorts.Open(options, around.Listen);
-        var inquiry = new ClusterInquiry(around.Time, loggers, dialing);
+        var (clientTls, peerTls) = (InMemoryTlsSource.From(options.ClientTls), InMemoryTlsSource.From(options.PeerTls));
+        var ports = new ListenPorts(dependencies.Listen);
         var meters = new MeterReader();
-        IDisposable[] owned = [ports, inquiry, meters];
-        PeerEndpoints? consensus = null;
-        Member? member = null;
         try
         {
-            member = await Member.StartAsync(
-                MemberSettings.Of(options) with { Meter = meters.Meter }, around.Files, around.Time, loggers, Connect, around.Asking(inquiry), cancellationToken);
-            var server = new PortServer(new RefusedConnections(loggers.CreateLogger<EmbeddedMember>()), loggers);
-            IHttpHandler peerApi = new PeerApi(member, consensus ?? throw new UnreachableException("A member has made its transport."));
-            IHttpHandler clientApi = new ClientApi(member, meters, ApiOptionsOf(options, loggers), loggers.CreateLogger<ClientApi>());
-            return new EmbeddedMember(
-                member,
-                options.Endpoints(),
-                await server.ServeAsync(PortServer.Peers, ports.Peers, options.PeerTls, peerApi),
-                () => server.ServeAsync(PortServer.Clients, ports.Clients, options.ClientTls, clientApi),
-                owned);
+            Listen(ports, PortKind.Client, nameof(options.ListenClientUrls), options.ListenClientUrls, clientTls);
+            Listen(ports, PortKind.Peer, nameof(options.ListenPeerUrls), options.ListenPeerUrls, peerTls);
+            var hostOptions = HostOptionsMapping.ToHostOptions(options, peerTls, loggers.CreateLogger<EmbeddedMember>());
+            var host = await MemberHost.StartAsync(hostOptions, dependencies, meters, loggers, cancellationToken);
+            return new EmbeddedMember(host, ports, meters, options.Endpoints(), loggers);
         }
         catch (Exception failure)
         {
-            if (member is not null)
-            {
-                await member.DisposeAsync();
-            }
-
-            Array.ForEach(owned, static one => one.Dispose());
+            ports.Dispose();
+            meters.Dispose();
             if (failure is MemberStartException)
             {
                 throw new InvalidOperationException(failure.Message, failure);
@@ -131,63 +112,48 @@ public sealed class EmbeddedMember : IAsyncDisposable
 
             throw;
         }
+    }
 
-        IPeerTransport Connect(TransportOptions transport, IPeerReceiver receiver)
+    private static void Listen(ListenPorts ports, PortKind kind, string option, string urls, ITlsSource? tls)
+    {
+        try
         {
-            var made = new PeerTransport(transport, receiver, around.Time, loggers, dialing);
-            consensus = made.Endpoints;
-            return around.Between(transport.Id, receiver, made);
+            ports.Open(kind, UrlList.Read(urls).Select(UrlList.ToHostUrl), option, tls);
+        }
+        catch (ListenException failure)
+        {
+            throw new IOException($"{option}: {urls} cannot be listened on: {failure.Message}.", failure);
         }
     }
 
-    private static ApiOptions ApiOptionsOf(EmbeddedMemberOptions options, ILoggerFactory loggers)
+    private async Task ServeAsync(PortServer server)
     {
-        var logger = loggers.CreateLogger<EmbeddedMember>();
-        return new ApiOptions
+        try
         {
-            ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },
-            SetLogLevel = wanted => Log.LevelBelongsToHost(logger, wanted),
-        };
-    }
-
-    /// <summary>
-    /// Serves clients as soon as the cluster knows this member, or it turns out that there is none that could, until the end.
-    /// </summary>
-    private async Task ServeClientsAsync(Func<Task<HttpListeners>> serve)
-    {
-        var end = Task.WhenAny(_stopAsked.Task, _member.Completion);
-        await Task.WhenAny(_member.Published, _member.LeftAlone, end);
-        if (!end.IsCompleted)
+            await _host.ServeAsync(server, new ClientHandlers(_host.ClientApi), _ready.SetResult, _stop.Token);
+        }
+        finally
         {
-            await using var listeners = await serve();
-            await Task.WhenAny(_member.Published, end);
-            if (_member.Published.IsCompletedSuccessfully)
+            if (_ready.TrySetException(Completion.Exception?.InnerException
+                ?? new OperationCanceledException("The member was stopped before the cluster knew it.")))
             {
-                _ready.SetResult();
+                _ = _ready.Task.Exception; // Marks it as observed: awaiting Ready is optional.
             }
-
-            await end;
-        }
-
-        if (_ready.TrySetException(_member.Completion.Exception?.InnerException
-            ?? new OperationCanceledException("The member was stopped before the cluster knew it.")))
-        {
-            _ = _ready.Task.Exception; // Nobody has to ask.
         }
     }
 
     private async Task StopOnceAsync()
     {
-        _stopAsked.SetResult();
+        await _stop.CancelAsync();
         await _serving;
-        await _member.StopAsync(); // While the peer port is open, for a leader hands over before it goes.
-        await _peers.DisposeAsync();
     }
 
-    private async Task FreeOnceAsync()
+    private async Task DisposeOnceAsync()
     {
         await StopAsync();
-        await _member.DisposeAsync();
-        Array.ForEach(_owned, static one => one.Dispose());
+        await _host.DisposeAsync();
+        _ports.Dispose();
+        _meters.Dispose();
+        _stop.Dispose();
     }
 }

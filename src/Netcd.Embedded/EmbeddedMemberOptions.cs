@@ -42,6 +42,12 @@ public sealed class EmbeddedMemberOptions
     /// <summary>After how many writes a snapshot is taken. Default 100,000.</summary>
     public int SnapshotCount { get; set; } = 100_000;
 
+    /// <summary>
+    /// Whether clients get etcd's v3 API, over gRPC and as JSON. Default true. The users of the v2 API do not protect its keys. While it
+    /// is off, the member still keeps and replicates them.
+    /// </summary>
+    public bool EnableV3 { get; set; } = true;
+
     /// <summary>The certificates of those URLs for clients that say https; null if none does.</summary>
     public EmbeddedTls? ClientTls { get; set; }
 

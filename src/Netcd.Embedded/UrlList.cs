@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Host.Ports;
 
 namespace Netcd.Embedded;
 
@@ -22,10 +23,17 @@ internal static class UrlList
             : parsed.Port == 0 ? $"'{url}' has port 0; choose one, for others have to know it"
             : null;
 
+    /// <summary>Converts a URL that has no problem.</summary>
+    public static HostUrl ToHostUrl(string url)
+    {
+        var parsed = new Uri(url);
+        return new HostUrl(parsed.Scheme, parsed.Host.Trim('[', ']'), parsed.Port);
+    }
+
     public static bool IsSecure(string url) => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether it stands for all addresses of the machine, and so is none to call.</summary>
-    public static bool IsEvery(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+    private static bool IsEvery(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     /// <summary>Where this process reaches what listens at a URL.</summary>
     public static Uri OnThisMachine(string url) =>

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Netcd.Embedded;
+using Netcd.Host;
 using Netcd.Raft;
 using Netcd.Testing.Links;
 using Netcd.Testing.Ports;
@@ -84,14 +85,15 @@ public sealed class NetcdTestMember
             HeartbeatInterval = TimeSpan.FromMilliseconds(20),
             ElectionTimeout = TimeSpan.FromMilliseconds(200),
         };
-        var around = new Surroundings
+        var dependencies = new HostDependencies
         {
             Time = _time,
             Listen = place => ((IPEndPoint)place).Port == _clientPort.Number ? _clientPort.Listen() : _peerPort.Listen(),
-            Asking = inquiry => new FoundersInquiry(inquiry),
-            Between = (id, receiver, transport) => new CuttableTransport(Id = id, _links, receiver, transport),
+            WrapInquiry = inquiry => new FoundersInquiry(inquiry),
+            WrapTransport = (id, receiver, transport) => new CuttableTransport(Id = id, _links, receiver, transport),
         };
-        _running = await Task.Run(() => EmbeddedMember.StartAsync(options, around, _loggers, cancellationToken), cancellationToken).ConfigureAwait(false);
+        _running = await Task.Run(() => EmbeddedMember.StartAsync(options, dependencies, _loggers, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     internal async Task DisposeAsync()

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Logging;
 using Netcd.Raft;
 using Netcd.Transport;
@@ -104,17 +105,6 @@ internal static partial class Log
     [LoggerMessage(EventId = 5023, Level = LogLevel.Warning,
         Message = "{Problem}; connections go on with the files as they were before they changed")]
     public static partial void CertificatesKept(ILogger logger, string problem);
-
-    [LoggerMessage(EventId = 5024, Level = LogLevel.Warning,
-        Message = "rejected connection from \"{From}\" (error \"{Reason}\", ServerName \"{ServerName}\"){Advice}{Held}")]
-    public static partial void ConnectionRejected(
-        ILogger logger, string from, string reason, string serverName, string advice, HeldLines held);
-
-    [LoggerMessage(EventId = 5026, Level = LogLevel.Warning,
-        Message = "serving client requests although nobody leads: plain reads from what this member holds, /health, "
-            + "/netcd/members and statistics; writes and quorum reads fail until there is a leader. Start the other members "
-            + "or, if a majority of them is lost for good, see \"Half the cluster is gone\" in docs/operations.md")]
-    public static partial void ServesWithoutLeader(ILogger logger);
 
     /// <summary>What the settings and addresses are in etcd's structured log; the plain log has lines of its own for them.</summary>
     [LoggerMessage(EventId = ZapEvents.Structured, Level = LogLevel.Information, Message = "{Text}{Fields}")]

@@ -1,16 +1,16 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Netcd.Api;
-using Netcd.Api.Auth;
 using Netcd.Api.Metrics;
-using Netcd.Api.V3;
 using Netcd.Configuration;
 using Netcd.Discovery;
-using Netcd.Disk.Files;
 using Netcd.Flags;
+using Netcd.Host;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
 using Netcd.Hosting;
 using Netcd.Http;
+using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Proxying;
 using Netcd.Rejoining;
@@ -20,9 +20,6 @@ using Netcd.Server.Auth;
 using Netcd.Server.Startup;
 using Netcd.Telemetry;
 using Netcd.Tls;
-using Netcd.Transport;
-using Netcd.Transport.Inbound;
-using Netcd.Transport.Inquiry;
 
 namespace Netcd;
 
@@ -41,7 +38,7 @@ internal sealed class ServerProcess : IDisposable
     private readonly ILogger _serverLogger;
     private readonly TerminationSignal _signal;
     private readonly PosixSignalRegistration _hangUp;
-    private readonly RefusedConnections _refusals;
+    private readonly RejectedConnectionLog _refusals;
     private readonly QuietTimers _time = new();
     private readonly MeterReader _meters = new();
     private AuditFile? _audit;
@@ -61,7 +58,7 @@ internal sealed class ServerProcess : IDisposable
         _serverLogger = _loggers.CreateLogger("etcdserver");
         _signal = new TerminationSignal(_log.Flush, _loggers.CreateLogger("osutil"));
         _hangUp = SystemSignal.Handle(SystemSignal.HangUp, ReopenLogs);
-        _refusals = new RefusedConnections(TimeProvider.System, _loggers.CreateLogger("embed"));
+        _refusals = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
@@ -119,7 +116,8 @@ internal sealed class ServerProcess : IDisposable
             _audit = _settings.AuditLog is { } file
                 ? AuditFile.Open(file, _settings.NameOf(EtcdFlags.AuditLog), _logger)
                 : null;
-            var ports = ListenPorts.Open(_settings, peerTls, clientTls);
+            using var ports = new ListenPorts(ListenSocket.Open);
+            Listen(ports, clientTls, peerTls);
             StartupLog.WriteListening(ports, _logger);
             if (_settings.RunsAsProxy)
             {
@@ -132,10 +130,8 @@ internal sealed class ServerProcess : IDisposable
             StartupLog.WriteSettings(_settings, isNew, _serverLogger);
 
             // Killing it while it starts is as safe as a crash, and nobody has been promised anything yet.
-            var dialing = new PeerTls(peerTls, TimeProvider.System, MemberNames.For(_settings, hostsAreKnown: !isNew));
-            using var inquiry = new ClusterInquiry(TimeProvider.System, _loggers, dialing);
-            Rehearsal.Begin();
-            var starting = Task.Run(() => StartMemberAsync(inquiry, dialing, new RejoinTls(clientTls, peerTls, TimeProvider.System)));
+            var dialing = new PeerTls(peerTls, TimeProvider.System, _settings.PeerDomain(hostsAreKnown: !isNew));
+            var starting = Task.Run(() => StartMemberAsync(dialing, new RejoinTls(clientTls, peerTls, TimeProvider.System)));
             try
             {
                 return await _signal.ComesBeforeAsync(starting)
@@ -145,7 +141,7 @@ internal sealed class ServerProcess : IDisposable
             catch (ClusterFullException full) when (_settings.Discovery.FallsBackToProxy)
             {
                 Log.FallsBackToProxy(_logger, full.Message);
-                ports.ClosePeers();
+                ports.Close(PortKind.Peer);
                 return await ServeAsProxyAsync(_settings with { InitialCluster = full.InitialCluster }, ports, clientTls, peerTls);
             }
         }
@@ -180,19 +176,26 @@ internal sealed class ServerProcess : IDisposable
         return new TlsFiles(settings, TimeProvider.System, logger);
     }
 
-    private async Task<(Member Member, PeerEndpoints Consensus)> StartMemberAsync(
-        ClusterInquiry inquiry, PeerTls dialing, RejoinTls rejoining)
+    private void Listen(ListenPorts ports, TlsFiles clientTls, TlsFiles peerTls)
     {
-        PeerEndpoints? consensus = null;
-        var files = new PhysicalFileSystem();
-        var options = MemberSettings.OptionsOf(_settings) with { Meter = _meters.Meter };
+        ports.Open(PortKind.Peer, _settings.ListenPeerUrls, _settings.NameOf(EtcdFlags.ListenPeerUrls), peerTls);
+        ports.Open(PortKind.Client, _settings.ListenClientUrls, _settings.NameOf(EtcdFlags.ListenClientUrls), clientTls);
+        ports.Open(PortKind.Client, _settings.ListenClientHttpUrls, _settings.NameOf(EtcdFlags.ListenClientHttpUrls), clientTls);
+        ports.Open(PortKind.Metrics, _settings.ListenMetricsUrls, _settings.NameOf(EtcdFlags.ListenMetricsUrls), clientTls);
+        ports.Open(PortKind.Console, _settings.ConsoleUrls, _settings.NameOf(EtcdFlags.ConsoleUrls), clientTls);
+    }
+
+    private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining)
+    {
+        var dependencies = new HostDependencies { Time = _time };
+        var options = MemberSettings.OptionsOf(_settings);
         if (_settings.Rejoin is [var running, ..])
         {
             var login = _settings.RejoinLoginFile.Length > 0
                 ? LoginFile.Read(_settings.NameOf(EtcdFlags.RejoinLoginFile), _settings.RejoinLoginFile)
                 : null;
             using var cluster = new RejoinClient(running, rejoining, login);
-            options = await new Rejoin(cluster, options, files, TimeProvider.System, _serverLogger)
+            options = await new Rejoin(cluster, options, dependencies.Files, TimeProvider.System, _serverLogger)
                 .PrepareAsync(CancellationToken.None);
         }
 
@@ -205,37 +208,33 @@ internal sealed class ServerProcess : IDisposable
             Log.DiscoveryIgnored(_logger, _settings.DataDir);
         }
 
-        var member = await Member.StartAsync(
-            options, files, _time, _loggers,
-            Connect, inquiry, CancellationToken.None);
-        return (member, consensus ?? throw new UnreachableException("A member has made its transport."));
-
-        IPeerTransport Connect(TransportOptions options, IPeerReceiver receiver)
+        var hostOptions = new MemberHostOptions
         {
-            var transport = new PeerTransport(options, receiver, _time, _loggers, dialing);
-            consensus = transport.Endpoints;
-            return transport;
-        }
+            Member = options,
+            Api = ApiOptions(),
+            V3 = _settings.V3?.Options,
+            ServesJsonGateway = _settings.V3 is { HasGateway: true },
+            PeerTls = dialing,
+        };
+        return await MemberHost.StartAsync(hostOptions, dependencies, _meters, _loggers, CancellationToken.None);
     }
 
-    private async Task<int> ServeAsync((Member Member, PeerEndpoints Consensus) started, ListenPorts ports)
+    private async Task<int> ServeAsync(MemberHost started, ListenPorts ports)
     {
-        await using var member = started.Member;
-        var host = new MemberHost(ports, new PortHandlers(_refusals, _loggers), _signal, _loggers);
+        await using var host = started;
+        var member = host.Member;
         StartupLog.WriteTakesPart(_settings, member.Id, _serverLogger);
-        var logger = _loggers.CreateLogger<ClientApi>();
-        await using var v3 = member.V3.IsServed && _settings.V3 is { } settings
-            ? new V3Api(
-                member, settings.Options with { CertificatesName = _settings.ClientTls.ClientCertAuth }, WriteAudit,
-                new RefusedLogins(member.Clock, logger).Tell)
-            : null;
-        var api = new ClientApi(
-            member, _meters, ApiOptions() with { V3 = _settings.V3 is { HasGateway: true } ? v3?.Gateway : null }, logger);
-        using var clients = ClientHandlers.Of(
-            _settings, ForAllowedHosts(api), _meters, _time,
-            () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls), v3?.Grpc);
-        await host.ServeAsync(
-            member, new PeerApi(member, started.Consensus), clients, api.Metrics, () => WriteReady(member));
+        using var clients = ConsoleHandlers.Create(
+            _settings, ForAllowedHosts(host.ClientApi), _meters, _time, () => member.Cluster.Members.Values.SelectMany(one => one.ClientUrls));
+        using var stop = new CancellationTokenSource();
+        var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _refusals, _loggers);
+        var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);
+        if (await _signal.ComesBeforeAsync(serving))
+        {
+            await stop.CancelAsync();
+        }
+
+        await serving;
         StartupLog.WriteClosed(_settings, _serverLogger);
         return ExitCodeOf(member.Completion);
     }
@@ -262,11 +261,11 @@ internal sealed class ServerProcess : IDisposable
     {
         using var proxy = new Proxy(
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
-            new PeerTls(peerTls, TimeProvider.System, MemberNames.For(settings, hostsAreKnown: true)), _meters, _loggers);
-        var host = new ProxyHost(ports, new PortHandlers(_refusals, _loggers), _signal);
-        using var clients = ClientHandlers.Of(
-            settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls, http2: null);
-        await host.ServeAsync(proxy.Follower, clients, proxy.Metrics, WriteReady);
+            new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
+        var limits = PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy();
+        var host = new ProxyHost(new PortServer(ports, limits, _refusals, _loggers), _signal);
+        using var clients = ConsoleHandlers.Create(settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls);
+        await host.ServeAsync(proxy.Follower, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
     }
 

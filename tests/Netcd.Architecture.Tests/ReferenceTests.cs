@@ -40,26 +40,29 @@ public sealed class ReferenceTests
         // The v3 API.
         ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
 
-        // Level 4: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.
+        // Level 4: ports, TLS and the wiring of one member.
+        ["Netcd.Host"] = ["Netcd.Raft", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3"],
+
+        // Level 5: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.
         ["Netcd.Embedded"] =
         [
             "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
-            "Netcd.Api", "Netcd.Wire",
+            "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire",
         ],
         ["Netcd.Extensions.Configuration"] = ["Netcd.Client"],
         ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Embedded"],
-        ["Netcd.Testing"] = ["Netcd.Client", "Netcd.Embedded", "Netcd.Raft", "Netcd.Transport"],
+        ["Netcd.Testing"] = ["Netcd.Client", "Netcd.Embedded", "Netcd.Host", "Netcd.Raft", "Netcd.Transport"],
 
         // The executable.
         ["Netcd"] =
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
-            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3",
+            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host",
         ],
     };
 
     private static readonly string[] MayUseAspNetCore =
-        ["Netcd.Http", "Netcd.Api", "Netcd.Api.V3", "Netcd", "Netcd.Embedded", "Netcd.Extensions.Hosting", "Netcd.Testing"];
+        ["Netcd.Http", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd", "Netcd.Embedded", "Netcd.Extensions.Hosting", "Netcd.Testing"];
 
     [Fact]
     public void A_project_references_only_what_lies_below_it() =>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Netcd.Host.Ports;
 
 namespace Netcd.Configuration;
 

@@ -1,4 +1,6 @@
 using Netcd.Flags;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
 using Netcd.Logging;
 
 namespace Netcd.Configuration;
@@ -195,6 +197,10 @@ internal sealed record NetcdSettings
 
     /// <summary>The settings of a proxy: nobody connects to it as to a member, and it carries nothing out that could be audited.</summary>
     public NetcdSettings AsProxy() => this with { RunsAsProxy = true, ListenPeerUrls = [], AuditLog = null };
+
+    /// <summary>Returns the domain that peer certificates must be valid for; null if only their hosts count.</summary>
+    public DiscoveryDomain? PeerDomain(bool hostsAreKnown) =>
+        Discovery.Domain.Length > 0 && !PeerTls.AuthorityFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
 
     private static EtcdLevel LevelOf(string flagText) => flagText switch
     {

@@ -1,4 +1,5 @@
 using Netcd.Flags;
+using Netcd.Host.Ports;
 using Netcd.Rejoining;
 
 namespace Netcd.Configuration;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Netcd.Configuration.Files;
 using Netcd.Flags;
+using Netcd.Host.Ports;
 
 namespace Netcd.Configuration;
 
@@ -50,7 +51,7 @@ internal static class SettingsText
 
     private static string Quoted(string value)
     {
-        var open = StrayText.WithoutPasswords(value);
+        var open = UrlPassword.Mask(value);
         return StrayText.Shown(open) == open
             ? $"'{open.Replace("'", "''", StringComparison.Ordinal)}'"
             : $"\"{StrayText.Shown(

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
+using Netcd.Host.Ports;
 using Netcd.Tls;
 
 namespace Netcd.Configuration;
@@ -109,7 +110,7 @@ internal static class TlsCheck
     {
         try
         {
-            _ = tls.IsAuto ? TlsMaterial.LoadForOthers(tls, now) : TlsMaterial.Load(tls, now);
+            _ = tls.IsAuto ? TlsLoader.LoadForOthers(tls, now) : TlsLoader.Load(tls, now);
             return null;
         }
         catch (TlsFileException failure)

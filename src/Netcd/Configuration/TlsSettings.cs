@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using Netcd.Flags;
+using Netcd.Host.Tls;
 using Netcd.Tls;
 
 namespace Netcd.Configuration;

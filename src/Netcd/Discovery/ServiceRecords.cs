@@ -1,7 +1,7 @@
 using System.Net;
 using DnsClient;
 using Microsoft.Extensions.Logging;
-using Netcd.Configuration;
+using Netcd.Host.Ports;
 
 namespace Netcd.Discovery;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Server;
 using Netcd.Server.Membership;
 using Netcd.Server.Startup;

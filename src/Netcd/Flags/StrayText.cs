@@ -1,12 +1,12 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
+using Netcd.Host.Ports;
 
 namespace Netcd.Flags;
 
 /// <summary>What a value has brought along from the file or the page that it was copied from.</summary>
 /// <param name="Cause">Such as "the value ends with a carriage return".</param>
 /// <param name="Advice">What to do about it.</param>
-internal sealed partial record StrayText(string Cause, string Advice)
+internal sealed record StrayText(string Cause, string Advice)
 {
     private const string Quotes = "\"'`\u201C\u201D\u201E\u2018\u2019\u201A";
 
@@ -28,13 +28,7 @@ internal sealed partial record StrayText(string Cause, string Advice)
     };
 
     /// <summary>A value as it can stand in a line: with \r for a carriage return, and without the password of a URL.</summary>
-    public static string Shown(string text) => Visible(WithoutPasswords(text));
-
-    public static string WithoutPasswords(string text) => text.Contains('@', StringComparison.Ordinal)
-        ? Masked(text)
-        : text; // Nearly all texts: a start need not wait for the expression, nor load its library.
-
-    private static string Masked(string text) => Password().Replace(text, "***");
+    public static string Shown(string text) => Visible(UrlPassword.Mask(text));
 
     private static string Visible(string text) => text.Any(IsInvisible)
         ? string.Concat(text.Select(character => character switch
@@ -54,8 +48,4 @@ internal sealed partial record StrayText(string Cause, string Advice)
         char.IsControl(character)
         || (character is not ('\u200C' or '\u200D') && char.GetUnicodeCategory(character) is UnicodeCategory.Format
             or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
-
-    /// <summary>What stands between the name of a user and the host.</summary>
-    [GeneratedRegex(@"(?<=://[^/?#,\s:]*:)[^/?#,\s]*(?=@)")]
-    private static partial Regex Password();
 }

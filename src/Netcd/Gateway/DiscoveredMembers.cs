@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using Netcd.Configuration;
 using Netcd.Discovery;
-using Netcd.Tls;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
 
 namespace Netcd.Gateway;
 
@@ -54,7 +54,7 @@ internal sealed class DiscoveredMembers(
             return "it is insecure (--insecure-discovery takes it)";
         }
 
-        var verdict = new CertificateVerdict(
+        var verdict = new CertificateVerifier(
             new TlsPolicy(), new TlsMaterial(Own: null, authorities, Revoked: null), TimeProvider.System, [domain]);
         using var deadline = new CancellationTokenSource(AnswerTime);
         using var connection = new TcpClient();
@@ -68,7 +68,7 @@ internal sealed class DiscoveredMembers(
                     TargetHost = domain,
                     EnabledSslProtocols = new TlsPolicy().Protocols,
                     CertificateChainPolicy = verdict.Policy,
-                    RemoteCertificateValidationCallback = verdict.Judge,
+                    RemoteCertificateValidationCallback = verdict.Verify,
                 },
                 deadline.Token);
             return null;

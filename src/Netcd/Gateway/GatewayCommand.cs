@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Netcd.Configuration;
 using Netcd.Discovery;
 using Netcd.Flags;
+using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
@@ -55,7 +55,7 @@ internal static class GatewayCommand
 
             var places = urls.Select(url => new DnsEndPoint(url.Host, url.Port)).ToArray();
             var remotes = new Remotes(places, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
-            await using var listeners = new HttpListeners(PortLimits.ProxyClients, loggers);
+            await using var listeners = new HttpListeners(PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy().Clients, loggers);
             listeners.Add(Listen(own), new GatewayConnection(remotes));
             await listeners.StartAsync(CancellationToken.None);
             var shown = string.Join(' ', places.Select(place => $"{place.Host}:{place.Port}"));

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.GoText;
+using Netcd.Host.Ports;
 
 namespace Netcd.Gateway;
 

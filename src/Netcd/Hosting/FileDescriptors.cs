@@ -5,9 +5,6 @@ namespace Netcd.Hosting;
 /// <summary>How many files and sockets this process may have open.</summary>
 internal static partial class FileDescriptors
 {
-    /// <summary>Descriptors that etcd and netcd keep back from clients, for the log, snapshots and other members.</summary>
-    public const int Reserved = 150;
-
     private const int OpenFiles = 7; // RLIMIT_NOFILE on Linux.
 
     /// <summary>The soft limit, which the runtime has already raised to the hard one.</summary>

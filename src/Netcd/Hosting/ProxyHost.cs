@@ -1,10 +1,11 @@
+using Netcd.Host.Ports;
 using Netcd.Http;
 using Netcd.Proxying;
 
 namespace Netcd.Hosting;
 
 /// <summary>Serves a proxy on its ports, until a signal comes.</summary>
-internal sealed class ProxyHost(ListenPorts ports, PortHandlers handlers, TerminationSignal signal)
+internal sealed class ProxyHost(PortServer server, TerminationSignal signal)
 {
     /// <summary>Serves clients as soon as the cluster was asked for its members, whether it has answered or not.</summary>
     /// <param name="follower">Keeps up with the cluster.</param>
@@ -18,8 +19,8 @@ internal sealed class ProxyHost(ListenPorts ports, PortHandlers handlers, Termin
         if (!await signal.ComesBeforeAsync(working))
         {
             await working;
-            await using var metricsListeners = await handlers.ServeAsync(PortLimits.Metrics, ports.Metrics, metrics);
-            await using var clientListeners = await handlers.ServeAsync(PortLimits.ProxyClients, clients.On(ports));
+            await using var metricsListeners = await server.ServeMetricsAsync(metrics);
+            await using var clientListeners = await server.ServeClientsAsync(clients, http2: null);
             ready();
             working = follower.RunAsync(stopping.Token);
             await signal.ComesBeforeAsync(working);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Flags;
 using Netcd.GoText;
-using Netcd.Hosting;
+using Netcd.Host.Ports;
 using Netcd.Raft;
 
 namespace Netcd.Logging;
@@ -117,27 +117,27 @@ internal static class StartupLog
 
     public static void WriteListening(ListenPorts ports, ILogger logger)
     {
-        foreach (var url in ports.Peers.SelectMany(port => port.Urls))
+        foreach (var url in ports[PortKind.Peer].SelectMany(port => port.Urls))
         {
             Log.ListeningForPeers(logger, url);
         }
 
-        foreach (var url in ports.Clients.SelectMany(port => port.Urls))
+        foreach (var url in ports[PortKind.Client].SelectMany(port => port.Urls))
         {
             Log.ListeningForClients(logger, url);
         }
 
-        foreach (var url in ports.Metrics.SelectMany(port => port.Urls))
+        foreach (var url in ports[PortKind.Metrics].SelectMany(port => port.Urls))
         {
             Log.ListeningForMetrics(logger, url);
         }
 
-        foreach (var url in ports.Console.SelectMany(port => port.Urls))
+        foreach (var url in ports[PortKind.Console].SelectMany(port => port.Urls))
         {
             Log.ListeningForConsole(logger, url);
         }
 
-        foreach (var port in new[] { ports.Peers, ports.Clients, ports.Metrics, ports.Console }.SelectMany(ports => ports))
+        foreach (var port in Enum.GetValues<PortKind>().SelectMany(kind => ports[kind]))
         {
             if (port.Urls.Count == 1)
             {

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
-using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Http.Tls;
 using Netcd.Raft;
 using Netcd.Server.Startup;

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
+using Netcd.Host.Tls;
 using Netcd.Tls;
 using Netcd.Transport;
 
@@ -29,7 +30,7 @@ internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider t
         var own = new[] { client.Own, peer.Own }.FirstOrDefault(MayBeClient);
         var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
         var rules = new TlsPolicy { SkipsVerification = TakesAnybody(clients.Settings, peers.Settings) };
-        var verdict = new CertificateVerdict(rules, material, time, [host]);
+        var verdict = new CertificateVerifier(rules, material, time, [host]);
         return new PeerHandshake(
             new SslClientAuthenticationOptions
             {
@@ -38,7 +39,7 @@ internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider t
                 EnabledSslProtocols = clients.Policy.Protocols,
                 CipherSuitesPolicy = clients.Policy.CipherSuites,
                 CertificateChainPolicy = verdict.Policy,
-                RemoteCertificateValidationCallback = verdict.Judge,
+                RemoteCertificateValidationCallback = verdict.Verify,
                 AllowRenegotiation = false,
             },
             () => verdict.Refusal);
@@ -48,6 +49,6 @@ internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider t
     {
         var uses = own?.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
         return own is not null
-            && (uses is null || uses.EnhancedKeyUsages.Cast<Oid>().Any(use => use.Value is CertificateVerdict.ClientUse or AnyUse));
+            && (uses is null || uses.EnhancedKeyUsages.Cast<Oid>().Any(use => use.Value is CertificateVerifier.ClientUse or AnyUse));
     }
 }

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Flags;
+using Netcd.Host.Ports;
 using OpenTelemetry;
 
 namespace Netcd.Telemetry;
@@ -10,7 +10,7 @@ namespace Netcd.Telemetry;
 /// <param name="logger">The log.</param>
 internal sealed class DeliveryReport(string what, Uri collector, ILogger logger)
 {
-    private readonly string _collector = StrayText.WithoutPasswords(collector.ToString());
+    private readonly string _collector = UrlPassword.Mask(collector.ToString());
     private bool _fails;
 
     public void Begin() => Log.SendsTelemetry(logger, what, _collector);

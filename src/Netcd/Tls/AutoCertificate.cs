@@ -2,6 +2,8 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
@@ -21,7 +23,7 @@ internal static class AutoCertificate
         if (File.Exists(certFile) && File.Exists(keyFile))
         {
             var certificates = CertificateFile.Read(settings.NameOf(settings.Flags.AutoTls), certFile);
-            if (Validity.ProblemOf(certificates[0], now) is null)
+            if (CertificateChecks.FindValidityProblem(certificates[0], now) is null)
             {
                 return false;
             }
@@ -77,7 +79,7 @@ internal static class AutoCertificate
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
-            [new Oid(CertificateVerdict.ServerUse), new Oid(CertificateVerdict.ClientUse)], critical: false));
+            [new Oid(CertificateVerifier.ServerUse), new Oid(CertificateVerifier.ClientUse)], critical: false));
         return request.CreateSelfSigned(now.AddMinutes(-5), now + Lifetime);
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
@@ -8,25 +9,13 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
 {
     private const int RsaBitsMin = 2048;
 
-    private static readonly HashSet<string> WeakSignatures = new(StringComparer.Ordinal)
-    {
-        "1.2.840.113549.1.1.4", // MD5 with RSA
-        "1.2.840.113549.1.1.5", // SHA-1 with RSA
-        "1.2.840.10045.4.1", // SHA-1 with ECDSA
-        "1.2.840.10040.4.3", // SHA-1 with DSA
-    };
-
-    /// <summary>Whether a certificate is signed in a way that can be forged.</summary>
-    public static bool HasWeakSignature(X509Certificate2 certificate) =>
-        WeakSignatures.Contains(certificate.SignatureAlgorithm.Value ?? "");
-
     /// <remarks>Nobody has to sort the files: the certificate is the one that a key fits, and among those one that is valid.</remarks>
     /// <exception cref="TlsFileException">They cannot be used, now at least.</exception>
     public static KeyPair Load(string certFlag, string certFile, string keyFlag, string keyFile, DateTimeOffset now)
     {
         var chain = CertificateFile.Read(certFlag, certFile);
         var keys = new PrivateKeyFile(keyFlag, keyFile);
-        var certificate = keys.Complete(chain.OrderBy(one => Validity.ProblemOf(one, now) is null ? 0 : 1));
+        var certificate = keys.Complete(chain.OrderBy(one => CertificateChecks.FindValidityProblem(one, now) is null ? 0 : 1));
         var leaf = certificate ?? chain[0];
         Check(leaf, certFlag, certFile, now);
         if (certificate is null)
@@ -35,7 +24,7 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
         }
 
         chain.Remove(leaf);
-        Validity.CheckOneOf(
+        CertificateFile.RequireOneValid(
             chain.Where(above => above.SubjectName.RawData.AsSpan().SequenceEqual(leaf.IssuerName.RawData)),
             certFlag, certFile, "that of its authority, which is sent along", now);
         return new KeyPair(certificate, chain);
@@ -43,7 +32,7 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
 
     private static void Check(X509Certificate2 leaf, string flag, string file, DateTimeOffset now)
     {
-        if (Validity.ProblemOf(leaf, now) is { } problem)
+        if (CertificateChecks.FindValidityProblem(leaf, now) is { } problem)
         {
             throw new TlsFileException(
                 flag, file, problem, now < leaf.NotBefore.ToUniversalTime()
@@ -58,7 +47,7 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
                 "make a key of 2048 bits or more, or an ECDSA key");
         }
 
-        if (HasWeakSignature(leaf) && leaf.Subject != leaf.Issuer)
+        if (CertificateChecks.HasWeakSignature(leaf) && leaf.Subject != leaf.Issuer)
         {
             throw new TlsFileException(
                 flag, file, $"it is signed with {leaf.SignatureAlgorithm.FriendlyName}, which clients refuse",

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Formats.Asn1;
 using System.Numerics;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Tls;
 
@@ -33,10 +32,6 @@ internal static class RevokedSerials
                     ? "the file is empty: write the list to it" : "give lists in PEM or DER form; is the file complete?");
         }
     }
-
-    /// <summary>The serial number of a certificate, as in the list.</summary>
-    public static BigInteger SerialOf(X509Certificate2 certificate) =>
-        new(certificate.SerialNumberBytes.Span, isUnsigned: false, isBigEndian: true);
 
     private static List<BigInteger> Parse(byte[] bytes)
     {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
+using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
@@ -10,7 +11,7 @@ namespace Netcd.Tls;
 /// A renewal of certificates writes several files, one after the other: what does not fit together yet, or cannot be
 /// read, leaves the old in use until the next change.
 /// </remarks>
-internal sealed class TlsFiles
+internal sealed class TlsFiles : ITlsSource
 {
     private const int HashedBytesMax = 64 << 10;
 
@@ -31,7 +32,7 @@ internal sealed class TlsFiles
         _stamps = StampsOfNow();
         if (settings.HasFiles) // Else a start would wait for libraries that it does not need.
         {
-            _current = TlsMaterial.Load(settings, time.GetUtcNow());
+            _current = TlsLoader.Load(settings, time.GetUtcNow());
         }
     }
 
@@ -57,7 +58,7 @@ internal sealed class TlsFiles
                 }
             }
 
-            return _current ??= TlsMaterial.Load(_settings, _time.GetUtcNow());
+            return _current ??= TlsLoader.Load(_settings, _time.GetUtcNow());
         }
     }
 
@@ -65,7 +66,7 @@ internal sealed class TlsFiles
     {
         try
         {
-            _current = TlsMaterial.Load(_settings, _time.GetUtcNow());
+            _current = TlsLoader.Load(_settings, _time.GetUtcNow());
             Log.CertificatesReloaded(_logger, _settings.IsForPeers ? "peers" : "clients");
         }
         catch (TlsFileException failure)

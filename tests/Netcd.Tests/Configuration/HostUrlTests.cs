@@ -1,4 +1,5 @@
 using Netcd.Configuration;
+using Netcd.Host.Ports;
 
 namespace Netcd.Tests.Configuration;
 

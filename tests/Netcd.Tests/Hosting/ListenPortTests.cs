@@ -1,11 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
-using Netcd.Hosting;
+using Netcd.Host.Ports;
+using Netcd.Host.Tls;
+using Netcd.Http.Accepting;
 using Netcd.TestKit.Processes;
-using Netcd.Tests.Tls;
-using Netcd.Tls;
 
 namespace Netcd.Tests.Hosting;
 
@@ -13,9 +12,9 @@ public sealed class ListenPortTests : IDisposable
 {
     private const string Flag = "--listen-client-urls";
 
-    private readonly List<ListenPort> _opened = [];
+    private readonly List<ListenPorts> _servers = [];
 
-    public void Dispose() => _opened.ForEach(port => port.Socket.Dispose());
+    public void Dispose() => _servers.ForEach(ports => ports.Dispose());
 
     [Theory]
     [InlineData("http://127.0.0.1:0", "127.0.0.1")]
@@ -136,17 +135,18 @@ public sealed class ListenPortTests : IDisposable
         Assert.False(File.Exists(name));
     }
 
-    internal static IReadOnlyList<ListenPort> OpenAll(string urls, TlsFiles tls)
+    internal static void Open(ListenPorts ports, string urls, ITlsSource? tls)
     {
         Assert.True(HostUrlList.Read(urls, out var list, out _));
-        return ListenPort.OpenAll(list.Urls, Flag, tls, others: []);
+        ports.Open(PortKind.Client, list.Urls, Flag, tls);
     }
 
+    /// <summary>Listens as a server of its own.</summary>
     private IReadOnlyList<ListenPort> Open(string urls)
     {
-        var ports = OpenAll(urls, new TlsFiles(TlsSettingsOf.Flags().ClientTls, TimeProvider.System, NullLogger.Instance));
-        _opened.AddRange(ports);
-        return ports;
+        _servers.Add(new ListenPorts(ListenSocket.Open));
+        Open(_servers[^1], urls, tls: null);
+        return _servers[^1][PortKind.Client];
     }
 
     private static Socket Connect(EndPoint endPoint)

@@ -1,15 +1,20 @@
-using Netcd.Hosting;
+using Netcd.Host.Ports;
 
 namespace Netcd.Tests.Hosting;
 
 public sealed class PortLimitsTests
 {
-    [Fact]
-    public void All_ports_together_leave_files_for_the_data()
+    [Theory]
+    [InlineData(256)]
+    [InlineData(1024)]
+    [InlineData(1 << 20)]
+    public void All_ports_together_leave_files_for_the_data(int maxOpenFiles)
     {
-        var connections = PortLimits.Clients.ConnectionsMax + PortLimits.Peers.ConnectionsMax + PortLimits.Metrics.ConnectionsMax;
+        var limits = PortLimits.ForOpenFiles(maxOpenFiles);
+        var connections = limits.Clients.ConnectionsMax + limits.Peers.ConnectionsMax + limits.Metrics.ConnectionsMax;
 
-        Assert.Equal(FileDescriptors.Limit - FileDescriptors.Reserved, connections);
-        Assert.InRange(PortLimits.Clients.ConnectionsMax, connections / 2, connections);
+        Assert.Equal(maxOpenFiles - PortLimits.ReservedFiles, connections);
+        Assert.InRange(limits.Clients.ConnectionsMax, connections / 2, connections);
+        Assert.InRange((2 * limits.ForProxy().Clients.ConnectionsMax) + limits.Metrics.ConnectionsMax, connections - 1, connections);
     }
 }

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Hosting;
+using Netcd.Host.Ports;
 using Netcd.Http.Accepting;
 
 namespace Netcd.Tests.Hosting;

@@ -1,4 +1,4 @@
-using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Logging;
 using Netcd.TestKit.Logging;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
+using Netcd.Host.Ports;
 using Netcd.Rejoining;
 using Netcd.Server.Startup;
 using Netcd.TestKit.Certificates;

@@ -4,6 +4,7 @@ using System.Runtime.Versioning;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Host.Tls;
 using Netcd.TestKit.Certificates;
 using Netcd.Tls;
 

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Host.Tls;
 using Netcd.TestKit.Certificates;
 using Netcd.Tls;
 
@@ -32,7 +33,7 @@ public sealed class PeerTlsTests : IDisposable
     public void Members_that_DNS_names_have_certificates_for_its_domain(string arguments, bool hostsAreKnown, string names) =>
         Assert.Equal(
             names.Split(','),
-            MemberNames.For(TlsSettingsOf.Flags(arguments.Split(' ')), hostsAreKnown)?.At("n1.example.com") ?? ["n1.example.com"]);
+            TlsSettingsOf.Flags(arguments.Split(' ')).PeerDomain(hostsAreKnown)?.NamesFor("n1.example.com") ?? ["n1.example.com"]);
 
     [Theory]
     [InlineData("example.com", null)]
@@ -40,7 +41,7 @@ public sealed class PeerTlsTests : IDisposable
     public async Task A_certificate_for_the_domain_is_taken_from_any_host(string madeOutTo, string? problem)
     {
         var shown = _tls.Authority.Issue("shown", new CertificateWishes { Hosts = [madeOutTo] });
-        var dialing = new PeerTls(Open(_tls.Good), TimeProvider.System, new MemberNames("example.com", HostsAreKnown: false));
+        var dialing = new PeerTls(Open(_tls.Good), TimeProvider.System, new DiscoveryDomain("example.com", HostsAreKnown: false));
 
         Assert.Equal(problem, await RefusalOfDialAsync(shown, "n1.example.com", dialing));
     }

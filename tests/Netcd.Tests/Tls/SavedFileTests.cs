@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Configuration;
+using Netcd.Host.Tls;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tls;
@@ -173,7 +174,7 @@ public sealed class SavedFileTests : IDisposable
     private static BigInteger SerialOf(IssuedCertificate issued)
     {
         using var certificate = X509CertificateLoader.LoadCertificateFromFile(issued.CertFile);
-        return RevokedSerials.SerialOf(certificate);
+        return CertificateChecks.SerialOf(certificate);
     }
 
     private static byte[] Saved(string text, string form) => form switch

@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
+using Netcd.Host.Tls;
 using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Http.Tls;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
+using Netcd.Host.Tls;
 using Netcd.Rejoining;
 using Netcd.TestKit.Certificates;
 using Netcd.Tls;

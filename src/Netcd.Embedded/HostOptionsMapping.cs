@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Api;
+using Netcd.Api.V3;
+using Netcd.Host;
+using Netcd.Host.Tls;
+using Netcd.Server;
+using Netcd.Server.Membership;
+
+namespace Netcd.Embedded;
+
+/// <summary>Maps validated options to those of the host.</summary>
+internal static class HostOptionsMapping
+{
+    public static MemberHostOptions ToHostOptions(EmbeddedMemberOptions options, ITlsSource? peerTls, ILogger logger) => new()
+    {
+        Member = ToMemberOptions(options),
+        Api = new ApiOptions
+        {
+            ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },
+            SetLogLevel = wanted => EmbeddedLog.LevelBelongsToHost(logger, wanted),
+        },
+        V3 = options.EnableV3 ? new V3Options() : null,
+        PeerTls = peerTls is null ? null : new PeerTls(peerTls, TimeProvider.System),
+    };
+
+    private static MemberOptions ToMemberOptions(EmbeddedMemberOptions options)
+    {
+        var cluster = UrlList.ReadCluster(options.InitialCluster);
+        var listenPeerUrls = UrlList.Read(options.ListenPeerUrls);
+        return new MemberOptions
+        {
+            Name = options.Name,
+            DataDirectory = options.DataDirectory,
+            AdvertiseClientUrls = [.. UrlList.Read(options.AdvertiseClientUrls.Length > 0 ? options.AdvertiseClientUrls : options.ListenClientUrls)],
+            InitialCluster = cluster.Count > 0
+                ? [.. cluster.Select(member => new FoundingMember(member.Key, [.. member.Order(StringComparer.Ordinal)]))]
+                : [new FoundingMember(options.Name, [.. listenPeerUrls])],
+            InitialClusterToken = options.InitialClusterToken,
+            ListenPeerUrls = [.. listenPeerUrls],
+            JoinsExisting = options.JoinsExisting,
+            SnapshotCount = (ulong)options.SnapshotCount,
+            HeartbeatInterval = options.HeartbeatInterval,
+            ElectionTimeout = options.ElectionTimeout,
+            ServesV3 = true, // To other members: they may write keys of the v3 API once all members keep them.
+            Seed = (ulong)Random.Shared.NextInt64(),
+        };
+    }
+}

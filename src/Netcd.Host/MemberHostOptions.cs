@@ -1,0 +1,24 @@
+using Netcd.Api;
+using Netcd.Api.V3;
+using Netcd.Server;
+using Netcd.Transport;
+
+namespace Netcd.Host;
+
+/// <summary>The settings of a member and its APIs. Immutable.</summary>
+public sealed record MemberHostOptions
+{
+    public required MemberOptions Member { get; init; }
+
+    /// <summary>The HTTP API. Its audit log and its rule for client certificates hold for the v3 API, too.</summary>
+    public required ApiOptions Api { get; init; }
+
+    /// <summary>The v3 API; null turns it off.</summary>
+    public V3Options? V3 { get; init; }
+
+    /// <summary>Whether the v3 API is also served as JSON.</summary>
+    public bool ServesJsonGateway { get; init; } = true;
+
+    /// <summary>How peers with an https URL are dialed; null verifies them as the system verifies any server.</summary>
+    public IPeerTls? PeerTls { get; init; }
+}

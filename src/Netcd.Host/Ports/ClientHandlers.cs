@@ -1,0 +1,15 @@
+using Netcd.Http;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>The HTTP handlers of the ports that clients use.</summary>
+/// <param name="Clients">Handles the client ports.</param>
+/// <param name="Console">Handles the console's own ports.</param>
+public sealed record ClientHandlers(IHttpHandler Clients, IHttpHandler Console)
+{
+    /// <summary>Serves one API without a console.</summary>
+    public ClientHandlers(IHttpHandler api)
+        : this(api, api)
+    {
+    }
+}

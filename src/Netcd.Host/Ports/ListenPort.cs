@@ -1,0 +1,20 @@
+using System.Net;
+using System.Net.Sockets;
+using Netcd.Host.Tls;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>One listening socket.</summary>
+/// <param name="Kind">Whom it serves.</param>
+/// <param name="Urls">The URLs that resolve to it; their schemes say whether it speaks http, https or both.</param>
+/// <param name="Socket">The socket, which listens already.</param>
+/// <param name="Tls">The certificates; may be null if no URL is secure.</param>
+public sealed record ListenPort(PortKind Kind, IReadOnlyList<HostUrl> Urls, Socket Socket, ITlsSource? Tls)
+{
+    public bool SpeaksHttp => Urls.Any(url => !url.IsSecure);
+
+    public bool SpeaksHttps => Urls.Any(url => url.IsSecure);
+
+    /// <summary>The bound address, with the port that the system chose if the URL says 0.</summary>
+    public EndPoint EndPoint { get; } = Socket.LocalEndPoint ?? throw new ArgumentException("The socket is not bound.", nameof(Socket));
+}

@@ -1,0 +1,33 @@
+using Netcd.Http.Accepting;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>The connection limit of each kind of port. Immutable.</summary>
+public sealed record PortLimits(ConnectionLimit Peers, ConnectionLimit Metrics, ConnectionLimit Clients)
+{
+    /// <summary>The file descriptors that are kept for the log, snapshots and outgoing connections, as in etcd.</summary>
+    public const int ReservedFiles = 150;
+
+    /// <summary>The limits for a member that shares its process with another program.</summary>
+    public static PortLimits Default { get; } = new(
+        new(512, EndsIdle: true, "other members need a few only, so see who else connects there"),
+        new(64, EndsIdle: true, "the metrics port is for a few observers, so see who else connects there"),
+        new(8192, EndsIdle: false, "have programs keep their connections, or ask another member"));
+
+    /// <summary>Divides a process's file descriptors among the ports. A member that cannot open a data file has to stop.</summary>
+    public static PortLimits ForOpenFiles(int maxOpenFiles)
+    {
+        var total = Math.Max(32, maxOpenFiles - ReservedFiles);
+        var peers = Math.Min(Default.Peers.ConnectionsMax, total / 4);
+        var metrics = Math.Min(Default.Metrics.ConnectionsMax, total / 16);
+        return new(
+            Default.Peers with { ConnectionsMax = peers },
+            Default.Metrics with { ConnectionsMax = metrics },
+            new(total - peers - metrics, EndsIdle: false,
+                $"raise the limit of open files, which is {maxOpenFiles} (ulimit -n, or LimitNOFILE= of a systemd unit)"));
+    }
+
+    /// <summary>Adapts the limits to a proxy: it has no peers, and each client may need a second connection to a member.</summary>
+    public PortLimits ForProxy() =>
+        this with { Clients = Clients with { ConnectionsMax = (Clients.ConnectionsMax + Peers.ConnectionsMax) / 2 } };
+}

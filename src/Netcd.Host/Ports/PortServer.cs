@@ -1,0 +1,64 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Netcd.Host.Tls;
+using Netcd.Http;
+using Netcd.Http.Accepting;
+using Netcd.Http.Bridging;
+using Netcd.Http.Tls;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>Serves ports with the protocols that their URLs name. Each method serves until its result is disposed.</summary>
+public sealed class PortServer(ListenPorts ports, PortLimits limits, IRefusedConnections refusals, ILoggerFactory loggers)
+{
+    private static readonly byte[] TlsHandshake = [22]; // The type of the first record (RFC 8446 §5.1).
+    private static readonly byte[] Http2Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray(); // RFC 9113 §3.4.
+
+    public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, Bind(PortKind.Peer, api, http2: null));
+
+    public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, Bind(PortKind.Metrics, api, http2: null));
+
+    /// <summary>Serves the client and console ports, which share one connection limit.</summary>
+    /// <param name="handlers">Handle HTTP requests.</param>
+    /// <param name="http2">Handles HTTP/2 connections on the client ports; null turns HTTP/2 off.</param>
+    public Task<HttpListeners> ServeClientsAsync(ClientHandlers handlers, ConnectionHandler? http2)
+    {
+        ArgumentNullException.ThrowIfNull(handlers);
+        return ServeAsync(
+            limits.Clients, [.. Bind(PortKind.Client, handlers.Clients, http2), .. Bind(PortKind.Console, handlers.Console, http2: null)]);
+    }
+
+    private async Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<(ListenPort Port, ConnectionHandler Handler)> bindings)
+    {
+        var listeners = new HttpListeners(limit, loggers);
+        foreach (var (port, handler) in bindings)
+        {
+            listeners.Add(port.Socket, handler);
+        }
+
+        await listeners.StartAsync(CancellationToken.None);
+        return listeners;
+    }
+
+    private IEnumerable<(ListenPort Port, ConnectionHandler Handler)> Bind(PortKind kind, IHttpHandler api, ConnectionHandler? http2) =>
+        ports[kind].Select(port => (port, CreateHandler(port, api, http2)));
+
+    private ConnectionHandler CreateHandler(ListenPort port, IHttpHandler api, ConnectionHandler? http2)
+    {
+        var time = TimeProvider.System;
+        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), refusals);
+        if (http2 is not null)
+        {
+            http = new ProtocolBranch([(Http2Preface, new BridgedHttp2(http2, http, time))], http, time);
+        }
+
+        if (!port.SpeaksHttps)
+        {
+            return http;
+        }
+
+        var tls = port.Tls ?? throw new InvalidOperationException($"{port.Urls[0]} has no certificate.");
+        var https = new TlsConnectionHandler(http, new TlsServer(tls, time, speaksHttp2: http2 is not null), refusals, time);
+        return port.SpeaksHttp ? new ProtocolBranch([(TlsHandshake, https)], http, time) : https;
+    }
+}

@@ -1,0 +1,48 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Netcd.Http;
+using Netcd.Http.Tls;
+using Netcd.Transport;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>Logs rejected connections with the reason. It limits the rate, because rejected clients retry. Thread-safe.</summary>
+public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : IRefusedConnections
+{
+    /// <summary>The most lines in one period. Each address gets one line for each reason.</summary>
+    internal const int LinesMax = 50;
+
+    private readonly RepeatedLines _lines = new(time);
+    private readonly RepeatedLines _allLines = new(time); // Separate: many addresses would evict this counter.
+
+    public void Refused(RefusedConnection connection)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        var address = (connection.From as IPEndPoint)?.Address.ToString() ?? "unknown";
+        var cause = connection.Reason.Split(": current time", 2)[0];
+        if (_lines.MayPass($"{address} {cause}", linesMax: 1, out var held) &&
+            _allLines.MayPass("all", LinesMax, out var heldOfAll))
+        {
+            HostLog.ConnectionRejected(
+                logger, connection.From?.ToString() ?? "unknown", connection.Reason, Sanitize(connection.ServerName),
+                AdviceOn(connection), new HeldLines(held + heldOfAll));
+        }
+    }
+
+    private static string AdviceOn(RefusedConnection connection) => connection.Reason switch
+    {
+        TlsFailures.NotTls => "; it has to use https",
+        { } reason when reason.StartsWith("http: client sent a TLS", StringComparison.Ordinal) => "; it has to use http",
+        { } reason when reason.Contains("unknown certificate authority", StringComparison.Ordinal)
+            || reason.Contains("remote error: tls: bad certificate", StringComparison.Ordinal)
+            || reason.Contains("remote error: tls: unknown certificate", StringComparison.Ordinal) =>
+            "; it does not trust this member's certificate",
+        _ when connection.Subject.Length > 0 =>
+            $"; its certificate is for \"{Sanitize(connection.Subject)}\", by \"{Sanitize(connection.Issuer)}\"",
+        _ => "",
+    };
+
+    /// <summary>Truncates untrusted text and replaces its control characters.</summary>
+    private static string Sanitize(string text) =>
+        new([.. text.Take(100).Select(character => char.IsControl(character) ? '?' : character)]);
+}

@@ -1,0 +1,16 @@
+using System.Text.RegularExpressions;
+
+namespace Netcd.Host.Ports;
+
+/// <summary>Keeps the passwords of URLs out of messages.</summary>
+public static partial class UrlPassword
+{
+    /// <summary>Replaces each password with <c>***</c>. Without an <c>@</c> it does not load the regex library, which slows a start.</summary>
+    public static string Mask(string text) => text.Contains('@', StringComparison.Ordinal) ? Replace(text) : text;
+
+    private static string Replace(string text) => Password().Replace(text, "***");
+
+    /// <summary>Matches what stands between the user name and the host.</summary>
+    [GeneratedRegex(@"(?<=://[^/?#,\s:]*:)[^/?#,\s]*(?=@)")]
+    private static partial Regex Password();
+}

@@ -1,0 +1,16 @@
+using System.Collections.Frozen;
+using System.Net.Security;
+using System.Numerics;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Netcd.Host.Tls;
+
+/// <summary>The certificates for a handshake. Immutable.</summary>
+/// <param name="Own">This side's certificate; null if it has none.</param>
+/// <param name="Authorities">The trusted CAs.</param>
+/// <param name="Revoked">The serial numbers of revoked certificates; null for none.</param>
+public sealed record TlsMaterial(SslStreamCertificateContext? Own, X509Certificate2Collection Authorities, FrozenSet<BigInteger>? Revoked)
+{
+    /// <summary>Whether the system's CAs are trusted instead. Default: if <see cref="Authorities"/> is empty.</summary>
+    public bool TrustsSystem { get; init; } = Authorities.Count == 0;
+}

@@ -1,0 +1,52 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Configuration;
+using Netcd.Host.Tls;
+
+namespace Netcd.Tls;
+
+/// <summary>Loads the certificates that the TLS flags name.</summary>
+internal static class TlsLoader
+{
+    /// <exception cref="TlsFileException">One of the files cannot be used.</exception>
+    public static TlsMaterial Load(TlsSettings settings, DateTimeOffset now)
+    {
+        var flags = settings.Flags;
+        SslStreamCertificateContext? own = null;
+        if (settings.IsAuto || settings.HasCertificate)
+        {
+            var pair = settings.IsAuto
+                ? AutoCertificate.Load(settings, now)
+                : KeyPair.Load(
+                    settings.NameOf(flags.CertFile), settings.CertFile, settings.NameOf(flags.KeyFile), settings.KeyFile, now);
+            own = SslStreamCertificateContext.Create(pair.Certificate, pair.Intermediates, offline: true);
+        }
+
+        return LoadForOthers(settings, now) with { Own = own };
+    }
+
+    /// <summary>Loads only the CAs and revocation lists.</summary>
+    /// <inheritdoc cref="Load"/>
+    public static TlsMaterial LoadForOthers(TlsSettings settings, DateTimeOffset now)
+    {
+        var flags = settings.Flags;
+        var authorities = new X509Certificate2Collection();
+        foreach (var (flag, file) in new[]
+        {
+            (flags.TrustedCaFile, settings.TrustedCaFile), (flags.CaFile, settings.CaFile),
+        })
+        {
+            if (file.Length > 0)
+            {
+                var name = settings.NameOf(flag);
+                var read = CertificateFile.Read(name, file);
+                CertificateFile.RequireOneValid(read, name, file, "none of it can vouch for anybody", now);
+                authorities.AddRange(read);
+            }
+        }
+
+        return new TlsMaterial(Own: null, authorities, settings.CrlFile.Length == 0
+            ? null
+            : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile));
+    }
+}

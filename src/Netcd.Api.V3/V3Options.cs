@@ -37,6 +37,9 @@ public sealed record V3Options
     /// </summary>
     public bool CertificatesName { get; init; }
 
+    /// <summary>How long a token from <c>Authenticate</c> is valid (<c>--auth-token-ttl</c>). Default 1 h.</summary>
+    public TimeSpan TokenTtl { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>How many revisions of history a watch reads at a time, and so how many an answer has at most. Default as etcd.</summary>
     internal int WatchRevisionsAtOnceMax { get; init; } = 1000;
 

@@ -24,7 +24,7 @@ internal sealed class ApiCalls
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Backups = new BackupCalls(member);
-        Users = new UserCalls(member, headers, raft, options.CertificatesName, logRefusedLogin);
+        Users = new UserCalls(member, headers, raft, options, logRefusedLogin);
         Methods = new MethodTable(this, headers, member.V3.CallCounts);
         Dispatcher = new CallDispatcher(member, Users, writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));
     }

@@ -14,12 +14,13 @@ namespace Netcd.Api.V3.Calls;
 /// <param name="member">Has the users.</param>
 /// <param name="headers">Names this member in answers.</param>
 /// <param name="raft">Waits for read indexes.</param>
-/// <param name="certificatesName">Whether the certificate of a client without credentials names its user.</param>
+/// <param name="options">The TTL of tokens, and whether a certificate identifies a user.</param>
 /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
 internal sealed class UserCalls(
-    Member member, ResponseHeaders headers, RaftRequests raft, bool certificatesName, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
+    Member member, ResponseHeaders headers, RaftRequests raft, V3Options options,
+    Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
 {
-    private readonly LoginTokens _tokens = new(member.AuthRecords, member.Clock);
+    private readonly LoginTokens _tokens = new(member.AuthRecords, member.Clock, options.TokenTtl);
 
     /// <summary>Gives a token for a password, which any member takes.</summary>
     public async ValueTask<IMessage> AuthenticateAsync(AuthenticateRequest request, V3Call call)
@@ -77,7 +78,7 @@ internal sealed class UserCalls(
         var credentials = origin.ReadCredentials();
         if (credentials.Length == 0)
         {
-            return certificatesName ? member.AuthRecords.FindFirstUser(origin.CommonNames) : null;
+            return options.CertificatesName ? member.AuthRecords.FindFirstUser(origin.CommonNames) : null;
         }
 
         try

@@ -24,7 +24,7 @@ internal static class EndpointCheck
         switch (problem)
         {
             case NetcdException { StatusCode: HttpStatusCode.NotFound }:
-                return "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2, and 3.6 has none. netcd always has it.";
+                return "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2, and 3.6 has none. netcd has it unless --enable-v2=false.";
             case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
                 return "Nothing listens there. Start the member, or look at its --listen-client-urls.";
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:

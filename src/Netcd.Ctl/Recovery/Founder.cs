@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk.Backend;
+using Netcd.GoText;
 using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Store;
@@ -30,8 +31,7 @@ internal sealed record Founder(string Name, IReadOnlyList<string> PeerUrls)
                 throw Refuse($"the name {pair[0]} can't be that of a directory");
             }
 
-            if (!Uri.TryCreate(pair[1], UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https")
-                || url.PathAndQuery != "/" || !pair[1].EndsWith($":{url.Port}", StringComparison.Ordinal))
+            if (!IsPeerUrl(pair[1]))
             {
                 throw Refuse($"{pair[1]} is not the peer URL of a member, such as http://10.0.0.1:2380");
             }
@@ -78,4 +78,11 @@ internal sealed record Founder(string Name, IReadOnlyList<string> PeerUrls)
     private MemberRecord Record => new() { Id = Id, Name = Name, PeerUrls = [.. PeerUrls] };
 
     private static CommandException Refuse(string problem) => new(ExitCode.BadArguments, $"Error:  --initial-cluster: {problem}");
+
+    private static bool IsPeerUrl(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme switch
+    {
+        "http" or "https" => url.PathAndQuery == "/" && text.EndsWith($":{url.Port}", StringComparison.Ordinal),
+        "unix" or "unixs" => GoUrl.MemberUrlProblem(text).Length == 0,
+        _ => false,
+    };
 }

@@ -11,11 +11,8 @@ namespace Netcd.Server.Auth;
 /// member can open it, nobody else can, and it ends with that password and with its user. Thread-safe.
 /// </summary>
 /// <remarks>The password in a token is verified like any other, so a stolen hash alone lets nobody in.</remarks>
-public sealed class LoginTokens(AuthRecords records, TimeProvider time)
+public sealed class LoginTokens(AuthRecords records, TimeProvider time, TimeSpan ttl)
 {
-    /// <summary>How long one counts. Clients of etcd get another one by themselves.</summary>
-    internal static readonly TimeSpan AgeMax = TimeSpan.FromHours(1);
-
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
     private const int LengthAt = PasswordHash.KeyBytesMax; // Always as long, so that a token does not tell how long the password is.
@@ -58,7 +55,7 @@ public sealed class LoginTokens(AuthRecords records, TimeProvider time)
             return null;
         }
 
-        if (time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(opened.AsSpan(TimeAt))) > AgeMax)
+        if (time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(opened.AsSpan(TimeAt))) > ttl)
         {
             CryptographicOperations.ZeroMemory(opened);
             return null;

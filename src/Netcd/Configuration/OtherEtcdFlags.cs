@@ -37,7 +37,6 @@ internal static class OtherEtcdFlags
         [Switch("socket-reuse-address")] = "it is always so",
         [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
         [Text("auth-token", "simple")] = V3,
-        [Text("auth-token-ttl", "300")] = "a token is valid for one hour",
         [Text("bcrypt-cost", "10")] = "passwords of the v2 API have the cost 10, as in etcd",
     };
 

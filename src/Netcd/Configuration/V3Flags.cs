@@ -48,10 +48,13 @@ internal static class V3Flags
         Former = new Flag<string>("experimental-watch-progress-notify-interval", "10m", FlagReaders.Text, help: ""),
     };
 
+    public static readonly Flag<int> TokenTtl = new(
+        "auth-token-ttl", "3600", FlagReaders.Count, "Seconds for which a token of the v3 API is valid; 0 for the default.");
+
     public static IReadOnlyList<Flag> All { get; } =
     [
         Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin, PingInterval,
-        PingTimeout, ProgressInterval,
+        PingTimeout, ProgressInterval, TokenTtl,
     ];
 
     /// <summary>

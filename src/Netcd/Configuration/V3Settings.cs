@@ -38,6 +38,7 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
                 PingInterval = V3Flags.TimeOf(flags, V3Flags.PingInterval, PingTimeMin) ?? usual.PingInterval,
                 PingTimeout = V3Flags.TimeOf(flags, V3Flags.PingTimeout, PingTimeMin) ?? usual.PingTimeout,
                 ProgressInterval = V3Flags.TimeOf(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? usual.ProgressInterval,
+                TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : usual.TokenTtl,
             },
             flags.Get(V3Flags.Gateway),
             V3Flags.QuotaOf(flags) ?? 0,

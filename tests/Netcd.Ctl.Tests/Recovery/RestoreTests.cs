@@ -98,6 +98,8 @@ public sealed class RestoreTests
     [InlineData("n1", "is not name=URL")]
     [InlineData("n1=10.0.0.1:2380", "is not the peer URL")]
     [InlineData("n1=http://10.0.0.1", "is not the peer URL")]
+    [InlineData("n1=unix://", "is not the peer URL")]
+    [InlineData("n1=unix:///run/a.sock,n2=unix:///run/a.sock", "is there twice")]
     [InlineData("../n1=http://10.0.0.1:2380", "can't be that of a directory")]
     [InlineData("n1=http://10.0.0.1:2380,n2=http://10.0.0.1:2380", "is there twice")]
     public async Task A_cluster_that_can_not_be_is_refused(string cluster, string reason)

@@ -8,6 +8,8 @@ namespace Netcd.Server.Tests.Auth;
 /// <summary>Whom a token lets in, and until when.</summary>
 public sealed class LoginTokensTests
 {
+    private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(7);
+
     private readonly KeyStore _store = new();
     private readonly TestClock _clock = new(new DateTimeOffset(2026, 11, 25, 0, 0, 0, TimeSpan.Zero));
     private readonly AuthRecords _records;
@@ -16,7 +18,7 @@ public sealed class LoginTokensTests
     public LoginTokensTests()
     {
         _records = new AuthRecords(_store);
-        _tokens = new LoginTokens(_records, _clock);
+        _tokens = new LoginTokens(_records, _clock, Ttl);
         Put("ünä", "hash 1");
     }
 
@@ -28,7 +30,7 @@ public sealed class LoginTokensTests
     {
         var token = Make("ünä", password);
 
-        Assert.Equal(("ünä", password), Open(new LoginTokens(_records, _clock), token));
+        Assert.Equal(("ünä", password), Open(new LoginTokens(_records, _clock, Ttl), token));
         Assert.Equal(Make("ünä", "").Length, token.Length); // It does not tell how long the password is.
         Assert.NotEqual(Make("ünä", password), token);
     }
@@ -57,11 +59,11 @@ public sealed class LoginTokensTests
     }
 
     [Fact]
-    public void It_ends_after_an_hour()
+    public void It_expires_after_its_TTL()
     {
         var token = Make("ünä", "p");
 
-        _clock.Advance(TimeSpan.FromHours(1));
+        _clock.Advance(Ttl);
         Assert.NotNull(Open(_tokens, token));
 
         _clock.Advance(TimeSpan.FromSeconds(1));

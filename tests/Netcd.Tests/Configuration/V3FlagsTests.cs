@@ -18,6 +18,13 @@ public sealed class V3FlagsTests
         Assert.Contains($"\nenable-v3: {(isOn ? "true" : "false")} ", shown, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", 3600)]
+    [InlineData("--auth-token-ttl=0", 3600)]
+    [InlineData("--auth-token-ttl=300", 300)]
+    public void Tokens_have_the_given_TTL(string flags, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Settings(flags)?.Options.TokenTtl);
+
     [Fact]
     public void Without_it_they_may_say_anything() =>
         Assert.Null(Settings("--enable-v3=false --quota-backend-bytes=much --auto-compaction-mode=never"));

@@ -31,7 +31,8 @@ internal static class HostOptionsMapping
         {
             Name = options.Name,
             DataDirectory = options.DataDirectory,
-            AdvertiseClientUrls = [.. UrlList.Read(options.AdvertiseClientUrls.Length > 0 ? options.AdvertiseClientUrls : options.ListenClientUrls)],
+            AdvertiseClientUrls =
+                [.. UrlList.Read(options.AdvertiseClientUrls.Length > 0 ? options.AdvertiseClientUrls : options.ListenClientUrls)],
             InitialCluster = cluster.Count > 0
                 ? [.. cluster.Select(member => new FoundingMember(member.Key, [.. member.Order(StringComparer.Ordinal)]))]
                 : [new FoundingMember(options.Name, [.. listenPeerUrls])],

@@ -225,7 +225,8 @@ internal sealed class ServerProcess : IDisposable
         var member = host.Member;
         StartupLog.WriteTakesPart(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
-            _settings, ForAllowedHosts(host.ClientApi), _meters, _time, () => member.Cluster.Members.Values.SelectMany(one => one.ClientUrls));
+            _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
+            () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
         var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _refusals, _loggers);
         var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);

@@ -5,7 +5,7 @@ namespace Netcd.Host.Ports;
 /// <summary>Keeps the passwords of URLs out of messages.</summary>
 public static partial class UrlPassword
 {
-    /// <summary>Replaces each password with <c>***</c>. Without an <c>@</c> it does not load the regex library, which slows a start.</summary>
+    /// <summary>Replaces each password with <c>***</c>. Without an <c>@</c> it skips the regex, whose library slows a start.</summary>
     public static string Mask(string text) => text.Contains('@', StringComparison.Ordinal) ? Replace(text) : text;
 
     private static string Replace(string text) => Password().Replace(text, "***");

@@ -83,7 +83,8 @@ internal abstract record CommandLine
                 .. given.Notes, .. given.Oddities.Select(oddity => new StartupNote(LogLevel.Warning, oddity)),
                 .. IgnoredFlags(flags), .. TextCheck.Notes(flags, memberExists),
                 .. ClusterNotes.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings), .. TlsCheck.Notes(settings),
-                .. AccessFlags.Notes(flags, settings), .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile)]);
+                .. AccessFlags.Notes(flags, settings),
+                .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile)]);
     }
 
     /// <summary>A stray word ends the flags: what those after it would have said is not known, so these are left out.</summary>

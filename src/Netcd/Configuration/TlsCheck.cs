@@ -53,7 +53,8 @@ internal static class TlsCheck
     private static IEnumerable<string> UnenforcedRestrictions(TlsSettings tls) =>
         from given in new[]
         {
-            (Flag: tls.Flags.AllowedCommonName, Value: tls.AllowedCommonName), (Flag: tls.Flags.AllowedHostname, Value: tls.AllowedHostname),
+            (Flag: tls.Flags.AllowedCommonName, Value: tls.AllowedCommonName),
+            (Flag: tls.Flags.AllowedHostname, Value: tls.AllowedHostname),
             (Flag: tls.Flags.CrlFile, Value: tls.CrlFile),
         }
         where given.Value.Length > 0 && !tls.RequiresClientCertificate
@@ -134,7 +135,8 @@ internal static class TlsCheck
         if (tls is { IsAuto: true, TrustedCaFile.Length: > 0 })
         {
             yield return new(
-                LogLevel.Warning, $"{tls.NameOf(tls.Flags.TrustedCaFile)} keeps nobody from connecting: with {tls.NameOf(tls.Flags.AutoTls)} "
+                LogLevel.Warning,
+                $"{tls.NameOf(tls.Flags.TrustedCaFile)} keeps nobody from connecting: with {tls.NameOf(tls.Flags.AutoTls)} "
                     + $"no {whose} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})");
         }
 

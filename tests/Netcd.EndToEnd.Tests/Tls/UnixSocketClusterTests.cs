@@ -24,7 +24,8 @@ public sealed class UnixSocketClusterTests : IDisposable
             Programs.Netcd, OptionsOf("b", b) with { InitialCluster = $"a={a},b={b}", JoinsExisting = true });
 
         Assert.Contains(
-            "\"value\":\"early\"", await CurlAsync("b", "/v2/keys/k?prevValue=early", "-XPUT", "-d", "value=late"), StringComparison.Ordinal);
+            "\"value\":\"early\"", await CurlAsync("b", "/v2/keys/k?prevValue=early", "-XPUT", "-d", "value=late"),
+            StringComparison.Ordinal);
         Assert.Contains("\"value\":\"late\"", await CurlAsync("a", "/v2/keys/k?quorum=true"), StringComparison.Ordinal);
     }
 

@@ -71,6 +71,7 @@ public sealed class EmbeddedTlsTests : IDisposable
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.AddRange(_authorities);
         var tls = new SslClientAuthenticationOptions { CertificateChainPolicy = trust, ClientCertificates = [_certificate] };
-        return new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = tls }) { DefaultRequestVersion = HttpVersion.Version20 };
+        var handler = new SocketsHttpHandler { UseProxy = false, SslOptions = tls };
+        return new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20 };
     }
 }

@@ -42,7 +42,8 @@ public sealed class TlsRestrictionTests : IDisposable
             [new PeerTls(peers, TimeProvider.System).Begin("a"), new RejoinTls(clients, peers, TimeProvider.System).Begin("a")],
             dial => Assert.Equal(
                 (has12, has13),
-                (dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls12), dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls13))));
+                (dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls12),
+                    dial.Options.EnabledSslProtocols.HasFlag(SslProtocols.Tls13))));
     }
 
     [Fact]
@@ -76,13 +77,15 @@ public sealed class TlsRestrictionTests : IDisposable
     [InlineData("ETCD_TLS_MIN_VERSION", "TLS1.3", "tls-min-version", "tls-min-version: TLS1.3")]
     [InlineData("ETCD_ENABLE_V2", "false", "enable-v2", "enable-v2: false")]
     [InlineData("ETCD_HOST_WHITELIST", "a", "host-whitelist", "host-whitelist: b")]
-    [InlineData("ETCD_CLIENT_CERT_AUTH", "1", "client-transport-security.client-cert-auth", "client-transport-security: {client-cert-auth: on}")]
+    [InlineData(
+        "ETCD_CLIENT_CERT_AUTH", "1", "client-transport-security.client-cert-auth", "client-transport-security: {client-cert-auth: on}")]
     public void A_configuration_file_drops_no_restriction(string variable, string value, string key, string remedy)
     {
         var file = WriteFile("name: a");
 
         Assert.Equal(
-            [$"{variable} restricts access, but would be ignored, since the settings come from {file[1]} (write {key} there, or remove it)"],
+            [$"{variable} restricts access, but would be ignored, since the settings come from {file[1]} "
+                + $"(write {key} there, or remove it)"],
             Assert.IsType<CommandLine.Refused>(Read(file, (variable, value))).Problems);
         Assert.IsType<CommandLine.RunServer>(Read(WriteFile(remedy), (variable, value)));
     }

@@ -84,7 +84,7 @@ internal static class BackingUp
     private static string? DescribeOmission(Entry entry, bool withV3) =>
         entry.Type == EntryType.ConfChange ? "ignoring EntryConfChange raft entry"
         : V3Entries.IsV3(entry) ? withV3 ? null : "ignoring v3 raft entry"
-        : KeyCommandCodec.Decode(entry.Data.Span) is { Method: KeyMethod.Put } put && ClusterKeys.TryParseAttributes(put.Path, out _)
+        : KeyCommandCodec.Decode(entry.Data) is { Method: KeyMethod.Put } put && ClusterKeys.TryParseAttributes(put.Path, out _)
             ? $"ignoring member attribute update on {put.Path}"
         : null;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.GoText;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
+using Netcd.Server.Proposals;
 using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
@@ -18,8 +19,14 @@ internal static class Description
             return $"{change.Type} {change.Member} {Encoding.UTF8.GetString(change.Context.Span)}".TrimEnd();
         }
 
-        return entry.Data.IsEmpty ? "a leader begins its term"
-            : LoggedRequest.Read(entry.Data.Span)?.ToString() ?? V3Description.Of(entry.Data);
+        var envelope = EntryEnvelope.Decode(entry.Data);
+        return envelope.Kind switch
+        {
+            EntryKind.None => "a leader begins its term",
+            EntryKind.V2 => V2Description.Of(KeyCommandCodec.Decode(envelope)!), // Not null for this kind.
+            var kind when Enum.IsDefined(kind) => V3Description.Of(envelope),
+            _ => $"a request of {entry.Data.Length} bytes that only a later version of etcd knows",
+        };
     }
 
     /// <summary>A key with its value.</summary>

@@ -10,18 +10,7 @@ namespace Netcd.Ctl.Recovery;
 /// <summary>What a request of the v3 API in the log does, by the names that it has in that API. Passwords are left out.</summary>
 internal static class V3Description
 {
-    /// <summary>Those that are about the cluster, users or roles, by their field in etcd's InternalRaftRequest.</summary>
-    private static readonly (int Field, string Name)[] Others =
-    [
-        (1000, "AuthEnable"), (1011, "AuthDisable"), (1012, "Authenticate"), (1013, "AuthStatus"), (1100, "UserAdd"),
-        (1101, "UserDelete"), (1102, "UserGet"), (1103, "UserChangePassword"), (1104, "UserGrantRole"),
-        (1105, "UserRevokeRole"), (1106, "UserList"), (1107, "RoleList"), (1200, "RoleAdd"), (1201, "RoleDelete"),
-        (1202, "RoleGet"), (1203, "RoleGrantPermission"), (1204, "RoleRevokePermission"), (1300, "ClusterVersionSet"),
-        (1301, "ClusterMemberAttrSet"), (1302, "DowngradeInfoSet"), (9900, "DowngradeVersionTest"),
-    ];
-
-    /// <exception cref="WireFormatException">The bytes are no request.</exception>
-    public static string Of(ReadOnlyMemory<byte> data) => LogCommandCodec.Decode(data) switch
+    public static string Of(EntryEnvelope entry) => LogCommandCodec.Decode(entry) switch
     {
         LogCommand.Keys keys => Of(keys.Request),
         LogCommand.Compaction compaction => $"Compact revision={compaction.Revision}",
@@ -31,7 +20,7 @@ internal static class V3Description
             ' ', checkpoint.Leases.Select(static lease => $"{Id(lease.Lease)} left={lease.RemainingTtlSeconds}s").Prepend("LeaseCheckpoint")),
         LogCommand.OfAlarm alarm => $"Alarm {NameOf(alarm.Action)} {NameOf(alarm.Alarm.Kind)} member={alarm.Alarm.Member:x}",
         LogCommand.Malformed malformed => $"{malformed.Field}, malformed and skipped: {malformed.Reason}",
-        _ => NameOf(data.Span),
+        _ => entry.Kind.ToString(),
     };
 
     private static string Of(KeyRequest request) => request switch
@@ -99,21 +88,4 @@ internal static class V3Description
 
     /// <summary>A lease as etcdctl names it.</summary>
     private static string Id(long lease) => lease.ToString("x16", CultureInfo.InvariantCulture);
-
-    private static string NameOf(ReadOnlySpan<byte> data)
-    {
-        var reader = new ProtoReader(data);
-        while (reader.Next())
-        {
-            var field = reader.Field;
-            if (Array.Find(Others, other => other.Field == field) is { Name: { } name })
-            {
-                return name;
-            }
-
-            reader.Skip();
-        }
-
-        return $"a request of {data.Length} bytes that only a later version of etcd knows";
-    }
 }

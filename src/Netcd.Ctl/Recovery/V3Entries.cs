@@ -1,6 +1,7 @@
 using Netcd.Disk.Backend;
 using Netcd.Raft.Log;
 using Netcd.Server.Proposals;
+using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 
@@ -8,7 +9,7 @@ namespace Netcd.Ctl.Recovery;
 internal static class V3Entries
 {
     public static bool IsV3(Entry entry) =>
-        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && KeyCommandCodec.Decode(entry.Data.Span) is null;
+        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && KeyCommandCodec.Decode(entry.Data) is null;
 
     /// <summary>The index after which v3 entries belong in a copy; null if there is no v3 data.</summary>
     public static ulong? FindStart(Disk.Recovery content, StoredRevisions backend) =>
@@ -16,5 +17,5 @@ internal static class V3Entries
 
     /// <summary>Whether an entry after this index creates a key, a lease or an alarm.</summary>
     public static bool CreateData(Disk.Recovery content, ulong after) => content.Entries.Any(
-        entry => entry.Index > after && entry.Type == EntryType.Normal && LoggedRequest.CreatesV3Data(entry.Data.Span));
+        entry => entry.Index > after && entry.Type == EntryType.Normal && V3Request.CreatesStoreData(EntryEnvelope.Decode(entry.Data)));
 }

@@ -9,22 +9,12 @@ namespace Netcd.Mvcc.Commands;
 /// <summary>Reads and writes what etcd has in an entry for a request of the v3 API (InternalRaftRequest).</summary>
 public static class LogCommandCodec
 {
-    private const int HeaderField = 100;
-    private const int HeadersBytesMax = 60; // As much as the writer asks for, whatever the numbers.
-
     /// <summary>Makes the data of an entry.</summary>
     /// <param name="requestId">By which the member that proposes it finds its waiter.</param>
     /// <param name="field">What is asked for.</param>
     /// <param name="request">The message of the v3 API.</param>
-    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request)
-    {
-        var data = new ArrayBufferWriter<byte>(request.Length + HeadersBytesMax);
-        var writer = new ProtoWriter(data);
-        writer.Bytes((int)field, request);
-        writer.BytesHead(HeaderField, 1 + ProtoWriter.VarintBytes(requestId));
-        writer.Varint(field: 1, requestId);
-        return data.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request) =>
+        EntryEnvelope.Encode(field, request, new EntryHeader(requestId));
 
     /// <summary>Makes the data of an entry that ends a lease.</summary>
     public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease) =>
@@ -36,31 +26,12 @@ public static class LogCommandCodec
 
     /// <summary>Decodes an entry. Returns null if it is not for this store: v2 keys, the cluster, users, or an unknown kind.</summary>
     /// <exception cref="WireFormatException">The envelope is malformed. A malformed body is a <see cref="LogCommand.Malformed"/>.</exception>
-    public static LogCommand? Decode(ReadOnlyMemory<byte> data)
-    {
-        LogCommand? command = null;
-        var requestId = 0ul;
-        var reader = new ProtoReader(data.Span);
-        while (reader.Next())
-        {
-            switch (reader.Field)
-            {
-                case HeaderField:
-                    requestId = (ulong)Numbers(reader.Bytes(), fields: 1)[0];
-                    break;
-                case >= (int)EntryKind.Range and <= (int)EntryKind.LeaseCheckpoint:
-                    command = DecodeBody((EntryKind)reader.Field, data[reader.Place()]);
-                    break;
-                case 2:
-                    return null; // A bare request of the v2 API, whose other fields have other meanings.
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
+    public static LogCommand? Decode(ReadOnlyMemory<byte> data) => Decode(EntryEnvelope.Decode(data));
 
-        return command is null ? null : command with { RequestId = requestId };
-    }
+    /// <summary>Decodes the body of an entry. Returns null if it is not for this store. Never throws.</summary>
+    public static LogCommand? Decode(EntryEnvelope entry) => entry.Kind is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint
+        ? DecodeBody(entry.Kind, entry.Body) with { RequestId = entry.Header.RequestId }
+        : null;
 
     /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
     public static LogCommand DecodeBody(EntryKind field, ReadOnlyMemory<byte> body)

@@ -48,27 +48,29 @@ internal sealed class Applier(
     public KeyCommand? ApplyCommand(Entry entry, long nowNs)
     {
         news.Reach(entry.Index);
-        if (entry.Data.IsEmpty)
-        {
-            return null; // A leader opened its term.
-        }
-
-        if (Understood(entry, static e => KeyCommandCodec.Decode(e.Data.Span)) is { } v2)
+        var (envelope, v2) = Understood(entry, static e => Decode(e));
+        if (v2 is not null)
         {
             pending.Complete(v2.RequestId, ApplyV2(v2, entry.Index, nowNs));
             return v2;
         }
 
-        if (revisions is not null && Understood(entry, static e => LogCommandCodec.Decode(e.Data)) is { } v3)
+        if (revisions is not null && LogCommandCodec.Decode(envelope) is { } v3)
         {
             ApplyV3(revisions, v3, entry.Index);
         }
-        else if (Understood(entry, static e => V3Request.FindWrite(e.Data.Span)) is { } written)
+        else if (V3Request.FindWrite(envelope) is { } written)
         {
             PassOverWrite(entry.Id, written);
         }
 
         return null;
+
+        static (EntryEnvelope, KeyCommand?) Decode(Entry entry)
+        {
+            var envelope = EntryEnvelope.Decode(entry.Data);
+            return (envelope, KeyCommandCodec.Decode(envelope));
+        }
     }
 
     /// <summary>The configuration change of an entry, or null if it changes nothing any more.</summary>

@@ -32,7 +32,7 @@ public static class V2LogReplay
                 {
                     membership.Apply(ConfChangeCodec.Decode(entry.Data.Span), nowNs);
                 }
-                else if (KeyCommandCodec.Decode(entry.Data.Span) is { } command)
+                else if (KeyCommandCodec.Decode(entry.Data) is { } command)
                 {
                     keys.Apply(command, nowNs);
                 }

@@ -7,8 +7,6 @@ namespace Netcd.Server.Proposals;
 /// <summary>A command as etcd writes it into an entry (etcdserverpb.Request).</summary>
 public static class KeyCommandCodec
 {
-    private const int HeaderField = 100; // Of the envelope; it stands before all fields with higher numbers.
-
     public static byte[] Encode(KeyCommand command)
     {
         var output = new ArrayBufferWriter<byte>(96 + command.Path.Span.Length + command.Value.Length);
@@ -41,48 +39,20 @@ public static class KeyCommandCodec
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>
-    /// Reads a command, bare or wrapped in the envelope of later versions (InternalRaftRequest.v2).
-    /// Null when the entry carries a request of the v3 API instead (<see cref="V3Request"/>).
-    /// </summary>
-    /// <exception cref="WireFormatException">The bytes are no request at all.</exception>
-    public static KeyCommand? Decode(ReadOnlySpan<byte> data)
+    /// <summary>Decodes an entry. Returns null if it does not change the v2 store.</summary>
+    /// <exception cref="WireFormatException">The envelope or the request is malformed.</exception>
+    public static KeyCommand? Decode(ReadOnlyMemory<byte> data) => Decode(EntryEnvelope.Decode(data));
+
+    /// <summary>Decodes the body of an entry. Returns null if it does not change the v2 store.</summary>
+    /// <exception cref="WireFormatException">The request is malformed.</exception>
+    public static KeyCommand? Decode(EntryEnvelope entry) => entry.Kind switch
     {
-        var reader = new ProtoReader(data);
-        ulong requestId = 0;
-        while (reader.Next())
-        {
-            switch (reader.Field)
-            {
-                case 2:
-                    // The method's name in a bare request and the nested request in the envelope. No name of a method
-                    // is a well-formed nested request, which is how etcd tells the two apart as well.
-                    var second = reader.Bytes();
-                    return IsEnvelope(second) ? DecodeBare(second) : DecodeBare(data);
-                case HeaderField:
-                    requestId = ReadRequestId(reader.Bytes());
-                    break;
-                case MembershipRequest.SetVersion or MembershipRequest.SetAttributes:
-                    return MembershipRequest.Decode(reader.Field, reader.Bytes(), requestId);
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
+        EntryKind.V2 => DecodeBody(entry.Body.Span),
+        EntryKind.ClusterVersionSet or EntryKind.ClusterMemberAttrSet => MembershipRequest.Decode(entry),
+        _ => null,
+    };
 
-        return null;
-    }
-
-    private static ulong ReadRequestId(ReadOnlySpan<byte> header)
-    {
-        var reader = new ProtoReader(header);
-        return reader.Next() && reader.Field == 1 ? reader.Varint() : 0;
-    }
-
-    private static bool IsEnvelope(ReadOnlySpan<byte> second) =>
-        second.Length > 0 && second[0] == (1 << 3); // The tag of the nested request's ID, which is always written.
-
-    private static KeyCommand DecodeBare(ReadOnlySpan<byte> data)
+    private static KeyCommand DecodeBody(ReadOnlySpan<byte> data)
     {
         var reader = new ProtoReader(data);
         var path = KeyPath.Root;

@@ -13,11 +13,9 @@ namespace Netcd.Server.Proposals;
 /// </summary>
 internal static class MembershipRequest
 {
-    public const int SetVersion = 1300;
-    public const int SetAttributes = 1301;
-
-    public static KeyCommand Decode(int field, ReadOnlySpan<byte> request, ulong requestId) =>
-        field == SetVersion ? Put(requestId, ClusterKeys.Version, ReadText(request)) : ReadAttributes(request, requestId);
+    public static KeyCommand Decode(EntryEnvelope entry) => entry.Kind == EntryKind.ClusterVersionSet
+        ? Put(entry.Header.RequestId, ClusterKeys.Version, ReadText(entry.Body.Span))
+        : ReadAttributes(entry.Body.Span, entry.Header.RequestId);
 
     private static KeyCommand ReadAttributes(ReadOnlySpan<byte> request, ulong requestId)
     {

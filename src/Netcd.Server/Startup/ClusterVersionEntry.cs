@@ -18,7 +18,7 @@ internal static class ClusterVersionEntry
 
         try
         {
-            return KeyCommandCodec.Decode(entry.Data.Span) is { Method: KeyMethod.Put } command
+            return KeyCommandCodec.Decode(entry.Data) is { Method: KeyMethod.Put } command
                 && command.Path == ClusterKeys.Version && command.Value.AsSpan().StartsWith("3."u8);
         }
         catch (WireFormatException)

@@ -67,7 +67,7 @@ internal static class V3Writes
     {
         try
         {
-            return V3Request.FindWrite(entry.Data.Span);
+            return V3Request.FindWrite(EntryEnvelope.Decode(entry.Data));
         }
         catch (WireFormatException)
         {

@@ -26,6 +26,7 @@ public sealed class V3DescriptionTests
     [InlineData("520F08011088C2A6BBD6D0E88DE4011801", "Alarm ACTIVATE NOSPACE member=e41ba2856769a108")]
     [InlineData("E2440C0A04726F6F74120272701A00", "UserAdd")] // Its password is readable in the log, and not here.
     [InlineData("C23E00", "AuthEnable")]
+    [InlineData("C2BB0100", "a request of 18 bytes that only a later version of etcd knows")]
     public void A_request_of_the_v3_API_is_told_as_what_it_does(string request, string text)
     {
         var entry = new Entry

@@ -87,7 +87,7 @@ public class KeyCommandCodecTests
 
     [Fact]
     public void Malformed_bytes_are_refused() =>
-        Assert.Throws<WireFormatException>(() => KeyCommandCodec.Decode([0x12, 0x7f]));
+        Assert.Throws<WireFormatException>(() => KeyCommandCodec.Decode(new byte[] { 0x12, 0x7f }));
 
     /// <summary>A cluster of version 3.5 writes these two in a form of their own.</summary>
     [Theory]

@@ -36,7 +36,7 @@ public sealed class V3Part
         if (IsServed)
         {
             Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, Quota, clock, options.ElectionTimeout);
-            LeaseExpiry = new LeaseExpiry(shared.Node, new ProvenLead(id, shared.Node), LeaseClocks, shared.RequestIds, clock);
+            LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, shared.RequestIds, clock);
             AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
         }
     }

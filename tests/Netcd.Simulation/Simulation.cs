@@ -46,6 +46,7 @@ internal sealed class Simulation
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
         Network = new SimulatedNetwork(Timeline, chance.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
+        Network.RenewalArrived = OnRenewal;
         var clientChance = chance.Fork();
         var plan = FaultPlan.Draw(chance.Fork(), bug.Faults, _shape.FaultsUntil);
         _faultsUntil = options.Until < _shape.FaultsUntil ? options.Until : _shape.FaultsUntil;
@@ -121,6 +122,15 @@ internal sealed class Simulation
     public void Fail(Rule rule, string what, Exception? cause = null) => throw new SimulationFailedException(rule, what, cause);
 
     public Member? MemberOn(int host) => Hosts[host].Member;
+
+    /// <summary>Tells the checks of a renewal that a member receives now, if it is the leader.</summary>
+    public void OnRenewal(Member member, long id)
+    {
+        if (FindLeader()?.Member == member && member.V3.Revisions.Leases.TryFind(id, out var lease))
+        {
+            Checks.V3.Leases.OnRenewalAtLeader(id, Timeline.Now, TimeSpan.FromSeconds(lease.TtlSeconds));
+        }
+    }
 
     public Host AddHost(string name, Func<MemberOptions, MemberOptions> adapt)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Messages;
@@ -38,18 +39,20 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     /// <summary>Renews a lease for each request of the stream.</summary>
     public async Task KeepAliveAsync(V3Call call)
     {
-        await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(call.CancellationToken))
+        await foreach (var (lease, result) in member.V3.LeaseTimes.RenewAllAsync(ReadLeasesAsync(call), call.CancellationToken))
         {
-            await call.SendAndFlushAsync(await RenewAsync(request, call));
+            var time = result ?? throw Refusals.NoLeader();
+            var ttl = time.IsGone ? 0 : time.SecondsLeft; // A lease that is gone is no error.
+            await call.SendAndFlushAsync(new LeaseKeepAliveResponse { Header = headers.AtCurrentRevision(), ID = lease, TTL = ttl });
         }
-    }
 
-    /// <summary>A lease that is gone has a TTL of 0, and is no error.</summary>
-    private async ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, V3Call call)
-    {
-        var header = headers.AtCurrentRevision();
-        var time = await member.V3.LeaseTimes.RenewAsync(request.ID, call.CancellationToken) ?? throw Refusals.NoLeader();
-        return new LeaseKeepAliveResponse { Header = header, ID = request.ID, TTL = time.IsGone ? 0 : time.SecondsLeft };
+        static async IAsyncEnumerable<long> ReadLeasesAsync(V3Call call, [EnumeratorCancellation] CancellationToken stop = default)
+        {
+            await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(stop))
+            {
+                yield return request.ID;
+            }
+        }
     }
 
     /// <summary>A lease that is gone has a TTL of -1, and is no error.</summary>
@@ -70,6 +73,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> ListAsync(LeaseLeasesRequest request, V3Call call)
     {
+        await raft.WaitForReadIndexAsync(call);
         await LongWork.ToAnswer(member.V3.Revisions.Leases.Count, bytes: 0);
         call.CancellationToken.ThrowIfCancellationRequested();
         var answer = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };

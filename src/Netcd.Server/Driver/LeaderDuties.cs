@@ -42,7 +42,6 @@ internal sealed class LeaderDuties(
         time.ReadVote(message);
         node.Step(message);
         time.ReadHeartbeat(message);
-        leases?.Read(message);
     }
 
     /// <summary>Takes over the time that the log tells.</summary>

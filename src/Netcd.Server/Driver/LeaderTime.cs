@@ -108,11 +108,6 @@ internal sealed class LeaderTime(RaftNode node, SteadyClock clock, TaskCreationO
         }
     }
 
-    /// <summary>When a leader sent the heartbeat that a message answers, by its own clock in ns; null if it answers none.</summary>
-    public static long? SentAtNs(Message answer) => answer.Type == MessageType.HeartbeatResponse && answer.Context.Length == Length
-        ? BinaryPrimitives.ReadInt64BigEndian(answer.Context.Span[TimeOffset..])
-        : null;
-
     private ulong KnownForMs => Known.IsCompleted ? (ulong)clock.GetElapsedTime(_knownSince).TotalMilliseconds : 0;
 
     private static bool IsVote(Message message) =>

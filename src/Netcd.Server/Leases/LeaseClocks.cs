@@ -4,7 +4,7 @@ using Netcd.Mvcc.Leases;
 namespace Netcd.Server.Leases;
 
 /// <summary>How long the leases of the v3 API have to live. Only a leader knows. Thread-safe.</summary>
-/// <remarks>A lease lives for its whole time after it was last renewed, and longer where there was no leader who could.</remarks>
+/// <remarks>Deadlines are in lease time, which stops while the leader cannot confirm renewals.</remarks>
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
@@ -16,9 +16,12 @@ public sealed class LeaseClocks
     private readonly Lock _gate = new();
     private readonly Dictionary<long, long> _ends = [];
     private readonly PriorityQueue<long, long> _soonestFirst = new(); // When to look at a lease: it may have been renewed.
+    private readonly Dictionary<long, int> _renewalsInFlight = [];
     private long _renewed;
     private long _expired;
-    private long _ledAtNs; // When this member was the leader for certain.
+    private long _leaseTimeNs;
+    private long _advancedAtNs; // By the clock, as is the next.
+    private long _stopsAtNs = long.MaxValue; // Unless a renewal is confirmed before.
     private bool _isRunning;
 
     /// <param name="revisions">Has the leases, as the log says.</param>
@@ -51,29 +54,64 @@ public sealed class LeaseClocks
     /// <summary>How many leases wait to be looked at, revoked ones among them. Driver thread only.</summary>
     internal int QueuedCount => _soonestFirst.Count;
 
-    /// <summary>Has a lease live on.</summary>
-    /// <returns>
-    /// For how many seconds; 0 if there is no such lease, or if it is just being ended. Null if this member does not lead, or if
-    /// another member may have led for so long that the lease could end there before.
-    /// </returns>
-    public long? Renew(long id)
+    /// <summary>Keeps a lease from expiring until <see cref="EndRenewal"/>. Returns false, and does nothing, if it is not alive.</summary>
+    internal bool TryBeginRenewal(long id)
     {
         lock (_gate)
         {
-            var nowNs = _clock.NowNs();
-            if (!_isRunning || nowNs - _graceNs > _ledAtNs)
+            if (!IsAlive(id))
+            {
+                return false;
+            }
+
+            if (_renewalsInFlight.Count == 0)
+            {
+                RestartStallTimer();
+            }
+
+            _renewalsInFlight[id] = _renewalsInFlight.GetValueOrDefault(id) + 1;
+            return true;
+        }
+    }
+
+    /// <summary>Extends the lease, whether or not the renewal was confirmed.</summary>
+    internal void EndRenewal(long id)
+    {
+        lock (_gate)
+        {
+            Extend(id);
+            if (--_renewalsInFlight[id] == 0)
+            {
+                _renewalsInFlight.Remove(id);
+            }
+
+            if (_renewalsInFlight.Count == 0)
+            {
+                NowNs();
+                _stopsAtNs = long.MaxValue;
+            }
+        }
+    }
+
+    /// <summary>Renews a lease. The caller has waited for a read index.</summary>
+    /// <returns>Its TTL in seconds; 0 if it does not exist or has expired; null if this member does not lead.</returns>
+    internal long? Renew(long id)
+    {
+        lock (_gate)
+        {
+            if (!_isRunning)
             {
                 return null;
             }
 
-            if (!_ends.TryGetValue(id, out var endNs) || endNs <= nowNs || !_revisions.Leases.TryFind(id, out var lease))
+            if (_renewalsInFlight.Count > 0)
             {
-                return 0;
+                RestartStallTimer();
             }
 
-            _ends[id] = EndOf(nowNs, lease.TtlSeconds);
-            _renewed++;
-            return lease.TtlSeconds;
+            var seconds = Extend(id);
+            _renewed += seconds > 0 ? 1 : 0;
+            return seconds;
         }
     }
 
@@ -82,7 +120,7 @@ public sealed class LeaseClocks
     {
         lock (_gate)
         {
-            return _ends.TryGetValue(id, out var endNs) ? Math.Max(endNs - _clock.NowNs(), 0) / NsPerSecond : null;
+            return _ends.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / NsPerSecond : null;
         }
     }
 
@@ -104,20 +142,12 @@ public sealed class LeaseClocks
         lock (_gate)
         {
             Clear();
+            NowNs();
             _isRunning = true;
             foreach (var lease in _revisions.Leases.List())
             {
                 Begin(lease.Id, lease.RemainingTtlSeconds > 0 ? lease.RemainingTtlSeconds : lease.TtlSeconds, _graceNs);
             }
-        }
-    }
-
-    /// <summary>Notes that this member was the leader at a time.</summary>
-    internal void NoteLead(long atNs)
-    {
-        lock (_gate)
-        {
-            _ledAtNs = atNs;
         }
     }
 
@@ -147,7 +177,7 @@ public sealed class LeaseClocks
     {
         lock (_gate)
         {
-            if (_ends.Remove(id, out var endNs) && endNs <= _clock.NowNs())
+            if (_ends.Remove(id, out var endNs) && endNs <= NowNs())
             {
                 _expired++;
             }
@@ -162,12 +192,12 @@ public sealed class LeaseClocks
     }
 
     /// <summary>Leases that are over. They come again after a while if they are still there, for a proposal may be lost.</summary>
-    internal List<long> TakeOver(int countMax, TimeSpan comesAgainAfter)
+    internal List<long> TakeExpired(int countMax, TimeSpan comesAgainAfter)
     {
         var over = new List<long>();
         lock (_gate)
         {
-            var nowNs = _clock.NowNs();
+            var nowNs = NowNs();
             while (over.Count < countMax && _soonestFirst.TryPeek(out var id, out var lookNs) && lookNs <= nowNs)
             {
                 _soonestFirst.Dequeue();
@@ -176,7 +206,11 @@ public sealed class LeaseClocks
                     continue; // It was revoked.
                 }
 
-                if (endNs <= nowNs)
+                if (endNs <= nowNs && _renewalsInFlight.ContainsKey(id))
+                {
+                    endNs = nowNs + NsPerSecond;
+                }
+                else if (endNs <= nowNs)
                 {
                     over.Add(id);
                     endNs = nowNs + (comesAgainAfter.Ticks * TimeSpan.NanosecondsPerTick);
@@ -189,6 +223,39 @@ public sealed class LeaseClocks
         return over;
     }
 
+    /// <summary>Advances lease time and returns it. Call it under the lock.</summary>
+    private long NowNs()
+    {
+        var clockNs = _clock.NowNs();
+        if (_isRunning && _stopsAtNs > _advancedAtNs)
+        {
+            _leaseTimeNs += Math.Min(clockNs, _stopsAtNs) - _advancedAtNs;
+        }
+
+        _advancedAtNs = clockNs;
+        return _leaseTimeNs;
+    }
+
+    private void RestartStallTimer()
+    {
+        NowNs();
+        _stopsAtNs = _advancedAtNs + _graceNs;
+    }
+
+    private bool IsAlive(long id) => _ends.TryGetValue(id, out var endNs) && (endNs > NowNs() || _renewalsInFlight.ContainsKey(id));
+
+    /// <summary>Gives a live lease its whole TTL. Returns that in seconds, or 0 if the lease is not alive.</summary>
+    private long Extend(long id)
+    {
+        if (!IsAlive(id) || !_revisions.Leases.TryFind(id, out var lease))
+        {
+            return 0;
+        }
+
+        _ends[id] = EndOf(NowNs(), lease.TtlSeconds);
+        return lease.TtlSeconds;
+    }
+
     private void Clear()
     {
         _ends.Clear();
@@ -197,7 +264,7 @@ public sealed class LeaseClocks
 
     private void Begin(long id, long seconds, long graceNs)
     {
-        var endNs = EndOf(_clock.NowNs() + graceNs, seconds);
+        var endNs = EndOf(NowNs() + graceNs, seconds);
         _ends[id] = endNs;
         _soonestFirst.Enqueue(id, endNs);
     }

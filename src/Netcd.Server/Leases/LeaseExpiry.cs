@@ -1,14 +1,12 @@
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
-using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Leases;
 
 /// <summary>Has a leader end leases that are over, through the log: then they end at the same place everywhere. Driver thread only.</summary>
-internal sealed class LeaseExpiry(
-    RaftNode node, ProvenLead lead, LeaseClocks clocks, RequestIdSequence requestIds, TimeProvider time)
+internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSequence requestIds, TimeProvider time)
 {
     private const int LeasesAtOnceMax = 500; // As etcd, so with the interval.
 
@@ -17,15 +15,6 @@ internal sealed class LeaseExpiry(
 
     private ulong _term; // The last in which this member led.
     private long _lookedAt;
-
-    /// <summary>To be called for each message, once consensus has taken it in.</summary>
-    public void Read(Message message)
-    {
-        if (lead.Read(message))
-        {
-            clocks.NoteLead(lead.AtNs);
-        }
-    }
 
     /// <summary>To be called at each turn.</summary>
     /// <param name="takesProposals">Whether this member would take a proposal now.</param>
@@ -46,14 +35,12 @@ internal sealed class LeaseExpiry(
         {
             _term = node.Term;
             clocks.Start();
-            clocks.NoteLead(lead.AtNs);
         }
 
         if (takesProposals && time.GetElapsedTime(_lookedAt) >= Interval)
         {
             _lookedAt = time.GetTimestamp();
-            clocks.NoteLead(lead.AtNs); // Without other voters no answer comes, and this member leads all the same.
-            foreach (var lease in clocks.TakeOver(LeasesAtOnceMax, RetryInterval))
+            foreach (var lease in clocks.TakeExpired(LeasesAtOnceMax, RetryInterval))
             {
                 node.Propose(LogCommandCodec.EncodeRevocation(requestIds.Next(), lease));
             }

@@ -14,6 +14,10 @@ public sealed class LeaseTimes
     private const string RenewalPath = "/leases";
     private const string QuestionPath = "/leases/internal";
 
+    /// <summary>Renewals of one stream in flight. At a follower each takes a connection to the leader.</summary>
+    private const int WindowAtLeader = 512;
+    private const int WindowAtFollower = 16;
+
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
@@ -51,6 +55,14 @@ public sealed class LeaseTimes
         static answer => LeaseMessages.ReadRenewed(answer),
         cancellationToken);
 
+    /// <summary>Renews the leases of a keep-alive stream, several at a time, and yields the results in order.</summary>
+    public IAsyncEnumerable<(long Lease, LeaseTime? Time)> RenewAllAsync(IAsyncEnumerable<long> leases, CancellationToken cancellationToken) =>
+        Pipelining.SelectAsync<long, (long, LeaseTime?)>(
+            leases,
+            async (lease, token) => (lease, await RenewAsync(lease, token)),
+            () => _clocks.IsRunning ? WindowAtLeader : WindowAtFollower,
+            cancellationToken);
+
     /// <summary>Tells how long a lease has to live; the same results.</summary>
     public ValueTask<LeaseTime?> ReadAsync(long lease, bool withKeys, CancellationToken cancellationToken) => AnswerAsync(
         () => ReadHereAsync(lease, withKeys, cancellationToken),
@@ -59,15 +71,34 @@ public sealed class LeaseTimes
         static answer => LeaseMessages.ReadTime(answer),
         cancellationToken);
 
-    /// <summary>Has a lease live on if this member leads; else null.</summary>
-    public ValueTask<LeaseTime?> RenewHereAsync(long lease, CancellationToken cancellationToken) => FindAsync(
-        () => _clocks.Renew(lease) switch
+    /// <summary>Renews a lease if this member leads; else returns null.</summary>
+    public ValueTask<LeaseTime?> RenewHereAsync(long lease, CancellationToken cancellationToken)
+    {
+        var renewal = ConfirmRenewalAsync(lease);
+        return renewal.IsCompleted ? renewal : new(renewal.AsTask().WaitAsync(cancellationToken));
+    }
+
+    /// <summary>Outlives a client that gives up, so that the whole stall is measured. The read index has its own timeout.</summary>
+    private async ValueTask<LeaseTime?> ConfirmRenewalAsync(long lease)
+    {
+        var isPinned = _clocks.TryBeginRenewal(lease);
+        try
         {
-            null => null,
-            0 => LeaseTime.Gone,
-            { } seconds => new LeaseTime(seconds, seconds, Keys: []),
-        },
-        cancellationToken);
+            return !await ConfirmLeadAsync(CancellationToken.None) ? null : _clocks.Renew(lease) switch
+            {
+                null => null,
+                0 => LeaseTime.Gone,
+                { } seconds => new LeaseTime(seconds, seconds, Keys: []),
+            };
+        }
+        finally
+        {
+            if (isPinned)
+            {
+                _clocks.EndRenewal(lease);
+            }
+        }
+    }
 
     /// <summary>
     /// Tells another member how long a lease has to live. One that does not lead knows at least what there is not, as in etcd; else null.
@@ -85,7 +116,7 @@ public sealed class LeaseTimes
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        return await FindAsync(Find, cancellationToken);
+        return await ConfirmLeadAsync(cancellationToken) ? Find() : null;
 
         // The keys first: a lease that is still there afterwards had them.
         LeaseTime? Find()
@@ -97,26 +128,9 @@ public sealed class LeaseTimes
         }
     }
 
-    /// <summary>
-    /// A lease that is not found may have been granted at another member, which was quicker to apply it, and a member that was frozen may
-    /// not know that it leads no more: both know better once a majority has been asked.
-    /// </summary>
-    /// <param name="find">Null if it has to be asked.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    private async ValueTask<LeaseTime?> FindAsync(Func<LeaseTime?> find, CancellationToken cancellationToken)
-    {
-        if (!_clocks.IsRunning)
-        {
-            return null;
-        }
-
-        if (find() is { IsGone: false } found)
-        {
-            return found;
-        }
-
-        return await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && _clocks.IsRunning ? find() : null;
-    }
+    /// <summary>Waits for a read index: another member may have acknowledged a grant or a revocation, or may lead by now.</summary>
+    private async ValueTask<bool> ConfirmLeadAsync(CancellationToken cancellationToken) =>
+        _clocks.IsRunning && await _proposals.ConfirmLeadershipAsync(cancellationToken) is null && _clocks.IsRunning;
 
     private async ValueTask<LeaseTime?> AnswerAsync(
         Func<ValueTask<LeaseTime?>> answerHere,

@@ -15,11 +15,7 @@ public sealed class LeaseClocksTests
     private readonly RevisionStore _store = new();
     private readonly LeaseClocks _clocks;
 
-    public LeaseClocksTests()
-    {
-        _clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1));
-        _clocks.NoteLead(long.MaxValue);
-    }
+    public LeaseClocksTests() => _clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1));
 
     [Fact]
     public void A_lease_is_over_when_its_time_has_passed_and_not_before()
@@ -28,11 +24,11 @@ public sealed class LeaseClocksTests
         Grant(id: 7, ttlSeconds: 10);
 
         _clock.Advance(TimeSpan.FromMilliseconds(9_999));
-        Assert.Empty(_clocks.TakeOver(ManyLeases, Retry));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
         Assert.Equal(0, _clocks.SecondsLeft(7));
 
         _clock.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Equal([7], _clocks.TakeOver(ManyLeases, Retry));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
     }
 
     [Fact]
@@ -45,22 +41,63 @@ public sealed class LeaseClocksTests
         Assert.Equal(10, _clocks.Renew(7));
 
         _clock.Advance(TimeSpan.FromSeconds(9));
-        Assert.Empty(_clocks.TakeOver(ManyLeases, Retry));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal([7], _clocks.TakeOver(ManyLeases, Retry));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
     }
 
     [Fact]
-    public void A_lease_can_not_be_renewed_where_another_leader_may_have_begun_its_time_before()
+    public void Time_stops_for_all_leases_once_a_renewal_has_waited_for_an_election_timeout()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 10);
-        _clocks.NoteLead(_clock.NowNs());
+        Grant(id: 8, ttlSeconds: 100);
+        _clocks.TryBeginRenewal(8);
 
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(10, _clocks.Renew(7));
-        _clock.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Null(_clocks.Renew(7));
+        _clock.Advance(TimeSpan.FromSeconds(60));
+        _clocks.EndRenewal(8);
+
+        Assert.Equal(9, _clocks.SecondsLeft(7));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
+        _clock.Advance(TimeSpan.FromSeconds(9));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
+    }
+
+    [Fact]
+    public void Time_runs_while_overlapping_renewals_are_confirmed()
+    {
+        _clocks.Start();
+        Grant(id: 7, ttlSeconds: 10);
+        Grant(id: 8, ttlSeconds: 10);
+        _clocks.TryBeginRenewal(8);
+
+        for (var i = 0; i < 20; i++)
+        {
+            _clocks.TryBeginRenewal(8);
+            _clock.Advance(TimeSpan.FromSeconds(0.5));
+            _clocks.Renew(8);
+            _clocks.EndRenewal(8);
+        }
+
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
+    }
+
+    [Fact]
+    public void A_lease_outlives_a_renewal_that_fails_late()
+    {
+        _clocks.Start();
+        Grant(id: 7, ttlSeconds: 10);
+        _clock.Advance(TimeSpan.FromSeconds(9.5));
+        Assert.True(_clocks.TryBeginRenewal(7));
+
+        _clock.Advance(TimeSpan.FromSeconds(60));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
+        _clocks.EndRenewal(7);
+
+        Assert.Equal(10, _clocks.SecondsLeft(7));
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        Assert.False(_clocks.TryBeginRenewal(7));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
     }
 
     [Fact]
@@ -71,14 +108,14 @@ public sealed class LeaseClocksTests
         _clock.Advance(TimeSpan.FromSeconds(10));
 
         Assert.Equal(0, _clocks.Renew(7));
-        Assert.Equal([7], _clocks.TakeOver(ManyLeases, Retry));
-        Assert.Empty(_clocks.TakeOver(ManyLeases, Retry));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
         _clock.Advance(Retry);
-        Assert.Equal([7], _clocks.TakeOver(ManyLeases, Retry));
+        Assert.Equal([7], _clocks.TakeExpired(ManyLeases, Retry));
 
         _clocks.Remove(7);
         _clock.Advance(Retry);
-        Assert.Empty(_clocks.TakeOver(ManyLeases, Retry));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
     }
 
     [Fact]
@@ -101,7 +138,7 @@ public sealed class LeaseClocksTests
 
         _clock.Advance(TimeSpan.FromDays(365));
 
-        Assert.Empty(_clocks.TakeOver(ManyLeases, Retry));
+        Assert.Empty(_clocks.TakeExpired(ManyLeases, Retry));
         Assert.Equal([7], _clocks.List());
     }
 
@@ -129,7 +166,7 @@ public sealed class LeaseClocksTests
 
         Assert.InRange(_clocks.QueuedCount, 1, 2000);
         _clock.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal([1], _clocks.TakeOver(ManyLeases, Retry));
+        Assert.Equal([1], _clocks.TakeExpired(ManyLeases, Retry));
     }
 
     private void Grant(long id, long ttlSeconds) => _clocks.Add(GrantInStore(id, ttlSeconds));

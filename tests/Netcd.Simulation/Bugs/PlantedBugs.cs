@@ -26,6 +26,8 @@ internal static class PlantedBugs
         ["lose-compaction"] = _ => new LostCompaction(),
         ["split-transaction"] = _ => new SplitTransaction(),
         ["lose-renewal"] = _ => new LostRenewal(),
+        ["renew-without-read-index"] = _ => new StaleRenewal(),
+        ["refuse-renewal"] = _ => new RefusedRenewal(),
     };
 
     public static IReadOnlyCollection<string> Names => Known.Keys;

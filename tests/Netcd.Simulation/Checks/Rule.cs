@@ -57,6 +57,12 @@ internal enum Rule
     /// <summary>A lease lasts for as long as a client was told.</summary>
     LeasesLast,
 
+    /// <summary>No lease is renewed or called alive after its revocation was acknowledged anywhere.</summary>
+    RevokedLeasesStayGone,
+
+    /// <summary>A renewal that reaches the leader in time keeps its lease alive, even if the leader cannot respond.</summary>
+    RenewalsCountOnArrival,
+
     /// <summary>A new leader grants an election time-out before it lets keys expire.</summary>
     GraceOfNewLeaders,
 

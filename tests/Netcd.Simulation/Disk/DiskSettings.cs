@@ -9,6 +9,7 @@ internal sealed class DiskSettings(PlantedBug bug)
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(1);
 
     private (TimeSpan Min, TimeSpan Max) _sync = (Fast, Usual);
+    private TimeSpan? _stall;
 
     public PlantedBug Bug => bug;
 
@@ -21,6 +22,12 @@ internal sealed class DiskSettings(PlantedBug bug)
     /// <summary>How long the next sync takes.</summary>
     public TimeSpan SyncTime(Chance chance)
     {
+        if (_stall is { } stall)
+        {
+            (_stall, SlowSyncs) = (null, SlowSyncs + 1);
+            return stall;
+        }
+
         SlowSyncs += _sync.Max > Usual ? 1 : 0;
         return chance.Between(_sync.Min, _sync.Max);
     }
@@ -28,6 +35,9 @@ internal sealed class DiskSettings(PlantedBug bug)
     public void Refuse() => RefusedWrites++;
 
     public void SlowDown(TimeSpan syncMax) => _sync = (syncMax / 4, syncMax);
+
+    /// <summary>Makes the next sync take this long; null cancels that.</summary>
+    public void Stall(TimeSpan? time) => _stall = time;
 
     public void Recover() => _sync = (Fast, Usual);
 }

@@ -18,6 +18,7 @@ internal enum FaultKind
     LeaderCrashes,
     Freeze,
     SlowDisk,
+    AllDisksStall,
     FullDisk,
     ClockStep,
     LostAnswers,

@@ -118,6 +118,11 @@ internal sealed class Injector(Simulation simulation)
                 host.DiskSettings.SlowDown(chance.Between(TimeSpan.FromMilliseconds(5), SlowSyncMax));
                 MendAfter(fault, host.DiskSettings.Recover, () => host.DiskSettings.SlowSyncs);
                 break;
+            case FaultKind.AllDisksStall:
+                var disks = simulation.Hosts.ConvertAll(static host => host.DiskSettings);
+                disks.ForEach(disk => disk.Stall(fault.Duration));
+                MendAfter(fault, () => disks.ForEach(static disk => disk.Stall(null)), () => disks.Sum(static disk => disk.SlowSyncs));
+                break;
             case FaultKind.FullDisk:
                 host.SetFull(true);
                 MendAfter(fault, () => host.SetFull(false), () => host.DiskSettings.RefusedWrites);

@@ -29,7 +29,7 @@ internal sealed class SimulatedInquiry(
         timeout,
         static member => member.V3.IsServed ? Encoding.UTF8.GetBytes($$"""{"v3Revision":{{member.V3.Revisions.CurrentRevision}}}""") : "{}"u8.ToArray());
 
-    /// <summary>As the API answers. Clients here have leases live on, and ask for nothing else.</summary>
+    /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> AskAboutLeaseAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> question, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -41,9 +41,7 @@ internal sealed class SimulatedInquiry(
             {
                 other.Process.Begin(async () =>
                 {
-                    var lease = LeaseMessages.ReadRenewal(question.Span);
-                    var time = await network.Bug.OnRenewal(member, lease);
-                    var answer = time is null ? null : time.IsGone ? [] : LeaseMessages.WriteRenewed(lease, time.SecondsLeft).ToArray();
+                    var answer = await (path == "/leases" ? RenewAsync(member, question) : ReadTimeToLiveAsync(member, question));
                     After(RoundTrip / 2, () => source.TrySetResult(answer));
                 });
             }
@@ -59,6 +57,21 @@ internal sealed class SimulatedInquiry(
 
     public Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([peerUrl]);
+
+    private async Task<byte[]?> RenewAsync(Member member, ReadOnlyMemory<byte> request)
+    {
+        var lease = LeaseMessages.ReadRenewal(request.Span);
+        network.RenewalArrived?.Invoke(member, lease);
+        var time = await network.Bug.OnRenewal(member, lease);
+        return time is null ? null : time.IsGone ? [] : LeaseMessages.WriteRenewed(lease, time.SecondsLeft).ToArray();
+    }
+
+    private static async Task<byte[]?> ReadTimeToLiveAsync(Member member, ReadOnlyMemory<byte> request)
+    {
+        var (lease, withKeys) = LeaseMessages.ReadQuestion(request.Span);
+        var time = await member.V3.LeaseTimes.ReadForMemberAsync(lease, withKeys, CancellationToken.None);
+        return time is null ? null : time.IsGone ? [] : LeaseMessages.WriteTime(lease, time).ToArray();
+    }
 
     private Task<T?> AskAsync<T>(string peerUrl, TimeSpan timeout, Func<Member, T> answer)
         where T : class

@@ -28,6 +28,9 @@ internal sealed class SimulatedNetwork(Timeline timeline, Chance chance, Planted
     /// <summary>Is told of every message that is sent.</summary>
     public Action<SimulatedTransport, Message>? Sent { get; set; }
 
+    /// <summary>Called when a forwarded renewal of a lease reaches a member.</summary>
+    public Action<Server.Member, long>? RenewalArrived { get; set; }
+
     /// <summary>Connects a machine, and gives its number.</summary>
     public int AddHost(string peerUrl)
     {

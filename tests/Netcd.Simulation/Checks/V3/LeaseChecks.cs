@@ -31,6 +31,24 @@ internal sealed class LeaseChecks
         Check(lease, known);
     }
 
+    /// <summary>Records that a renewal has reached the current leader.</summary>
+    public void OnRenewalAtLeader(long lease, TimeSpan now, TimeSpan ttl)
+    {
+        if (_leases.TryGetValue(lease, out var known) && now < known.Until)
+        {
+            known.RenewedUntil = now + ttl - (ttl / 50);
+        }
+    }
+
+    /// <summary>Checks a response to a request that was sent after the lease's revocation had been acknowledged.</summary>
+    public static void OnResponseAfterRevocation(long lease, string method, bool isAlive)
+    {
+        if (isAlive)
+        {
+            throw new SimulationFailedException(Rule.RevokedLeasesStayGone, $"{method} calls lease {lease} alive after its revocation");
+        }
+    }
+
     /// <summary>A client is about to end a lease.</summary>
     public void OnRevoke(long lease)
     {
@@ -103,11 +121,21 @@ internal sealed class LeaseChecks
                 Rule.LeasesLast,
                 $"lease {lease} ended at {known.EndedAt.Value.TotalSeconds:F3} s and was to last until {known.Until.TotalSeconds:F3} s at least");
         }
+
+        if (!known.IsRevoked && known.EndedAt < known.RenewedUntil)
+        {
+            throw new SimulationFailedException(
+                Rule.RenewalsCountOnArrival,
+                $"lease {lease} expired at {known.EndedAt.Value.TotalSeconds:F3} s, though the leader had received a renewal "
+                + $"until {known.RenewedUntil.TotalSeconds:F3} s");
+        }
     }
 
     private sealed class Known
     {
         public TimeSpan Until { get; set; }
+
+        public TimeSpan RenewedUntil { get; set; }
 
         public TimeSpan? EndedAt { get; set; }
 

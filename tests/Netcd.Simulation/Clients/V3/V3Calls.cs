@@ -19,6 +19,8 @@ internal sealed class V3Calls(Member member)
 
     private readonly ApiCalls _api = new(member, Options, writeAudit: null, static (_, _, _) => { });
 
+    public Member Member => member;
+
     public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken) =>
         CallAsync<RangeResponse>(request, cancellationToken);
 

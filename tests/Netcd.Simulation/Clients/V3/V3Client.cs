@@ -47,10 +47,10 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         < 26 => Put(known),
         < 34 => Delete(known),
         < 54 => Transact(known),
-        < 76 => Read(known),
-        < 80 => Compact(known),
-        < 86 => Grant(),
-        < 98 => Renew(known),
+        < 72 => Read(known),
+        < 76 => Compact(known),
+        < 84 => Grant(),
+        < 96 => Renew(known),
         _ => Revoke(known),
     };
 
@@ -194,6 +194,7 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         var (askedAt, until) = (Now, Checks.Leases.Until(renewal.ID));
         return async calls =>
         {
+            Simulation.OnRenewal(calls.Member, renewal.ID);
             var response = await calls.CallAsync<LeaseKeepAliveResponse>(renewal, CancellationToken.None);
             if (response.TTL > 0)
             {
@@ -221,7 +222,9 @@ internal sealed class V3Client(Simulation simulation, Chance chance, int number)
         {
             try
             {
-                return (await calls.RevokeAsync(revocation, CancellationToken.None)).Header.Revision;
+                var response = await calls.RevokeAsync(revocation, CancellationToken.None);
+                Simulation.Timeline.After(TimeSpan.Zero, () => RevokedLeaseProbe.AskAllMembers(Simulation, revocation.ID));
+                return response.Header.Revision;
             }
             catch (RpcException refused) when (refused.StatusCode == StatusCode.NotFound)
             {

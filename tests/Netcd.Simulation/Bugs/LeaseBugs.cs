@@ -1,0 +1,34 @@
+using Netcd.Server.Leases;
+using Netcd.Simulation.Checks;
+using Netcd.Simulation.Faults;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Simulation.Bugs;
+
+/// <summary>The leader confirms a renewal from its own store, without a read index.</summary>
+internal sealed class StaleRenewal : PlantedBug
+{
+    public override IReadOnlyList<Rule> FoundBy => [Rule.RevokedLeasesStayGone];
+
+    /// <summary>Followers apply what a leader with a full disk cannot.</summary>
+    public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
+
+    public override ValueTask<LeaseTime?> OnRenewal(Member leader, long lease)
+    {
+        var renewal = base.OnRenewal(leader, lease);
+        return leader.V3.LeaseClocks.IsRunning && leader.V3.Revisions.Leases.TryFind(lease, out var found)
+            ? new(new LeaseTime(found.TtlSeconds, found.TtlSeconds, Keys: []))
+            : renewal;
+    }
+}
+
+/// <summary>The leader drops renewals that it cannot confirm, and lets their leases expire.</summary>
+internal sealed class RefusedRenewal : PlantedBug
+{
+    public override IReadOnlyList<Rule> FoundBy => [Rule.RenewalsCountOnArrival];
+
+    public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
+
+    public override ValueTask<LeaseTime?> OnRenewal(Member leader, long lease) =>
+        leader.RefusesWrites ? default : base.OnRenewal(leader, lease);
+}

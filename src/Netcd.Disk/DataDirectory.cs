@@ -29,6 +29,7 @@ public sealed class DataDirectory : IDisposable
     private readonly DirectoryMark _hadV3Data; // In the backend: without it, nobody could tell that they are lost.
     private Wal? _wal;
     private int _incoming;
+    private bool _leavesV3DataUntouched;
 
     private DataDirectory(
         IFileSystem fileSystem,
@@ -55,6 +56,12 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>Final after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Dialect Dialect { get; private set; }
+
+    /// <summary>
+    /// Whether the backend holds this member's v3 data. If not, in the 2.3 dialect and beside untouched data of an etcd, no buckets
+    /// are read or saved. Final with <see cref="Dialect"/>.
+    /// </summary>
+    public bool KeepsV3Data => Dialect == Dialect.Etcd34 && !_leavesV3DataUntouched;
 
     /// <summary>Whether the last start made a cluster of one out of the member (<c>--force-new-cluster</c>). Survives a crash.</summary>
     public bool WasForced
@@ -172,11 +179,11 @@ public sealed class DataDirectory : IDisposable
         return new IncomingSnapshot(_fileSystem, Path.Combine(_layout.Snapshots, name), Dialect);
     }
 
-    /// <summary>Begins to receive what comes behind it, if the v3 API is served. Any thread, several at once.</summary>
-    public IncomingBackend ReceiveBackend()
+    /// <summary>Begins to receive the backend that follows it; null unless <see cref="KeepsV3Data"/>. Any thread.</summary>
+    public IncomingBackend? ReceiveBackend()
     {
         var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incoming)}";
-        return new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name));
+        return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) : null;
     }
 
     /// <summary>
@@ -184,7 +191,7 @@ public sealed class DataDirectory : IDisposable
     /// return. A crash before leaves what there was before.
     /// </summary>
     /// <param name="snapshot">The received file, which must be finished.</param>
-    /// <param name="backend">What came behind it, finished; null if the v3 API is not served.</param>
+    /// <param name="backend">What came behind it, finished; null if no v3 data is kept.</param>
     /// <param name="cluster">The cluster as it is in the snapshot.</param>
     /// <param name="state">The hard state with it, which alone makes it count.</param>
     public void Adopt(IncomingSnapshot snapshot, IncomingBackend? backend, BackendCluster cluster, HardState state)
@@ -221,6 +228,11 @@ public sealed class DataDirectory : IDisposable
     /// <returns>The index of the last entry that it has; later ones have to be applied to it.</returns>
     public ulong ReadRevisions(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
     {
+        if (!KeepsV3Data)
+        {
+            return 0;
+        }
+
         BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, take);
         return _backend.ReadConsistentIndex();
     }
@@ -236,13 +248,13 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Saves a snapshot together with the keys of the v3 API, for which the backend is written anew.</summary>
     /// <param name="metadata">Its place in the log.</param>
     /// <param name="cluster">The cluster as it is in the snapshot.</param>
-    /// <param name="revisions">The buckets of the v3 API; null if it is not served.</param>
+    /// <param name="revisions">The buckets of the v3 API; null to leave those of the backend as they are.</param>
     /// <param name="writeData">Writes the store's JSON.</param>
     /// <returns>The length in bytes of the file with the JSON.</returns>
     public long SaveSnapshot(
         SnapshotMetadata metadata, BackendCluster cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
     {
-        if (revisions is not null)
+        if (revisions is not null && KeepsV3Data)
         {
             _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions); // First: no snapshot may be ahead of it.
             RememberV3Data();
@@ -274,6 +286,12 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Records in the backend that it has every applied v3 write. Only when nothing more is applied. Any thread.</summary>
     public void MarkBackendCurrent() => _backend.SetCurrent(isCurrent: true);
 
+    /// <summary>Whether another member was last seen to keep v3 data. Any thread.</summary>
+    public bool IsV3Peer(MemberId peer) => V3PeerMark(peer).IsSet;
+
+    /// <summary>Records that for later starts; durable on return.</summary>
+    public void SetV3Peer(MemberId peer, bool keepsV3) => V3PeerMark(peer).Set(keepsV3);
+
     /// <summary>On the log's thread, after a snapshot is saved: gives up the segments that it replaces.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
@@ -303,6 +321,8 @@ public sealed class DataDirectory : IDisposable
         _directoryLock.Dispose();
     }
 
+    private DirectoryMark V3PeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-peer-{peer}");
+
     private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);
 
     private void Inspect()
@@ -325,7 +345,8 @@ public sealed class DataDirectory : IDisposable
         }
 
         Dialect = IsInitialized ? _inspection.FindDialect() : _inspection.ChooseDialect();
-        _inspection.CheckV3Keys(IsInitialized, _logger);
+        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched();
+        _inspection.CheckV3Keys(IsInitialized, _leavesV3DataUntouched, _logger);
     }
 
     private void SettleDialect(bool isOf34)
@@ -361,20 +382,20 @@ public sealed class DataDirectory : IDisposable
             _backend.Adopt(snapshotIndex);
         }
 
-        if (_options.ServesV3 && _hadV3Data.IsSet && _backend.ReadConsistentIndex() < snapshotIndex)
+        if (KeepsV3Data && _hadV3Data.IsSet && _backend.ReadConsistentIndex() < snapshotIndex)
         {
             throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys",
-                "Restore it from a backup or, to go on without them, start once with --enable-v3=false.");
+                "Restore it from a backup or, to go on without them, start once with --allow-v3-keys.");
         }
 
-        if (_options.ServesV3 && _inspection.IsRestored)
+        if (KeepsV3Data && _inspection.IsRestored)
         {
             _backend.RenewCheckpoint(); // Once the log goes on, nothing else would tell whose keys they are.
         }
 
         _backend.RaiseConsistentIndex(snapshotIndex);
         RememberV3Data();
-        if (_options.ServesV3)
+        if (KeepsV3Data)
         {
             _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
         }
@@ -383,7 +404,7 @@ public sealed class DataDirectory : IDisposable
     private void CheckBackendIsNotAhead(ulong snapshotIndex, ulong lastIndex)
     {
         var index = _backend.ReadConsistentIndex();
-        if (index <= lastIndex || !_options.ServesV3)
+        if (index <= lastIndex || !KeepsV3Data)
         {
             return;
         }
@@ -399,7 +420,7 @@ public sealed class DataDirectory : IDisposable
 
     private void RememberV3Data()
     {
-        if (_options.ServesV3 && !_hadV3Data.IsSet && _backend.HasV3Data())
+        if (KeepsV3Data && !_hadV3Data.IsSet && _backend.HasV3Data())
         {
             _hadV3Data.Set(holds: true);
         }

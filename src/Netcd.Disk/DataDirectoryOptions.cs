@@ -20,11 +20,8 @@ public sealed record DataDirectoryOptions
     /// <summary>Null: the one found in the directory, and 3.4 for a new one.</summary>
     public Dialect? Dialect { get; init; }
 
-    /// <summary>Opens a directory whose backend holds v3 keys, which are then kept but neither served nor changed.</summary>
-    public bool AllowV3Keys { get; init; }
-
-    /// <summary>Whether v3 keys are served: a backend that netcd wrote for them is opened, and written anew with each snapshot.</summary>
-    public bool ServesV3 { get; init; }
+    /// <summary>Opens a directory even with v3 keys of an etcd, and neither reads nor writes them (<c>--allow-v3-keys</c>).</summary>
+    public bool LeavesV3DataUntouched { get; init; }
 
     /// <summary>Snapshot files to keep, 0 for all. Default 2 (<c>--max-snapshots</c>).</summary>
     public int SnapshotsMax { get; init; } = 2;

@@ -102,36 +102,28 @@ internal sealed class DirectoryInspection(
         }
     }
 
-    public void CheckV3Keys(bool isOfMember, ILogger logger)
+    /// <summary>Whether the member leaves v3 data alone. Data that netcd wrote is always kept current, or it would be lost.</summary>
+    public bool LeavesV3DataUntouched() =>
+        options.LeavesV3DataUntouched && !(backend.Exists && backend.HasV3Data() && backend.IsCheckpoint());
+
+    public void CheckV3Keys(bool isOfMember, bool areUntouched, ILogger logger)
     {
         if (!backend.Exists || !backend.HasV3Keys(isOfMember))
         {
             return;
         }
 
-        if (options.ServesV3)
+        if (areUntouched)
         {
-            if (!backend.IsCheckpoint() && !(IsRestored = FindRestoredCheckpoint()))
-            {
-                throw new DataDirectoryException(backend.FilePath, $"holds v3 keys of etcd, which netcd takes over from version {StoredRevisions.TakesOverFrom} on",
-                    "Until then go on with etcd, or have netcd leave them untouched (--allow-v3-keys).");
-            }
-
-            return;
+            Log.V3KeysKept(logger, backend.FilePath);
         }
-
-        if (!options.AllowV3Keys && (backend.IsCheckpoint() || FindRestoredCheckpoint()))
+        else if (!backend.IsCheckpoint() && !(IsRestored = FindRestoredCheckpoint()))
         {
-            throw new DataDirectoryException(backend.FilePath, "holds v3 keys, and the v3 API is off", "Start without --enable-v3=false.");
+            throw new DataDirectoryException(
+                backend.FilePath,
+                $"holds v3 keys of etcd, which netcd takes over from version {StoredRevisions.TakesOverFrom} on",
+                "Until then go on with etcd, or have netcd leave them untouched (--allow-v3-keys).");
         }
-
-        if (!options.AllowV3Keys)
-        {
-            throw new DataDirectoryException(backend.FilePath, "holds v3 keys, which netcd would neither serve nor change",
-                "Go on with etcd, or allow netcd to leave them untouched (--allow-v3-keys).");
-        }
-
-        Log.V3KeysKept(logger, backend.FilePath);
     }
 
     /// <summary>Whether the log is as a restore leaves it. A server would have begun a second term and appended entries.</summary>

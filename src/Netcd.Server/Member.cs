@@ -41,8 +41,8 @@ public sealed class Member : IAsyncDisposable
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
         _status = new ClusterStatusReader(
-            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, V3.IsServed ? V3 : null, parts.Inbox, parts.Inquiry,
-            Completion);
+            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3 : null, parts.Inbox,
+            parts.Inquiry, Completion);
         var changes = new MembershipChanges(
             Id, Dialect, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry), parts.Inbox, parts.Pending,
             parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Time, parts.Logger);
@@ -52,9 +52,10 @@ public sealed class Member : IAsyncDisposable
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnEnded, OnFailed);
         driver.Recover();
+        V3.Quota.Start(logsLoweredDefault: V3.IsServed);
         if (V3.IsServed)
         {
-            V3.Quota.Start();
+            parts.PeerCapabilities.Start();
         }
     }
 
@@ -154,8 +155,7 @@ public sealed class Member : IAsyncDisposable
                 Log.V3OffByDialect(logger);
             }
 
-            var parts = new SharedParts(
-                options.For(directory.Dialect), directory, start, time, Connect, instruments?.Peers, inquiry, logger);
+            var parts = new SharedParts(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, MeasureData);
             instruments?.Observe(member);
             member.Run();

@@ -82,16 +82,16 @@ public sealed record MemberOptions
     /// <summary>Which etcd must be able to take the directory over; null for what the directory already is.</summary>
     public Dialect? Dialect { get; init; }
 
-    /// <summary>Whether a directory with keys of the v3 API, which netcd does not serve, is opened all the same.</summary>
+    /// <summary>Whether v3 requests that this member cannot apply are skipped; without <see cref="ServesV3"/>, all of an etcd's.</summary>
     public bool AllowV3Keys { get; init; }
 
-    /// <summary>Whether the member has the keys of the v3 API, too (<c>--enable-v3</c>). In the 2.3 dialect there are none.</summary>
+    /// <summary>Whether clients can use the v3 API (<c>--enable-v3</c>). Its data is kept either way; the 2.3 dialect has none.</summary>
     public bool ServesV3 { get; init; }
 
     /// <summary>Which old revisions of its keys are given up without being asked. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
 
-    /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or as much as fits into memory, negative for none.</summary>
+    /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or what fits into memory, negative for none.</summary>
     public long QuotaBytes { get; init; }
 
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
@@ -125,7 +125,4 @@ public sealed record MemberOptions
 
     /// <summary>An election's length in ticks.</summary>
     public int ElectionTicks => (int)(ElectionTimeout / HeartbeatInterval);
-
-    /// <summary>These options, fitted to the cluster's dialect: etcd 2.3 has no v3 API.</summary>
-    internal MemberOptions For(Dialect dialect) => dialect == Disk.Dialect.Etcd23 ? this with { ServesV3 = false } : this;
 }

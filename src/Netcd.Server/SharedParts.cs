@@ -59,9 +59,8 @@ internal sealed class SharedParts
         WriteSteps = new WriteSteps(Pending);
         Log = new LogOnDisk(directory, Pending, WriteSteps, logger);
         LeaderTime = new LeaderTime(Node, Clock, options.Threads.Waiting);
-        Proposals = new Proposer(
-            Inbox, Pending, RequestIds, Membership, Progress, Clock, LeaderTime.Known, Log,
-            new V3Members(Id, Membership, State.Revisions, inquiry));
+        PeerCapabilities = new PeerCapabilities(Membership, State.Revisions, Peers, inquiry, directory, Inbox, Clock, Life.Ending);
+        Proposals = new Proposer(Inbox, Pending, RequestIds, Membership, Progress, Clock, LeaderTime.Known, Log, PeerCapabilities);
     }
 
     public MemberId Id => Membership.Id;
@@ -121,6 +120,8 @@ internal sealed class SharedParts
     public PendingProposals Pending { get; }
 
     public RequestIdSequence RequestIds { get; }
+
+    public PeerCapabilities PeerCapabilities { get; }
 
     public Proposer Proposals { get; }
 }

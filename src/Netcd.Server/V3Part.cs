@@ -26,22 +26,19 @@ public sealed class V3Part
     {
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Life);
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
-        IsServed = options.ServesV3;
+        IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
         Revisions = shared.State.Revisions;
         Quota = new StorageQuota(id, options, Revisions, KeyCounts, shared.Proposals, shared.Logger);
         _waiting = options.Threads.Waiting;
         LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
         LeaseTimes = new LeaseTimes(
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock, options.RequestTimeout);
-        if (IsServed)
-        {
-            Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, Quota, clock, options.ElectionTimeout);
-            LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, shared.RequestIds, clock);
-            AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
-        }
+        Applier = new RevisionsApplier(shared.State, LeaseClocks, KeyCounts, Quota, clock, options.ElectionTimeout);
+        LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, shared.RequestIds, clock);
+        AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
     }
 
-    /// <summary>Whether clients can use the API. Otherwise there are no keys, and requests in the log are not carried out.</summary>
+    /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
     public bool IsServed { get; }
 
     /// <summary>Limits the size of keys and leases.</summary>
@@ -50,8 +47,8 @@ public sealed class V3Part
     /// <summary>The keys, to read.</summary>
     public RevisionReader Revisions { get; }
 
-    /// <summary>What its alarms are about, in etcd's words; empty if there are none.</summary>
-    public IEnumerable<string> AlarmNames => Revisions.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name);
+    /// <summary>The names of active alarms. None with the API off: they affect no client, and no client could end them.</summary>
+    public IEnumerable<string> AlarmNames => IsServed ? Revisions.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name) : [];
 
     /// <summary>Counts the calls of clients, by method.</summary>
     public CallCounts CallCounts { get; } = new();
@@ -65,14 +62,14 @@ public sealed class V3Part
     /// <summary>How long leases have to live, at any member: a follower asks the leader.</summary>
     public LeaseTimes LeaseTimes { get; }
 
-    /// <summary>Carries out what the log has for the keys; null if the API is not served, as with the next two.</summary>
-    internal RevisionsApplier? Applier { get; }
+    /// <summary>Applies the v3 entries of the log.</summary>
+    internal RevisionsApplier Applier { get; }
 
     /// <summary>Ends leases while this member leads.</summary>
-    internal LeaseExpiry? LeaseExpiry { get; }
+    internal LeaseExpiry LeaseExpiry { get; }
 
     /// <summary>Gives up old revisions while this member leads.</summary>
-    internal AutoCompaction? AutoCompaction { get; }
+    internal AutoCompaction AutoCompaction { get; }
 
     /// <summary>For a stream of watches that the driver is to wake up.</summary>
     public RevisionPulse NewPulse() => new(_waiting);

@@ -34,14 +34,13 @@ public class LostBackendTests
         Assert.Equal(hasSnapshot ? VersionIndex : 0, backend.ReadConsistentIndex());
     }
 
-    /// <summary>Where v3 keys are served, which is so unless somebody says otherwise.</summary>
     [Theory]
     [InlineData("key", false)]
     [InlineData("lease", false)]
     [InlineData("cluster", true)]
     public void It_is_missed_only_if_there_were_v3_keys_leases_or_alarms(string bucket, bool isMadeAnew)
     {
-        var options = TestDirectory.Options(dialect: null) with { ServesV3 = true };
+        var options = TestDirectory.Options(dialect: null);
         var disk = DirectoryWithoutBackend(
             hasSnapshot: true, options, new BucketSource(bucket, static take => take("some"u8, "thing"u8)));
         if (!isMadeAnew)
@@ -51,7 +50,7 @@ public class LostBackendTests
             Assert.Contains("had v3 keys", refused.Message, StringComparison.Ordinal);
         }
 
-        foreach (var accepted in (DataDirectoryOptions[])[options with { ServesV3 = isMadeAnew }, options]) // Who was told goes on.
+        foreach (var accepted in (DataDirectoryOptions[])[options with { LeavesV3DataUntouched = !isMadeAnew }, options]) // Who was told goes on.
         {
             using var directory = TestDirectory.Open(disk, accepted);
             Assert.Equal(VersionIndex, directory.Recover(IsOfEtcd3).Snapshot?.Id.Index);
@@ -107,7 +106,7 @@ public class LostBackendTests
                 var id = new EntryId(Term: 1, VersionIndex);
                 directory.MarkSnapshot(id);
                 directory.SaveSnapshot(new SnapshotMetadata { Id = id, Voters = [TestDirectory.Metadata.Member] }, BackendCluster.Empty,
-                    options.ServesV3 ? buckets : null, output => output.Write("{}"u8));
+                    buckets.Length > 0 ? buckets : null, output => output.Write("{}"u8));
             }
 
             directory.CloseCleanly();

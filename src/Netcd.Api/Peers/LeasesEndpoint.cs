@@ -1,6 +1,5 @@
 using Netcd.Http;
 using Netcd.Http.Responses;
-using Netcd.Raft.Roles;
 using Netcd.Server;
 using Netcd.Server.Leases;
 using Netcd.Wire;
@@ -9,7 +8,6 @@ namespace Netcd.Api.Peers;
 
 /// <summary>
 /// Serves <c>/leases</c> and <c>/leases/internal</c>, where members ask the leader about leases of the v3 API, as in etcd 3.4.
-/// Where that is not served there are none.
 /// </summary>
 internal sealed class LeasesEndpoint(Member member)
 {
@@ -19,9 +17,7 @@ internal sealed class LeasesEndpoint(Member member)
     public ValueTask HandleKeepAliveAsync(HttpExchange exchange) => HandleAsync(exchange, async body =>
     {
         var lease = LeaseMessages.ReadRenewal(body.Span);
-        var time = member.V3.IsServed ? await member.V3.LeaseTimes.RenewHereAsync(lease, exchange.Aborted)
-            : member.Progress.Role == Role.Leader ? LeaseTime.Gone
-            : null;
+        var time = await member.V3.LeaseTimes.RenewHereAsync(lease, exchange.Aborted);
         return (time, time is null ? default : LeaseMessages.WriteRenewed(lease, time.SecondsLeft));
     });
 
@@ -29,7 +25,7 @@ internal sealed class LeasesEndpoint(Member member)
     public ValueTask HandleTimeToLiveAsync(HttpExchange exchange) => HandleAsync(exchange, async body =>
     {
         var (lease, withKeys) = LeaseMessages.ReadQuestion(body.Span);
-        var time = member.V3.IsServed ? await member.V3.LeaseTimes.ReadForMemberAsync(lease, withKeys, exchange.Aborted) : LeaseTime.Gone;
+        var time = await member.V3.LeaseTimes.ReadForMemberAsync(lease, withKeys, exchange.Aborted);
         return (time, time is null ? default : LeaseMessages.WriteTime(lease, time));
     });
 

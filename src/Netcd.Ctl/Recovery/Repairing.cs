@@ -19,7 +19,7 @@ internal static class Repairing
             }
 
             using var directory = DataDirectory.Open(
-                Source.Files, options with { ServesV3 = reader.HasCheckpoint() }, new LinesOfRepair(call.WantsJson ? call.Console.Errors : call.Console.Output));
+                Source.Files, options, new LinesOfRepair(call.WantsJson ? call.Console.Errors : call.Console.Output));
             directory.Recover(isOfEtcd3: _ => false); // That asks whether to make a backend, which is not torn.
             directory.CloseCleanly();
             Tell($"{options.Path} is ready to start.", isRepaired: true);

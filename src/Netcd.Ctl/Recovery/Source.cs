@@ -15,7 +15,7 @@ internal static class Source
     {
         var path = Optional(call, "data-dir")
             ?? throw new CommandException(ExitCode.BadArguments, "Error:  --data-dir is missing: the data directory of a member, or a backup");
-        var options = new DataDirectoryOptions { Path = path, WalPath = Optional(call, "wal-dir"), AllowV3Keys = true };
+        var options = new DataDirectoryOptions { Path = path, WalPath = Optional(call, "wal-dir"), LeavesV3DataUntouched = true };
         var reader = new DirectoryReader(Files, options);
         RequireRights(reader);
         return new[] { reader.Snapshots, reader.Wal }.FirstOrDefault(part => !Directory.Exists(part)) is { } missing

@@ -123,8 +123,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         }
 
         _isSynced = false;
-        BackendCheckpoint.Write(
-            fileSystem, _path, [.. BackendCheckpoint.BucketsOf(index, cluster, revisions), .. ReadUsers().Select(BucketSource.Of)], index);
+        BackendCheckpoint.Write(fileSystem, _path, BackendCheckpoint.BucketsOf(index, cluster, revisions), index);
         _isSynced = true;
     }
 
@@ -217,22 +216,6 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     {
         using var raising = _raising.EnterScope();
         Raise(index);
-    }
-
-    /// <summary>The v3 users of an etcd that had the directory: netcd has none, and an etcd that goes on with it needs them.</summary>
-    private List<BackendBucket> ReadUsers()
-    {
-        using var file = fileSystem.Open(_path, FileUse.Read);
-        var reader = new BoltReader(file);
-        var buckets = new List<BackendBucket>();
-        foreach (var name in BoltLayout.UserBuckets.Where(name => reader.HasKeys(name) == true))
-        {
-            var pairs = new List<(byte[] Key, byte[] Value)>();
-            reader.ReadPairs(name, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
-            buckets.Add(new BackendBucket(name, pairs));
-        }
-
-        return buckets;
     }
 
     /// <summary>Also writes a number that is there already, until a sync has succeeded: after a failed one only a new write counts.</summary>

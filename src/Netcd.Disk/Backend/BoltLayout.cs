@@ -42,9 +42,6 @@ internal static class BoltLayout
 
     public static readonly string[] UsersAndRoles = ["authRoles", "authUsers"];
 
-    /// <summary>What an etcd has of the users of its v3 API.</summary>
-    public static readonly string[] UserBuckets = ["auth", .. UsersAndRoles];
-
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
 

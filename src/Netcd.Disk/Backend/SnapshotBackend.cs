@@ -12,20 +12,11 @@ public static class SnapshotBackend
     /// <summary>Writes one whose consistent index is the snapshot's: with a lower one, etcd 3.4 could not restart from it.</summary>
     /// <param name="snapshotIndex">The index of the snapshot.</param>
     /// <param name="cluster">As it is in the snapshot.</param>
-    /// <param name="revisions">The buckets of the v3 API; null if it is not served.</param>
+    /// <param name="revisions">The buckets of the v3 API.</param>
     /// <param name="output">Takes it.</param>
     public static void Write(
-        ulong snapshotIndex, BackendCluster cluster, IReadOnlyList<BucketSource>? revisions, IBufferWriter<byte> output)
-    {
-        if (revisions is null)
-        {
-            BackendBuilder.Write([.. cluster.ToBuckets().Select(BucketSource.Of)], snapshotIndex, output);
-        }
-        else
-        {
-            BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(snapshotIndex, cluster, revisions), snapshotIndex, output);
-        }
-    }
+        ulong snapshotIndex, BackendCluster cluster, IReadOnlyList<BucketSource> revisions, IBufferWriter<byte> output) =>
+        BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(snapshotIndex, cluster, revisions), snapshotIndex, output);
 
     /// <summary>Writes the file for <c>etcdctl snapshot save</c>, which has every write up to <paramref name="index"/>.</summary>
     public static void WriteBackup(

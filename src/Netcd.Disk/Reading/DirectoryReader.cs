@@ -148,10 +148,6 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
     public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket)) == true;
 
-    /// <summary>Whether netcd wrote the backend, with all v3 keys that there were, and no etcd has gone on with it.</summary>
-    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
-    public bool HasCheckpoint() => ReadBackend(BackendFile.IsCheckpoint);
-
     /// <summary>The default where there is no backend.</summary>
     private T? ReadBackend<T>(Func<IFile, BoltReader, T> read)
     {

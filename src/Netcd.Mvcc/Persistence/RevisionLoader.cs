@@ -14,6 +14,11 @@ public sealed class RevisionLoader
     private readonly RevisionData _data = new();
     private Revision _last;
 
+    /// <summary>Whether a key is the store's. It shares the <c>meta</c> bucket with others.</summary>
+    public static bool Owns(string bucket, ReadOnlySpan<byte> key) => bucket == StoredNames.Meta
+        ? key.SequenceEqual(StoredNames.ScheduledCompaction) || key.SequenceEqual(StoredNames.FinishedCompaction)
+        : bucket is StoredNames.Keys or StoredNames.Leases or StoredNames.Alarms;
+
     /// <summary>Takes one key of a bucket with its value. What is not the store's is passed over.</summary>
     /// <exception cref="StoredFormatException">It is not what etcd stores there.</exception>
     public void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -29,7 +34,7 @@ public sealed class RevisionLoader
             case StoredNames.Alarms:
                 AddAlarm(key);
                 break;
-            case StoredNames.Meta when key.SequenceEqual(StoredNames.ScheduledCompaction) || key.SequenceEqual(StoredNames.FinishedCompaction):
+            case StoredNames.Meta when Owns(bucket, key):
                 // An etcd may have been about to remove what was compacted; here that begins anew.
                 _data.CompactedRevision = Math.Max(_data.CompactedRevision, RevisionKey.Read(value, out _).Main);
                 break;

@@ -15,7 +15,7 @@ namespace Netcd.Server.Apply;
 /// Carries out committed entries, the same way on every member: decodes each, and hands its command on. Driver thread only.
 /// </summary>
 /// <param name="keys">Carries out requests of the v2 API.</param>
-/// <param name="revisions">Carries out those of the v3 API; null at a member that does not serve it.</param>
+/// <param name="revisions">Carries out those of the v3 API; null where the data directory keeps no v3 data.</param>
 /// <param name="membership">The members of the cluster, which some entries change.</param>
 /// <param name="roster">The members that this one talks to.</param>
 /// <param name="pending">The requests that wait for an answer.</param>

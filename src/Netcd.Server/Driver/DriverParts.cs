@@ -26,7 +26,7 @@ internal sealed class DriverParts
         var versions = new VersionGate(membership, shared.Dialect, _news);
         versions.CheckPresent();
 
-        var transfers = new SnapshotTransfers(node, state, peers, options.ServesV3, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
         var log = new LogInMemory(node, transfers, options, logger);
         Snapshots = new SnapshotTaker(directory, state, node, log, shared.Inbox, options, logger);
         Snapshots.StartFrom(start.State.Snapshot);
@@ -37,7 +37,8 @@ internal sealed class DriverParts
             shared.Log,
             new Applier(
                 new KeysApplier(state.Keys, membership, versions),
-                v3.Applier, membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _news, logger),
+                directory.KeepsV3Data ? v3.Applier : null,
+                membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _news, logger),
             new ReadRounds(
                 node, pending, shared.RequestIds, options.ElectionTicks, isSilentAtFirst: shared.Dialect == Dialect.Etcd23),
             DutiesOf(shared, changes, v3),
@@ -51,7 +52,7 @@ internal sealed class DriverParts
             new TickWatch(options, shared.Dialect, peers, shared.Time, logger),
             shared.Clock);
         shared.Receiver.Connect(Driver, new IncomingSnapshots(
-            directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.ServesV3, options.Memory, logger));
+            directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.Memory, logger));
     }
 
     public MemberDriver Driver { get; }
@@ -83,6 +84,7 @@ internal sealed class DriverParts
         v3.LeaseExpiry,
         v3.AutoCompaction,
         v3.Quota,
+        shared.PeerCapabilities,
         new LearnerWatch(
             shared.Id, shared.Options.ElectionTicks, shared.Membership, changes, shared.Peers, shared.Inquiry, shared.Logger,
             shared.Life.Ending),

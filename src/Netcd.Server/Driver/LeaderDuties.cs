@@ -15,18 +15,20 @@ namespace Netcd.Server.Driver;
 /// </summary>
 /// <param name="node">Consensus.</param>
 /// <param name="expiry">Says which keys of the v2 API are due.</param>
-/// <param name="leases">Ends leases of the v3 API; null at a member that does not serve it.</param>
-/// <param name="compaction">Gives up its old revisions; null likewise.</param>
+/// <param name="leases">Ends leases of the v3 API.</param>
+/// <param name="compaction">Gives up its old revisions.</param>
 /// <param name="quota">Raises the alarm when memory runs short, at followers too.</param>
+/// <param name="capabilities">Probes the other members, at followers too.</param>
 /// <param name="learners">Sees when they have caught up.</param>
 /// <param name="time">The time that the leader tells, which followers take over.</param>
 /// <param name="clock">By which keys expire.</param>
 internal sealed class LeaderDuties(
     RaftNode node,
     ExpirySweep expiry,
-    LeaseExpiry? leases,
-    AutoCompaction? compaction,
+    LeaseExpiry leases,
+    AutoCompaction compaction,
     StorageQuota quota,
+    PeerCapabilities capabilities,
     LearnerWatch learners,
     LeaderTime time,
     TimeProvider clock)
@@ -52,6 +54,7 @@ internal sealed class LeaderDuties(
     {
         time.Tick();
         quota.Tick();
+        capabilities.ProbeInBackground();
         learners.Observe(node);
     }
 
@@ -64,8 +67,8 @@ internal sealed class LeaderDuties(
             LetKeysExpire();
         }
 
-        leases?.Observe(takesProposals);
-        compaction?.Observe(takesProposals);
+        leases.Observe(takesProposals);
+        compaction.Observe(takesProposals);
     }
 
     private void LetKeysExpire()

@@ -19,6 +19,9 @@ internal sealed class ClusterMembership(WalMetadata self, KeyStore store)
     private ImmutableArray<MemberRecord> _joined = [];
     private volatile ClusterView _current = ClusterView.Empty;
 
+    /// <summary>Raised on the driver thread after <see cref="Current"/> has changed.</summary>
+    public event Action? Changed;
+
     /// <summary>What the log says and, until it has caught up, what other members said when this one joined.</summary>
     public ClusterView Current => _current;
 
@@ -124,5 +127,6 @@ internal sealed class ClusterMembership(WalMetadata self, KeyStore store)
         }
 
         _current = applied with { Members = members };
+        Changed?.Invoke();
     }
 }

@@ -19,7 +19,7 @@ public sealed class Proposer
     private readonly SteadyClock _clock;
     private readonly Task _timeKnown;
     private readonly LogOnDisk _log;
-    private readonly V3Members _v3Members;
+    private readonly PeerCapabilities _capabilities;
 
     /// <param name="inbox">Where the driver finds what is proposed.</param>
     /// <param name="pending">The requests that wait for an answer.</param>
@@ -29,7 +29,7 @@ public sealed class Proposer
     /// <param name="clock">By which keys expire.</param>
     /// <param name="timeKnown">Ends when that clock is the cluster's.</param>
     /// <param name="log">Says whether the disk is full.</param>
-    /// <param name="v3Members">Says whether all members know requests of the v3 API.</param>
+    /// <param name="capabilities">Says whether all members know requests of the v3 API.</param>
     internal Proposer(
         DriverInbox inbox,
         PendingProposals pending,
@@ -39,10 +39,10 @@ public sealed class Proposer
         SteadyClock clock,
         Task timeKnown,
         LogOnDisk log,
-        V3Members v3Members)
+        PeerCapabilities capabilities)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
-        (_progress, _clock, _timeKnown, _log, _v3Members) = (progress, clock, timeKnown, log, v3Members);
+        (_progress, _clock, _timeKnown, _log, _capabilities) = (progress, clock, timeKnown, log, capabilities);
     }
 
     /// <summary>Has a command replicated and applied. Never throws for what became of it.</summary>
@@ -112,7 +112,7 @@ public sealed class Proposer
             return _pending.Refuse(ProposalResult.NoSpace);
         }
 
-        if (await _v3Members.FindObstacleAsync(cancellationToken) is { } obstacle)
+        if (await _capabilities.FindObstacleAsync(cancellationToken) is { } obstacle)
         {
             return _pending.Refuse(obstacle);
         }

@@ -45,7 +45,7 @@ internal sealed class Checkpointer(DataDirectory directory, AppliedState state, 
     {
         directory.Wal.SyncCommitIndex(); // After a power failure, db must not be ahead of the commit index.
         Reset();
-        var (cluster, buckets, lastV3Index) = (ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze().Revisions, _lastV3Index);
+        var (cluster, buckets, lastV3Index) = (ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze().Buckets, _lastV3Index);
         return () => Write(appliedIndex, lastV3Index, cluster, buckets, isFinal);
     }
 

@@ -20,7 +20,6 @@ internal sealed class IncomingSnapshots(
     DriverInbox inbox,
     Task driverEnded,
     IMemberThreads threads,
-    bool servesV3,
     MemoryBudget memory,
     ILogger logger)
 {
@@ -35,7 +34,7 @@ internal sealed class IncomingSnapshots(
         CancellationToken cancellationToken)
     {
         var file = directory.ReceiveSnapshot();
-        var backend = servesV3 ? directory.ReceiveBackend() : null;
+        var backend = directory.ReceiveBackend();
         ReceivedSnapshot received;
         try
         {

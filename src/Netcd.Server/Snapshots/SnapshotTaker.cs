@@ -90,7 +90,7 @@ internal sealed class SnapshotTaker(
     /// <summary>Starts a checkpoint if one is due and nothing else is being written. Call it at each tick.</summary>
     public void CheckpointIfDue(TimeProvider time)
     {
-        if (options.ServesV3 && _checkpointer.IsDue(time) && _saving.IsCompleted)
+        if (directory.KeepsV3Data && _checkpointer.IsDue(time) && _saving.IsCompleted)
         {
             _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: false));
         }
@@ -99,7 +99,7 @@ internal sealed class SnapshotTaker(
     /// <summary>Starts the checkpoint of a clean stop. <see cref="Saving"/> completes when it is written.</summary>
     public void CheckpointAtStop()
     {
-        if (options.ServesV3)
+        if (directory.KeepsV3Data)
         {
             _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: true));
         }
@@ -121,7 +121,7 @@ internal sealed class SnapshotTaker(
     {
         try
         {
-            var bytes = directory.SaveSnapshot(metadata, cluster, options.ServesV3 ? frozen.Revisions : null, frozen.WriteTo);
+            var bytes = directory.SaveSnapshot(metadata, cluster, frozen.Buckets, frozen.WriteTo);
             Log.SnapshotSaved(logger, metadata.Id.Index);
             inbox.Post(() => Release(metadata.Id.Index, bytes));
             directory.Purge();

@@ -10,8 +10,7 @@ using Netcd.Transport;
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends followers that are far behind the state that is applied here. Driver thread only.</summary>
-internal sealed class SnapshotTransfers(
-    RaftNode node, AppliedState state, IPeerTransport peers, bool servesV3, TimeProvider time, ILogger logger)
+internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeerTransport peers, TimeProvider time, ILogger logger)
 {
     /// <summary>How long a follower that has its snapshot may take to ask for what follows.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
@@ -59,7 +58,7 @@ internal sealed class SnapshotTransfers(
         _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
         Log.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
-            frozen, output => SnapshotBackend.Write(index, cluster, servesV3 ? frozen.Revisions : null, output)));
+            frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
     }
 
     /// <param name="To">The follower.</param>

@@ -22,7 +22,7 @@ internal sealed class Joining(MemberOptions options, IClusterInquiry inquiry, IL
         var dialect = await new ClusterCompatibility(options, inquiry, logger).ChooseDialectAsync(others, cancellationToken);
         if (dialect == Dialect.Etcd34 && !options.AllowV3Keys)
         {
-            await V3Writes.CheckClusterAsync(others, inquiry, options.ServesV3, cancellationToken);
+            await V3Writes.CheckClusterAsync(others, inquiry, cancellationToken);
         }
 
         return new JoinedCluster(new WalMetadata(self.Id, remote.Id), dialect, members);

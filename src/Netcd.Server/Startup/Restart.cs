@@ -12,13 +12,11 @@ namespace Netcd.Server.Startup;
 /// <summary>Takes up again what the data directory holds: the store from the snapshot, consensus from the log.</summary>
 internal static class Restart
 {
-    /// <param name="directory">Where a member has lived.</param>
-    /// <param name="servesV3">Whether the keys of the v3 API belong to the state.</param>
-    public static (WalMetadata Identity, RaftState State, AppliedState Applied) Recover(DataDirectory directory, bool servesV3)
+    public static (WalMetadata Identity, RaftState State, AppliedState Applied) Recover(DataDirectory directory)
     {
         var recovery = directory.Recover(ClusterVersionEntry.IsOfEtcd3);
         var snapshot = recovery.Snapshot;
-        var applied = Load(directory, recovery, keepsV3: servesV3 && directory.Dialect == Dialect.Etcd34);
+        var applied = Load(directory, recovery);
         ClusterMembership.CountRecovery(applied.Keys);
         var state = new RaftState
         {
@@ -34,11 +32,11 @@ internal static class Restart
         return (recovery.Metadata, state, applied);
     }
 
-    private static AppliedState Load(DataDirectory directory, Recovery recovery, bool keepsV3)
+    private static AppliedState Load(DataDirectory directory, Recovery recovery)
     {
         try
         {
-            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), keepsV3 ? directory.ReadRevisions : null);
+            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), directory.ReadRevisions);
         }
         catch (StoreFormatException malformed)
         {

@@ -47,12 +47,13 @@ internal sealed class StartPoints(
 
     private async Task<StartPoint> RestartAsync(CancellationToken cancellationToken)
     {
-        var (identity, state, applied) = Restart.Recover(directory, options.ServesV3);
-        if (!options.AllowV3Keys && !options.For(directory.Dialect).ServesV3)
+        var (identity, state, applied) = Restart.Recover(directory);
+        if (!options.AllowV3Keys)
         {
-            V3Writes.CheckLog(options.ForceNewCluster
+            var entries = options.ForceNewCluster
                 ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // It drops the others.
-                : state.Entries);
+                : state.Entries;
+            V3Writes.CheckLog(entries, directory.KeepsV3Data);
         }
 
         var start = new StartPoint

@@ -4,59 +4,69 @@ using Netcd.Store;
 
 namespace Netcd.Server.State;
 
-/// <summary>
-/// All that the log has made of this member's data: what a snapshot holds, what a follower is sent, and what a restart begins
-/// with.
-/// </summary>
-/// <remarks>Driver thread only, but for reading <see cref="Keys"/> and <see cref="Revisions"/>.</remarks>
-/// <param name="keys">The keys of the v2 API.</param>
-/// <param name="revisions">The keys of the v3 API.</param>
-/// <param name="revisionsIndex">The last entry that the v3 keys include; they may be ahead of the v2 keys.</param>
-internal sealed class AppliedState(KeyStore keys, RevisionStore revisions, ulong revisionsIndex)
+/// <summary>The state machine's data: what a snapshot holds, what a follower is sent, and what a restart begins with.</summary>
+/// <remarks>Driver thread only, except for reading <see cref="Keys"/> and <see cref="Revisions"/>.</remarks>
+internal sealed class AppliedState
 {
-    private ulong _revisionsIndex = revisionsIndex;
+    private readonly IBucketOwner[] _owners;
 
-    /// <summary>The state before the first entry.</summary>
+    /// <summary>Creates the state before the first entry.</summary>
     public AppliedState()
-        : this(new KeyStore(), new RevisionStore(), revisionsIndex: 0)
+        : this(new KeyStore())
     {
     }
 
-    /// <summary>The keys of the v2 API, with members, users and roles.</summary>
-    public KeyStore Keys => keys;
+    private AppliedState(KeyStore keys)
+    {
+        var v3 = new V3StoreBuckets();
+        (Keys, Revisions, _owners) = (keys, v3.Store, [v3, new CarriedBuckets()]);
+    }
 
-    /// <summary>The keys of the v3 API; none at a member that does not serve it.</summary>
-    public RevisionStore Revisions => revisions;
+    /// <summary>The v2 keys, with members, users and roles.</summary>
+    public KeyStore Keys { get; }
 
-    /// <summary>The entry up to which <see cref="Revisions"/> had everything when it was read.</summary>
-    public ulong RevisionsIndex => _revisionsIndex;
+    /// <summary>The v3 keys, leases and alarms.</summary>
+    public RevisionStore Revisions { get; }
 
-    /// <summary>Reads both stores, at a restart or from a leader's snapshot. Any thread.</summary>
+    /// <summary>The last entry that the buckets included when they were loaded. They may be ahead of the v2 keys.</summary>
+    public ulong RevisionsIndex { get; private set; }
+
+    /// <summary>Loads the state, at a restart or from a leader's snapshot. Any thread.</summary>
     /// <param name="snapshotData">The v2 keys; null if there is no snapshot yet.</param>
-    /// <param name="readBackend">Reads the v3 keys; null at a member that does not keep them.</param>
+    /// <param name="readBackend">Reads the buckets; null if there are none.</param>
     /// <exception cref="Store.Persistence.StoreFormatException">The snapshot's data is not a v2 store.</exception>
     /// <exception cref="StoredFormatException">The v3 keys in the backend are malformed.</exception>
     public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend)
     {
-        var keys = snapshotData is null ? new KeyStore() : KeyStore.Load(snapshotData);
-        if (readBackend is null)
-        {
-            return new AppliedState(keys, new RevisionStore(), revisionsIndex: 0);
-        }
-
-        var loader = new RevisionLoader();
-        var index = readBackend(RevisionLoader.Buckets, loader.Add);
-        return new AppliedState(keys, loader.Finish(), index);
+        var state = new AppliedState(snapshotData is null ? new KeyStore() : KeyStore.Load(snapshotData));
+        state.RevisionsIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
+        Array.ForEach(state._owners, static owner => owner.FinishLoad());
+        return state;
     }
 
-    /// <summary>The state of this moment, which can be written while the log goes on.</summary>
-    public FrozenState Freeze() => new(keys.Freeze(), revisions.Freeze());
+    /// <summary>Returns the state of this moment, which can be written while the log goes on.</summary>
+    public FrozenState Freeze() => new(Keys.Freeze(), _owners);
 
-    /// <summary>Takes the place of what is here.</summary>
+    /// <summary>Replaces the state with a loaded one.</summary>
     public void Restore(AppliedState loaded)
     {
-        keys.Restore(loaded.Keys);
-        revisions.Restore(loaded.Revisions);
-        _revisionsIndex = loaded.RevisionsIndex;
+        Keys.Restore(loaded.Keys);
+        foreach (var (owner, replacement) in _owners.Zip(loaded._owners))
+        {
+            owner.Restore(replacement);
+        }
+
+        RevisionsIndex = loaded.RevisionsIndex;
+    }
+
+    private void LoadKey(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        foreach (var owner in _owners)
+        {
+            if (owner.TryLoad(bucket, key, value))
+            {
+                return;
+            }
+        }
     }
 }

@@ -1,17 +1,40 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
-using Netcd.Mvcc.Persistence;
 using Netcd.Store.Persistence;
 
 namespace Netcd.Server.State;
 
 /// <summary>The state of one moment. Immutable; any thread may write it.</summary>
-internal sealed class FrozenState(StoreSnapshot keys, RevisionSnapshot revisions)
+internal sealed class FrozenState
 {
-    /// <summary>The keys of the v3 API, as etcd's database has them.</summary>
-    public IReadOnlyList<BucketSource> Revisions { get; } =
-        [.. RevisionLoader.Buckets.Select(name => new BucketSource(name, take => revisions.Read(name, take)))];
+    private readonly StoreSnapshot _keys;
 
-    /// <summary>Writes the data of a snapshot: the keys of the v2 API.</summary>
-    public void WriteTo(IBufferWriter<byte> output) => keys.WriteTo(output);
+    public FrozenState(StoreSnapshot keys, IEnumerable<IBucketOwner> owners)
+    {
+        _keys = keys;
+        var frozen = owners.SelectMany(static owner => owner.Freeze(), static (owner, bucket) => (owner.IsReplicated, bucket)).ToList();
+        Buckets = Merge(frozen.Select(static part => part.bucket));
+        ReplicatedBuckets = Merge(frozen.Where(static part => part.IsReplicated).Select(static part => part.bucket));
+    }
+
+    /// <summary>The content of the <c>db</c> file, without the membership.</summary>
+    public IReadOnlyList<BucketSource> Buckets { get; }
+
+    /// <summary>The part of it that is the same on every member.</summary>
+    public IReadOnlyList<BucketSource> ReplicatedBuckets { get; }
+
+    /// <summary>Writes the data of a snapshot: the v2 keys.</summary>
+    public void WriteTo(IBufferWriter<byte> output) => _keys.WriteTo(output);
+
+    /// <summary>Joins the parts of the shared bucket, which the writer sorts.</summary>
+    private static BucketSource[] Merge(IEnumerable<BucketSource> parts) =>
+    [
+        .. parts.GroupBy(static part => part.Name).Select(static bucket => new BucketSource(bucket.Key, take =>
+        {
+            foreach (var part in bucket)
+            {
+                part.Read(take);
+            }
+        })),
+    ];
 }

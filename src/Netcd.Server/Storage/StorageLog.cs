@@ -2,29 +2,29 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Server.Storage;
 
-/// <summary>Log lines about the quota and memory. Event IDs 3200 to 3219.</summary>
+/// <summary>Log lines about the quota and memory. Event IDs 3300 to 3319.</summary>
 internal static partial class StorageLog
 {
     private const string Remedy = "Delete keys, compact, then run etcdctl alarm disarm";
 
-    [LoggerMessage(EventId = 3200, Level = LogLevel.Information,
+    [LoggerMessage(EventId = 3300, Level = LogLevel.Information,
         Message = "lowered the default of --quota-backend-bytes to {QuotaMiB} MiB, because v3 keys live in memory and 2 GiB would not fit: "
             + "{Need}")]
     public static partial void QuotaLowered(ILogger logger, long quotaMiB, string need);
 
-    [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
+    [LoggerMessage(EventId = 3301, Level = LogLevel.Warning,
         Message = "--quota-backend-bytes is {QuotaMiB} MiB, but puts may fail with NOSPACE sooner, because v3 keys live in memory: {Need}")]
     public static partial void QuotaExceedsMemory(ILogger logger, long quotaMiB, string need);
 
-    [LoggerMessage(EventId = 3202, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
+    [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
     public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
 
-    [LoggerMessage(EventId = 3203, Level = LogLevel.Warning,
+    [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
             + "(--quota-backend-bytes). " + Remedy)]
     public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes);
 
-    [LoggerMessage(EventId = 3204, Level = LogLevel.Warning,
+    [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
             + "and the rest is reserved for restarts and requests. " + Remedy + "; or give the member more memory")]
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);

@@ -77,14 +77,14 @@ public sealed class StorageQuota
     internal void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
 
     /// <summary>Chooses the quota, once the log has been replayed.</summary>
-    internal void Start()
+    internal void Start(bool logsLoweredDefault)
     {
         _writesSeen = Writes;
         var size = _store.ReadSize();
         Bytes = _configuredBytes != 0 ? Math.Max(_configuredBytes, -1)
             : size.Bytes <= _memory.QuotaBytesMax ? Math.Min(_memory.QuotaBytesMax, DefaultBytes)
             : Math.Min(IsAlarmActive ? size.Bytes : size.Bytes / 4 * 5, DefaultBytes);
-        if (_configuredBytes == 0 && Bytes < DefaultBytes)
+        if (logsLoweredDefault && _configuredBytes == 0 && Bytes < DefaultBytes)
         {
             var need = _memory.DescribeNeed(DefaultBytes);
             StorageLog.QuotaLowered(_logger, Bytes / MemoryBudget.MiB, need);

@@ -16,7 +16,8 @@ internal static class V3Flags
         "enable-grpc-gateway", "true", FlagReaders.Boolean, "Serve the v3 API as JSON, too, below /v3/ and /v3beta/.");
 
     public static readonly Flag<string> Quota = Text(
-        "quota-backend-bytes", "0", "How much room the keys of the v3 API may take, 0 for 2 GiB or what fits into memory, negative for any.");
+        "quota-backend-bytes", "0",
+        "How much room the keys of the v3 API may take, 0 for 2 GiB or what fits into memory, negative for any.");
 
     public static readonly Flag<string> CompactionMode = Text(
         "auto-compaction-mode", "periodic", "Whether the next flag is a time (periodic) or a number of revisions (revision).");

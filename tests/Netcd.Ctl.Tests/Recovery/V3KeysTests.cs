@@ -39,12 +39,14 @@ public sealed class V3KeysTests(V3Member member) : IClassFixture<V3Member>, IDis
     [Fact]
     public async Task They_are_left_out_on_request()
     {
-        var options = new ServerOptions { DataDir = _directory.Child("n1"), Extra = ["--enable-v3=false"] };
+        var options = new ServerOptions { DataDir = _directory.Child("n1") };
         var restored = await RunAsync(
             "restore", "--without-v3", "--data-dir", member.Data, "--initial-cluster", $"n1={options.PeerUrl}", "--output-dir", _directory.Path);
 
         Assert.True(restored.ExitCode == 0, restored.ToString());
-        using var server = await V3Member.StartAsync(options); // Which would refuse them.
+        using var server = await V3Member.StartAsync(options);
+        var all = RawRequest.WithForm("POST", "/v3/kv/range", """{"key":"AA==","range_end":"AA=="}""");
+        Assert.Matches(@"^\{""header"":\{[^}]*""revision"":""1""[^}]*\}\}$", (await server.SendAsync(all)).Body.Trim());
         Assert.Contains("round", (await server.GetAsync("/v2/keys/shape")).Body, StringComparison.Ordinal);
     }
 

@@ -137,19 +137,6 @@ public class BackendTests
         Assert.Equal(9ul, backend.ReadConsistentIndex());
     }
 
-    /// <summary>netcd has no v3 users; an etcd that had some, and no keys, finds them again.</summary>
-    [Fact]
-    public void A_checkpoint_keeps_the_v3_users_of_an_etcd()
-    {
-        var (disk, backend) = NewBackend();
-        BackendCheckpoint.Write(
-            disk, backend.FilePath, [new BucketSource("authUsers", static take => take("root"u8, "secret"u8))], consistentIndex: 1);
-
-        backend.WriteCheckpoint(index: 2, BackendCluster.Empty, revisions: []);
-
-        Assert.Equal(("root", "secret"), Assert.Single(PairsOf(ReadBuckets(disk, backend), "authUsers")));
-    }
-
     [Fact]
     public void An_index_whose_sync_failed_is_written_again()
     {
@@ -169,7 +156,7 @@ public class BackendTests
     public void Keys_from_an_etcd_that_leads_count_as_own_ones_from_the_next_start_on()
     {
         var disk = new MemoryFileSystem();
-        var options = TestDirectory.Options(dialect: null) with { ServesV3 = true };
+        var options = TestDirectory.Options(dialect: null);
         TestDirectory.Found(disk, options).CloseCleanly();
         using (var directory = TestDirectory.Open(disk, options))
         {
@@ -192,7 +179,7 @@ public class BackendTests
     [Fact]
     public void Keys_that_come_with_users_are_left_to_an_etcd()
     {
-        using var directory = TestDirectory.Found(new MemoryFileSystem(), TestDirectory.Options(dialect: null) with { ServesV3 = true });
+        using var directory = TestDirectory.Found(new MemoryFileSystem(), TestDirectory.Options(dialect: null));
         var sent = BackendBuilder.Build([new("key", [([1], [1])]), new("authUsers", [("root"u8.ToArray(), [1])])], consistentIndex: 5);
         using var keys = Receive(directory, sent, out _);
 
@@ -211,7 +198,7 @@ public class BackendTests
         Assert.Contains("v3 keys", refused.Message, StringComparison.Ordinal);
         Assert.Equal(backend.FilePath, refused.Path);
 
-        using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { AllowV3Keys = true });
+        using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
         directory.Recover();
         Assert.True(backend.HasV3Keys(isOfMember: true));
     }
@@ -250,7 +237,7 @@ public class BackendTests
             disk.WriteAll(backend.FilePath, damaged);
             try
             {
-                using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { AllowV3Keys = true });
+                using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
                 directory.Recover();
                 backend.PrepareFor(index: 1_000_000, BackendCluster.Empty);
                 Assert.True(IsSameButForIndex(damaged, disk.ReadAll(backend.FilePath)), $"{damage}: other bytes were written");
@@ -317,7 +304,7 @@ public class BackendTests
 
     private static IncomingBackend Receive(DataDirectory directory, byte[] sent, out ulong index)
     {
-        var received = directory.ReceiveBackend();
+        var received = directory.ReceiveBackend()!;
         received.Data.Write(sent);
         index = received.Finish(buckets: [], static (_, _, _) => { });
         return received;

@@ -24,7 +24,7 @@ internal sealed class Workload(Dialect dialect, bool servesV3)
         ZeroFillBytes = 4096,
         SnapshotsMax = 2,
         WalsMax = 2,
-        ServesV3 = servesV3,
+        LeavesV3DataUntouched = !servesV3,
     };
 
     /// <summary>Throws what the disk throws.</summary>

@@ -62,15 +62,45 @@ public sealed class RevisionTests
     }
 
     [Fact]
-    public async Task Nothing_is_written_before_all_members_can_apply_it()
+    public async Task A_member_with_the_API_off_keeps_the_data_through_snapshots_and_restarts()
     {
         await using var cluster = await FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
-        cluster.Network.Status = "{}"u8.ToArray(); // That of a netcd without the v3 API.
         var leader = await cluster.LeaderAsync();
+        var name = cluster["a"] == leader ? "b" : "a";
+        await PutAsync(cluster, leader, "before", "1");
+        await cluster.StopAsync(name);
+        for (var i = 0; i < 60; i++)
+        {
+            await PutAsync(cluster, leader, $"missed{i}", "2");
+        }
 
-        var refused = Assert.IsType<ProposalResult.Failed>(await ProposeAsync(cluster, leader, EntryKind.Put, Put("a", "1")));
-        Assert.StartsWith("etcdserver: not capable: member ", refused.Cause, StringComparison.Ordinal);
-        Assert.Equal(1, leader.V3.Revisions.CurrentRevision);
+        var off = await cluster.StartAsync(name, static options => options with { ServesV3 = false });
+        await PutAsync(cluster, leader, "while off", "3");
+        await cluster.TickUntilAsync(() => Read(off, "while off") == "3", "it to catch up");
+        Assert.False(off.V3.IsServed);
+        Assert.True(cluster.Network.SnapshotCount > 0);
+        await cluster.StopAsync(name);
+        var on = await cluster.StartAsync(name, static options => options with { ServesV3 = true });
+
+        Assert.Equal(leader.V3.Revisions.Hash(revision: 0, out _), on.V3.Revisions.Hash(revision: 0, out _));
+    }
+
+    [Fact]
+    public async Task The_flag_for_keys_of_an_etcd_does_not_strand_those_of_netcd()
+    {
+        await using var cluster = await FoundAsync(CompactionRule.KeepAll, "a");
+        await PutAsync(cluster, await cluster.LeaderAsync(), "k", "v");
+        await cluster.StopAsync("a");
+        var off = await cluster.StartAsync("a", static options => options with { ServesV3 = false, AllowV3Keys = true });
+        for (var i = 0; i < 50; i++)
+        {
+            await cluster.PutAsync(off, "/v2", "snapshots are taken");
+        }
+
+        await cluster.StopAsync("a");
+        var on = await cluster.StartAsync("a", static options => options with { ServesV3 = true, AllowV3Keys = false });
+
+        Assert.Equal("v", Read(on, "k"));
     }
 
     [Fact]

@@ -121,19 +121,6 @@ public class StartPointTests
     }
 
     [Theory]
-    [InlineData("""{"v3Revision":2}""", "holds keys of the v3 API (revision 2)")]
-    [InlineData("""{"v3Revision":1,"v3LeasesGranted":true}""", "has granted leases of the v3 API")]
-    public async Task A_cluster_of_netcds_with_v3_data_to_join_without_the_v3_API(string status, string reason)
-    {
-        Answer("http://10.0.0.2:2380", "3.4.0", Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380"));
-        _network.Status = System.Text.Encoding.UTF8.GetBytes(status);
-
-        var text = await RefusalAsync(Options() with { JoinsExisting = true });
-
-        Assert.Equal($"the cluster {reason}, and this member would not keep them; start without --enable-v3=false", text);
-    }
-
-    [Theory]
     [InlineData(Dialect.Etcd23, true)]
     [InlineData(Dialect.Etcd34, false)]
     public async Task The_log_says_when_the_dialect_turns_the_v3_API_off(Dialect dialect, bool isOff)
@@ -145,7 +132,7 @@ public class StartPointTests
     }
 
     [Fact]
-    public async Task A_log_that_writes_v3_keys_is_refused_before_anybody_is_met()
+    public async Task A_log_that_writes_v3_users_is_refused_before_anybody_is_met()
     {
         var disk = new MemoryFileSystem();
         await using (var running = await RunningMember.StartAsync(disk))
@@ -162,14 +149,14 @@ public class StartPointTests
             {
                 Type = EntryType.Normal,
                 Id = last with { Index = last.Index + 1 },
-                Data = Convert.FromHexString("22060a0161120131a206020805"),
+                Data = Convert.FromHexString("e2440c0a04726f6f74120272701a00a206020805"),
             }]);
             directory.CloseCleanly();
         }
 
         var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(disk));
 
-        Assert.Contains("in the data directory cannot be applied: it writes a key by", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("in the data directory cannot be applied: it writes users or roles by", refusal.Message, StringComparison.Ordinal);
         await using var allowed = await RunningMember.StartAsync(
             disk, new MemberOptions { Name = "default", DataDirectory = "/data", AllowV3Keys = true });
         Assert.Equal("v", allowed.Read("/k"));

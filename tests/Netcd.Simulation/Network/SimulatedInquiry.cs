@@ -27,7 +27,7 @@ internal sealed class SimulatedInquiry(
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => AskAsync(
         peerUrl,
         timeout,
-        static member => member.V3.IsServed ? Encoding.UTF8.GetBytes($$"""{"v3Revision":{{member.V3.Revisions.CurrentRevision}}}""") : "{}"u8.ToArray());
+        static member => Encoding.UTF8.GetBytes($$"""{"v3Revision":{{member.V3.Revisions.CurrentRevision}}}"""));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> AskAboutLeaseAsync(

@@ -13,6 +13,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     private readonly Dictionary<string, MemoryTransport> _listening = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (Func<RemoteCluster> Members, Func<RemoteVersion> Version)> _answers =
         new(StringComparer.Ordinal);
+    private int _statusRequests;
 
     private readonly HashSet<MemberId> _isolated = [];
     private long _messageCount;
@@ -57,6 +58,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     /// <summary>What everybody tells of the cluster, as JSON. Default: nothing.</summary>
     public byte[]? Status { get; set; }
+
+    /// <summary>How often <see cref="Status"/> was requested.</summary>
+    public int StatusRequests => Volatile.Read(ref _statusRequests);
 
     /// <summary>Makes the transport of a member, which can be reached from now on.</summary>
     public IPeerTransport Connect(TransportOptions options, IPeerReceiver receiver)
@@ -119,8 +123,11 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         Task.FromResult(V3State);
 
     public Task<byte[]?> GetStatusAsync(
-        string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(Status); // Only the API writes it.
+        string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _statusRequests);
+        return Task.FromResult(AnswerOf(peerUrl) is null ? null : Status); // Only the API writes it.
+    }
 
     public Task<byte[]?> AskAboutLeaseAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> question, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -12,6 +12,7 @@ internal sealed class MemoryTransport(
     MemoryNetwork network, TransportOptions options, IPeerReceiver receiver, TimeProvider time) : IPeerTransport
 {
     private readonly ConcurrentDictionary<MemberId, (IReadOnlyList<string> Urls, DateTimeOffset Since)> _peers = new();
+    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private volatile bool _isClosed;
 
     public TransportOptions Options => options;
@@ -59,7 +60,9 @@ internal sealed class MemoryTransport(
     }
 
     public DateTimeOffset? ActiveSince(MemberId member) =>
-        _peers.TryGetValue(member, out var peer) && Reach(member, peer.Urls) is not null ? peer.Since : null;
+        _peers.TryGetValue(member, out var peer) && Reach(member, peer.Urls) is { } other
+            ? (other._startedAt > peer.Since ? other._startedAt : peer.Since)
+            : null;
 
     public ValueTask DisposeAsync()
     {

@@ -1,0 +1,220 @@
+using System.Text.Json;
+using Netcd.Disk;
+using Netcd.Mvcc;
+using Netcd.Raft;
+using Netcd.Server.Driver;
+using Netcd.Server.Proposals;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Membership;
+
+/// <summary>Holds back the first v3 write until every member is known to keep v3 data: any other would stop at it. Thread-safe.</summary>
+/// <remarks>
+/// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result stays
+/// while the peer is down, and across restarts. Nothing is checked once there is a key.
+/// </remarks>
+internal sealed class PeerCapabilities(
+    ClusterMembership membership,
+    RevisionReader revisions,
+    IPeerTransport transport,
+    IClusterInquiry inquiry,
+    DataDirectory directory,
+    DriverInbox inbox,
+    TimeProvider time,
+    CancellationToken stopping)
+{
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<MemberId, Peer> _peers = [];
+    private bool _isStarted;
+
+    private enum Support
+    {
+        Unknown,
+        KeepsV3,
+        NetcdWithoutV3,
+        Etcd,
+    }
+
+    private bool IsNeeded => revisions.CurrentRevision <= 1 && membership.Current.Members.Count > 1;
+
+    /// <summary>Starts background probes, once the log has been replayed.</summary>
+    public void Start()
+    {
+        _isStarted = true;
+        membership.Changed += ProbeInBackground;
+        ProbeInBackground();
+    }
+
+    /// <summary>Probes the peers that have connected or published themselves. Driver thread, at each tick.</summary>
+    public void ProbeInBackground()
+    {
+        if (!_isStarted || !IsNeeded)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            foreach (var peer in UpdatePeers())
+            {
+                var isRetryDue = peer.Support != Support.KeepsV3 && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
+                if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
+                    || (peer.Record.HasPublished && !peer.HadPublished))
+                {
+                    _ = Probe(peer);
+                }
+
+                peer.HadPublished = peer.Record.HasPublished;
+            }
+        }
+    }
+
+    /// <summary>Returns why no v3 request may be proposed yet, or null. Concurrent callers share their probes.</summary>
+    public async ValueTask<ProposalResult.Failed?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        // A probe that was in flight may have begun before its peer was up, so a second round follows it.
+        for (var round = 1; IsNeeded; round++)
+        {
+            bool isFinal;
+            Task probes;
+            lock (_gate)
+            {
+                var doubtful = UpdatePeers().FindAll(
+                    peer => peer.Support != Support.KeepsV3 || HasReconnected(peer) || !peer.Probe.IsCompleted);
+                isFinal = round > 1 || doubtful.TrueForAll(static peer => peer.Probe.IsCompleted);
+                probes = Task.WhenAll(doubtful.Select(Probe));
+            }
+
+            await probes.WaitAsync(cancellationToken);
+            lock (_gate)
+            {
+                var incapable = UpdatePeers().Find(static peer => peer.Support != Support.KeepsV3);
+                if (incapable is null || isFinal)
+                {
+                    return incapable is not null && IsNeeded ? NotCapable(incapable) : null;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static ProposalResult.Failed NotCapable(Peer peer)
+    {
+        var problem = peer.Support switch
+        {
+            Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (an older one, or one with --allow-v3-keys)",
+            Support.Etcd => "is an etcd",
+            _ => "has not responded yet, or is an etcd",
+        };
+        return new ProposalResult.Failed(
+            $"etcdserver: not capable: member {peer.Record.Id} at {string.Join(',', peer.Record.PeerUrls)} {problem}; "
+            + "before the first write of the v3 API every member must have run as a netcd that keeps v3 data");
+    }
+
+    private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
+
+    /// <summary>Follows the membership, and returns the other members.</summary>
+    private List<Peer> UpdatePeers()
+    {
+        var members = membership.Current.Members;
+        foreach (var removed in _peers.Keys.Where(id => !members.ContainsKey(id)).ToList())
+        {
+            _peers.Remove(removed);
+            Persist(removed, keepsV3: false);
+        }
+
+        var others = new List<Peer>();
+        foreach (var record in members.Values.Where(record => record.Id != membership.Id))
+        {
+            if (!_peers.TryGetValue(record.Id, out var peer))
+            {
+                var support = directory.IsV3Peer(record.Id) ? Support.KeepsV3 : Support.Unknown;
+                _peers[record.Id] = peer = new Peer { Record = record, Support = support, HadPublished = record.HasPublished };
+            }
+
+            peer.Record = record;
+            others.Add(peer);
+        }
+
+        return others;
+    }
+
+    private Task Probe(Peer peer) => peer.Probe.IsCompleted ? peer.Probe = ProbeAsync(peer) : peer.Probe;
+
+    private async Task ProbeAsync(Peer peer)
+    {
+        (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
+        foreach (var url in peer.Record.PeerUrls)
+        {
+            if (await AskAsync(url, isConnected: peer.ProbedConnection is not null) is not Support.Unknown and var support)
+            {
+                lock (_gate)
+                {
+                    peer.Support = support;
+                    Persist(peer.Record.Id, support == Support.KeepsV3);
+                }
+
+                return;
+            }
+        }
+    }
+
+    private async Task<Support> AskAsync(string url, bool isConnected)
+    {
+        try
+        {
+            // An etcd has a version but no status. The status is read again in case the peer has only just come up.
+            var status = await inquiry.GetStatusAsync(url, ProbeTimeout, stopping);
+            if (status is null && (!isConnected || await inquiry.GetVersionAsync(url, ProbeTimeout, stopping) is null))
+            {
+                return Support.Unknown;
+            }
+
+            if ((status ?? await inquiry.GetStatusAsync(url, ProbeTimeout, stopping)) is not { } json)
+            {
+                return Support.Etcd;
+            }
+
+            using var document = JsonDocument.Parse(json);
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("v3Revision", out _)
+                ? Support.KeepsV3
+                : Support.NetcdWithoutV3;
+        }
+        catch (Exception failure) when (failure is JsonException or OperationCanceledException)
+        {
+            return Support.Unknown;
+        }
+    }
+
+    private void Persist(MemberId peer, bool keepsV3) => inbox.Post(() =>
+    {
+        try
+        {
+            directory.SetV3Peer(peer, keepsV3);
+        }
+        catch (IOException)
+        {
+            // The next probe tries again, and the log's own writes report a failing disk.
+        }
+    });
+
+    private sealed class Peer
+    {
+        public required MemberRecord Record { get; set; }
+
+        public Support Support { get; set; }
+
+        public bool HadPublished { get; set; }
+
+        public DateTimeOffset? ProbedConnection { get; set; }
+
+        public long ProbedAt { get; set; }
+
+        public Task Probe { get; set; } = Task.CompletedTask;
+    }
+}

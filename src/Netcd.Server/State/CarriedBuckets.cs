@@ -1,0 +1,38 @@
+using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
+
+namespace Netcd.Server.State;
+
+/// <summary>
+/// Carries along, unchanged, what an etcd left in <c>db</c> and needs when it takes over again: v3 users and roles, and the
+/// metadata of 3.5. It takes every key that it is offered, so it is the last owner.
+/// </summary>
+internal sealed class CarriedBuckets : IBucketOwner
+{
+    private List<(string Bucket, byte[] Key, byte[] Value)> _pairs = []; // Immutable once loaded.
+
+    public IReadOnlyList<string> Buckets { get; } = [StoredNames.Meta, "auth", "authRoles", "authUsers"];
+
+    public bool IsReplicated => false;
+
+    public bool TryLoad(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        _pairs.Add((bucket, key.ToArray(), value.ToArray()));
+        return true;
+    }
+
+    public void FinishLoad()
+    {
+    }
+
+    public IEnumerable<BucketSource> Freeze() => _pairs.GroupBy(static pair => pair.Bucket).Select(
+        static bucket => new BucketSource(bucket.Key, take =>
+        {
+            foreach (var (_, key, value) in bucket)
+            {
+                take(key, value);
+            }
+        }));
+
+    public void Restore(IBucketOwner loaded) => _pairs = ((CarriedBuckets)loaded)._pairs;
+}

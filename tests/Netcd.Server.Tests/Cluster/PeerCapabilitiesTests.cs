@@ -1,0 +1,70 @@
+using Netcd.Server.Compaction;
+using Netcd.Server.Proposals;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>The first v3 write of a cluster.</summary>
+public sealed class PeerCapabilitiesTests : IAsyncLifetime
+{
+    /// <summary>The founders' first probes find no status; they are repeated after 10 s.</summary>
+    private const int TicksUntilProbed = 105;
+
+    private RunningCluster _cluster = null!;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
+        await _cluster.TickAsync(TicksUntilProbed);
+    }
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task It_succeeds_with_a_member_down_even_after_the_others_restart()
+    {
+        foreach (var name in (string[])["c", "b", "a"])
+        {
+            await _cluster.StopAsync(name);
+        }
+
+        await _cluster.RestartAsync("a");
+        await _cluster.RestartAsync("b");
+
+        Assert.IsType<ProposalResult.Revised>(await _cluster.WhileTimePassesAsync(PutAsync(await _cluster.LeaderAsync())));
+    }
+
+    [Fact]
+    public async Task A_burst_asks_no_member()
+    {
+        var before = _cluster.Network.StatusRequests;
+
+        var results = await _cluster.WhileTimePassesAsync(
+            Task.WhenAll(_cluster.Members.SelectMany(static member => Enumerable.Repeat(member, 50)).Select(PutAsync)));
+
+        Assert.All(results, static result => Assert.IsType<ProposalResult.Revised>(result));
+        Assert.Equal(before, _cluster.Network.StatusRequests);
+    }
+
+    [Theory]
+    [InlineData("{}", "is a netcd that keeps no v3 data")]
+    [InlineData(null, "is an etcd")]
+    public async Task It_is_rejected_when_a_member_comes_back_as_another_program(string? status, string reason)
+    {
+        var leader = await _cluster.LeaderAsync();
+        var name = _cluster["a"] == leader ? "b" : "a";
+        await _cluster.StopAsync(name);
+        await _cluster.TickAsync(count: 2);
+        _cluster.Network.Status = status is null ? null : System.Text.Encoding.UTF8.GetBytes(status);
+        var other = await _cluster.RestartAsync(name);
+
+        var rejected = Assert.IsType<ProposalResult.Failed>(await _cluster.WhileTimePassesAsync(PutAsync(leader)));
+
+        var expected = $"etcdserver: not capable: member {other.Id} at {RunningCluster.UrlOf(name)} {reason}";
+        Assert.StartsWith(expected, rejected.Cause, StringComparison.Ordinal);
+        Assert.Equal(1, leader.V3.Revisions.CurrentRevision);
+    }
+
+    private static Task<ProposalResult> PutAsync(Member member) =>
+        member.Proposals.ProposeRequestAsync(EntryKind.Put, RevisionTests.Put("k", "v"), int.MaxValue, CancellationToken.None).AsTask();
+}

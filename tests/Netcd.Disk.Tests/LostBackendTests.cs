@@ -50,7 +50,7 @@ public class LostBackendTests
             Assert.Contains("had v3 keys", refused.Message, StringComparison.Ordinal);
         }
 
-        foreach (var accepted in (DataDirectoryOptions[])[options with { LeavesV3DataUntouched = !isMadeAnew }, options]) // Who was told goes on.
+        foreach (var accepted in (DataDirectoryOptions[])[options with { LeavesV3DataUntouched = !isMadeAnew }, options])
         {
             using var directory = TestDirectory.Open(disk, accepted);
             Assert.Equal(VersionIndex, directory.Recover(IsOfEtcd3).Snapshot?.Id.Index);

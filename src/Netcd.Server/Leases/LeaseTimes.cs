@@ -56,7 +56,8 @@ public sealed class LeaseTimes
         cancellationToken);
 
     /// <summary>Renews the leases of a keep-alive stream, several at a time, and yields the results in order.</summary>
-    public IAsyncEnumerable<(long Lease, LeaseTime? Time)> RenewAllAsync(IAsyncEnumerable<long> leases, CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<(long Lease, LeaseTime? Time)> RenewAllAsync(
+        IAsyncEnumerable<long> leases, CancellationToken cancellationToken) =>
         Pipelining.SelectAsync<long, (long, LeaseTime?)>(
             leases,
             async (lease, token) => (lease, await RenewAsync(lease, token)),

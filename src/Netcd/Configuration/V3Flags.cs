@@ -10,7 +10,7 @@ internal static class V3Flags
 {
     public static readonly Flag<bool> Enable = new(
         "enable-v3", "true", FlagReaders.Boolean,
-        "Serve etcd's v3 API beside the v2 API: gRPC and JSON on the client port. Once it has keys, all members need it.");
+        "Serve etcd's v3 API beside the v2 API: gRPC and JSON on the client port. With false, its data is still kept.");
 
     public static readonly Flag<bool> Gateway = new(
         "enable-grpc-gateway", "true", FlagReaders.Boolean, "Serve the v3 API as JSON, too, below /v3/ and /v3beta/.");

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.TestKit.RawHttp;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Recovery;

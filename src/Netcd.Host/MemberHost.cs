@@ -116,7 +116,7 @@ public sealed class MemberHost : IAsyncDisposable
     {
         if (!Member.Published.IsCompleted)
         {
-            HostLog.ServesWithoutLeader(_logger);
+            MemberHostLog.ServesWithoutLeader(_logger);
         }
 
         await Task.WhenAny(Member.Published, end);

@@ -50,7 +50,7 @@ internal static class Program
             return 1;
         }
 
-        using var server = new ServerProcess(run.Settings, args, log);
+        using var server = new NetcdProcess(run.Settings, args, log);
         return await server.RunAsync(run.Notes);
     }
 

@@ -23,7 +23,7 @@ public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : I
         if (_lines.MayPass($"{address} {cause}", linesMax: 1, out var held) &&
             _allLines.MayPass("all", LinesMax, out var heldOfAll))
         {
-            HostLog.ConnectionRejected(
+            MemberHostLog.ConnectionRejected(
                 logger, connection.From?.ToString() ?? "unknown", connection.Reason, Sanitize(connection.ServerName),
                 AdviceOn(connection), new HeldLines(held + heldOfAll));
         }

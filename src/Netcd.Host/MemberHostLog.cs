@@ -4,7 +4,7 @@ using Netcd.Transport;
 namespace Netcd.Host;
 
 /// <summary>The host's log lines. It shares the event IDs 5000 to 5999 with the executable.</summary>
-internal static partial class HostLog
+internal static partial class MemberHostLog
 {
     [LoggerMessage(EventId = 5024, Level = LogLevel.Warning,
         Message = "rejected connection from \"{From}\" (error \"{Reason}\", ServerName \"{ServerName}\"){Advice}{Held}")]

@@ -24,7 +24,7 @@ using Netcd.Tls;
 namespace Netcd;
 
 /// <summary>The composition root: one server from its first log line to its exit code.</summary>
-internal sealed class ServerProcess : IDisposable
+internal sealed class NetcdProcess : IDisposable
 {
     private const int Success = 0;
     private const int Failure = 1;
@@ -47,7 +47,7 @@ internal sealed class ServerProcess : IDisposable
     /// <param name="settings">What was asked for.</param>
     /// <param name="arguments">The words that asked for it.</param>
     /// <param name="log">Where it logs to; closed with the server.</param>
-    public ServerProcess(NetcdSettings settings, IReadOnlyList<string> arguments, LogOutputs log)
+    public NetcdProcess(NetcdSettings settings, IReadOnlyList<string> arguments, LogOutputs log)
     {
         _log = log;
         _settings = settings;

@@ -42,7 +42,7 @@ internal static class HostOptionsMapping
             SnapshotCount = (ulong)options.SnapshotCount,
             HeartbeatInterval = options.HeartbeatInterval,
             ElectionTimeout = options.ElectionTimeout,
-            ServesV3 = true, // To other members: they may write keys of the v3 API once all members keep them.
+            ServesV3 = options.EnableV3,
             Seed = (ulong)Random.Shared.NextInt64(),
         };
     }

@@ -1,7 +1,6 @@
 using Netcd.Api.Members;
 using Netcd.Api.Peers;
 using Netcd.Api.Versions;
-using Netcd.Disk;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Http.Routing;
@@ -62,9 +61,9 @@ public sealed class PeerApi : IHttpHandler
         {
             return _status.HandlePeerAsync(exchange);
         }
-        else if (_member.Dialect == Dialect.Etcd34)
+        else if (_member.Version.HasV3Api)
         {
-            return HandlePathOf34Async(exchange);
+            return HandleEtcd3PathAsync(exchange);
         }
         else
         {
@@ -74,7 +73,7 @@ public sealed class PeerApi : IHttpHandler
         return ValueTask.CompletedTask;
     }
 
-    private ValueTask HandlePathOf34Async(HttpExchange exchange)
+    private ValueTask HandleEtcd3PathAsync(HttpExchange exchange)
     {
         if (exchange.Path.SequenceEqual("/leases"u8))
         {

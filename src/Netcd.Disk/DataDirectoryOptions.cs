@@ -1,3 +1,5 @@
+using Netcd.Raft;
+
 namespace Netcd.Disk;
 
 /// <summary>Where a member keeps its data and how much of it.</summary>

@@ -4,6 +4,7 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Wire;
 

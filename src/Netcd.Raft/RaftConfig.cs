@@ -12,7 +12,7 @@ public sealed record RaftConfig
     public required ulong Seed { get; init; }
 
     /// <summary>How this cluster's members elect and answer each other.</summary>
-    public required PeerDialect Dialect { get; init; }
+    public required Dialect Dialect { get; init; }
 
     /// <summary>
     /// Whether a member first asks whether it would be elected before it raises the term (thesis §9.6). Looked at in
@@ -30,5 +30,5 @@ public sealed record RaftConfig
     /// Whether a leader steps down when it hears no quorum for an election time-out, and followers refuse votes while
     /// they hear a leader (thesis §6.2, §4.2.3).
     /// </summary>
-    public bool CheckQuorum => Dialect == PeerDialect.Etcd34;
+    public bool CheckQuorum => Dialect == Dialect.Etcd34;
 }

@@ -153,7 +153,7 @@ public sealed class RaftNode
         {
             leadership.TransferTo(target);
         }
-        else if (_member.Config.Dialect == PeerDialect.Etcd34)
+        else if (_member.Config.Dialect == Dialect.Etcd34)
         {
             _forwarding.TransferTo(target);
         }

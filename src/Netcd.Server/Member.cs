@@ -44,7 +44,7 @@ public sealed class Member : IAsyncDisposable
             Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3 : null, parts.Inbox,
             parts.Inquiry, Completion);
         var changes = new MembershipChanges(
-            Id, Dialect, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry), parts.Inbox, parts.Pending,
+            Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry), parts.Inbox, parts.Pending,
             parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Time, parts.Logger);
         Changes = changes;
 
@@ -88,7 +88,10 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The membership at the last applied change.</summary>
     public ClusterView Cluster => _parts.Membership.Current;
 
-    public Dialect Dialect => _parts.Dialect;
+    public Dialect Dialect => Version.Dialect;
+
+    /// <summary>The etcd release that this member announces, and its capabilities.</summary>
+    public AnnouncedVersion Version => _parts.Version;
 
     /// <summary>The clock that gives keys their moment of expiry, and by which they expire.</summary>
     public TimeProvider Clock => _parts.Clock;
@@ -150,7 +153,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             var start = await new StartPoints(options, directory, inquiry, logger).FindAsync(cancellationToken);
-            if (options.ServesV3 && directory.Dialect == Dialect.Etcd23)
+            if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).HasV3Api)
             {
                 Log.V3OffByDialect(logger);
             }
@@ -266,19 +269,19 @@ public sealed class Member : IAsyncDisposable
 
     private void Run()
     {
-        var own = DialectVersions.Own(Dialect).ToString();
+        var own = Version.Server.ToString();
         var version = Cluster.Version is { } known ? MembershipNews.Shown(known) : "to_be_decided";
         Log.ServerStarts(_parts.Logger, own, version);
         _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
         _parts.Options.Threads.Start(_loop);
         var publisher = new Publisher(
-            _parts.Membership, Dialect, Proposals, _parts.Leaders, _parts.Life, _parts.Options, _parts.Clock, _parts.Logger);
+            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Life, _parts.Options, _parts.Clock, _parts.Logger);
         LeftAlone = publisher.LeftAlone;
         Published = publisher.RunAsync();
         Observe(Published);
         Observe(WarnIfV3IsOpenAsync());
         Observe(new ClusterVersionMonitor(
-            _parts.Membership, Dialect, Proposals, _parts.Leaders, _parts.Life, _parts.Inquiry, _parts.Clock, _parts.Logger).RunAsync());
+            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Life, _parts.Inquiry, _parts.Clock, _parts.Logger).RunAsync());
     }
 
     private async Task WarnIfV3IsOpenAsync()

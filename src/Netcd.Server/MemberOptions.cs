@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Compaction;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;

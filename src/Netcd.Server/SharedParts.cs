@@ -50,7 +50,7 @@ internal sealed class SharedParts
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
-        Peers = connect(options.ForTransport(instruments, directory.Dialect, start.Identity), Receiver);
+        Peers = connect(options.ForTransport(instruments, Version, start.Identity), Receiver);
         Node = new RaftNode(options.ForConsensus(directory.Dialect, Id), start.State);
 
         var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout);
@@ -69,7 +69,7 @@ internal sealed class SharedParts
 
     public DataDirectory Directory { get; }
 
-    public Dialect Dialect => Directory.Dialect;
+    public AnnouncedVersion Version => AnnouncedVersion.For(Directory.Dialect);
 
     public ILogger Logger { get; }
 

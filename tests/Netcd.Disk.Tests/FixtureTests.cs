@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.TestKit.Fixtures;

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;

@@ -14,7 +14,7 @@ internal sealed class ReadyLoop
         Id = Self,
         ElectionTicks = 10,
         Seed = 7,
-        Dialect = PeerDialect.Etcd34,
+        Dialect = Dialect.Etcd34,
     };
 
     private ReadyLoop(RaftState state)

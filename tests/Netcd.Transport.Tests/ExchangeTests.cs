@@ -9,9 +9,9 @@ namespace Netcd.Transport.Tests;
 public sealed class ExchangeTests
 {
     [Theory]
-    [InlineData(PeerDialect.Etcd23)]
-    [InlineData(PeerDialect.Etcd34)]
-    public async Task Messages_keep_their_order_on_their_stream(PeerDialect dialect)
+    [InlineData(Dialect.Etcd23)]
+    [InlineData(Dialect.Etcd34)]
+    public async Task Messages_keep_their_order_on_their_stream(Dialect dialect)
     {
         await using var pair = await PeerPair.StartAsync(dialect);
         await pair.UntilStreamsAreUpAsync();
@@ -105,7 +105,7 @@ public sealed class ExchangeTests
     [Fact]
     public async Task A_message_that_is_not_taken_in_is_dropped_and_told_about()
     {
-        await using var pair = await PeerPair.StartAsync(PeerDialect.Etcd34);
+        await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         await pair.UntilStreamsAreUpAsync();
         pair.RightReceiver.Takes = message => message.Type != MessageType.Propose;
         for (var i = 0; i < 100; i++)
@@ -134,7 +134,7 @@ public sealed class ExchangeTests
     [Fact]
     public async Task Removing_a_member_ends_its_streams_and_forgets_its_statistics()
     {
-        await using var pair = await PeerPair.StartAsync(PeerDialect.Etcd34);
+        await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         await pair.UntilStreamsAreUpAsync();
         pair.Left.Transport.RemovePeer(pair.Right.Options.Id);
         await Poll.UntilAsync("the other end sees it", () =>

@@ -46,7 +46,7 @@ internal sealed class PeerHost : IHttpHandler, IAsyncDisposable
         Id = new MemberId(member),
         ClusterId = new ClusterId(0xc1),
         PeerUrls = [peerUrl],
-        Dialect = PeerDialect.Etcd34,
+        Version = AnnouncedVersion.Etcd3,
         ElectionTimeout = TimeSpan.FromSeconds(1),
     };
 

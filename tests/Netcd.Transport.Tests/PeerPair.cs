@@ -21,13 +21,13 @@ internal sealed class PeerPair : IAsyncDisposable
 
     public RecordingReceiver RightReceiver { get; }
 
-    public static async Task<PeerPair> StartAsync(PeerDialect dialect)
+    public static async Task<PeerPair> StartAsync(Dialect dialect)
     {
         var (leftReceiver, rightReceiver) = (new RecordingReceiver(), new RecordingReceiver());
         var left = await PeerHost.StartAsync(
-            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Dialect = dialect }, leftReceiver);
+            PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, leftReceiver);
         var right = await PeerHost.StartAsync(
-            PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()) with { Dialect = dialect }, rightReceiver);
+            PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()) with { Version = AnnouncedVersion.For(dialect) }, rightReceiver);
         left.Transport.AddPeer(right.Options.Id, right.Options.PeerUrls);
         right.Transport.AddPeer(left.Options.Id, left.Options.PeerUrls);
         return new PeerPair(left, right, leftReceiver, rightReceiver);

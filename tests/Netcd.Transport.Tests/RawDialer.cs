@@ -14,8 +14,8 @@ internal static class RawDialer
         await connection.SendAsync(RawRequest.Create("GET", $"/raft/stream/{kind}/{from}",
             [
                 ("X-Server-From", from),
-                ("X-Server-Version", host.Options.ServerVersion.ToString()),
-                ("X-Min-Cluster-Version", host.Options.MinClusterVersion.ToString()),
+                ("X-Server-Version", host.Options.Version.Server.ToString()),
+                ("X-Min-Cluster-Version", host.Options.Version.MinCluster.ToString()),
                 ("X-Etcd-Cluster-Id", host.Options.ClusterId.ToString()),
                 ("X-Raft-To", host.Options.Id.ToString()),
             ],

@@ -15,11 +15,11 @@ public sealed class SnapshotTests
         "\x08\x07" + "\x4a\x90\x80\x80\x80\x80\x40" + "\x0a\x80\x80\x80\x80\x80\x40" + "xx";
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, 0)]
-    [InlineData(PeerDialect.Etcd23, 3_000_000)]
-    [InlineData(PeerDialect.Etcd34, 0)]
-    [InlineData(PeerDialect.Etcd34, 3_000_000)]
-    public async Task A_snapshot_comes_out_as_it_went_in(PeerDialect dialect, int lengthBytes)
+    [InlineData(Dialect.Etcd23, 0)]
+    [InlineData(Dialect.Etcd23, 3_000_000)]
+    [InlineData(Dialect.Etcd34, 0)]
+    [InlineData(Dialect.Etcd34, 3_000_000)]
+    public async Task A_snapshot_comes_out_as_it_went_in(Dialect dialect, int lengthBytes)
     {
         await using var pair = await PeerPair.StartAsync(dialect);
         var content = new Content(lengthBytes);
@@ -34,9 +34,9 @@ public sealed class SnapshotTests
     }
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, "error processing raft message")]
-    [InlineData(PeerDialect.Etcd34, "failed to process raft message (no space left)")]
-    public async Task A_snapshot_that_cannot_be_kept_is_reported_with_the_reason(PeerDialect dialect, string reason)
+    [InlineData(Dialect.Etcd23, "error processing raft message")]
+    [InlineData(Dialect.Etcd34, "failed to process raft message (no space left)")]
+    public async Task A_snapshot_that_cannot_be_kept_is_reported_with_the_reason(Dialect dialect, string reason)
     {
         await using var pair = await PeerPair.StartAsync(dialect);
         pair.RightReceiver.SnapshotFailure = new IOException("no space left");
@@ -50,7 +50,7 @@ public sealed class SnapshotTests
     [Fact]
     public async Task A_second_snapshot_under_way_fails_at_once_and_heartbeats_go_on()
     {
-        await using var pair = await PeerPair.StartAsync(PeerDialect.Etcd34);
+        await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         await pair.UntilStreamsAreUpAsync();
         using var hold = new ManualResetEventSlim();
         pair.Left.Transport.SendSnapshot(Snapshot(pair), new Content(lengthBytes: 1000) { Hold = hold });
@@ -69,7 +69,7 @@ public sealed class SnapshotTests
     [InlineData("/raft", HugeSnapshot, 400, "error reading raft message\n")] // Without the length that it must have here.
     public async Task A_snapshot_that_breaks_off_is_refused(string path, string body, int status, string text)
     {
-        await using var pair = await PeerPair.StartAsync(PeerDialect.Etcd34);
+        await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         using var connection = await RawConnection.OpenAsync(pair.Right.Port);
         var response = await connection.ExchangeAsync(RawRequest.Create("POST", path,
             [

@@ -14,9 +14,6 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
 {
     private const int AlarmsMax = 1024; // A client may name any member ID.
 
-    /// <summary>The etcd whose answers these are; clients decide by it what they ask for.</summary>
-    private const string Version = "3.4.23";
-
     public ValueTask<IMessage> StatusAsync(StatusRequest request, V3Call call)
     {
         var progress = member.Progress;
@@ -24,7 +21,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         var answer = new StatusResponse
         {
             Header = headers.AtCurrentRevision(),
-            Version = Version,
+            Version = member.Version.Server.ToString(),
             DbSize = size.Bytes,
             DbSizeInUse = size.Bytes,
             Leader = progress.Leader.Value,

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using Netcd.Api.Audit;
-using Netcd.Disk;
 using Netcd.Http;
 using Netcd.Server;
 using Netcd.Store;
@@ -28,7 +27,7 @@ internal sealed class KeysAnswer(Member member)
         AddNumber(
             exchange,
             "X-Raft-Index"u8,
-            member.Dialect == Dialect.Etcd23 ? progress.AppliedIndex : progress.CommitIndex);
+            member.Version.ReportsCommitIndex ? progress.CommitIndex : progress.AppliedIndex);
         AddNumber(exchange, "X-Raft-Term"u8, progress.Term);
     }
 

@@ -1,4 +1,3 @@
-using Netcd.Disk;
 using Netcd.GoText;
 using Netcd.Http;
 using Netcd.Http.Responses;
@@ -20,18 +19,10 @@ internal sealed class VersionEndpoint(Member member)
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         var json = new GoJsonWriter(exchange.Body);
         json.Raw("{\"etcdserver\":"u8);
-        json.Text(ServerVersionOf(member.Dialect));
+        json.Text(member.Version.Server.ToString());
         json.Raw(",\"etcdcluster\":"u8);
         json.Text(member.Cluster.Version ?? "not_decided");
         json.Raw("}"u8);
         json.Flush();
     }
-
-    /// <summary>The release of etcd whose data directory and manners the member has.</summary>
-    public static string ServerVersionOf(Dialect dialect) => dialect switch
-    {
-        Dialect.Etcd23 => "2.3.8",
-        Dialect.Etcd34 => "3.4.23",
-        _ => throw new ArgumentOutOfRangeException(nameof(dialect), dialect, "A dialect without a version."),
-    };
 }

@@ -2,6 +2,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Raft;
 
 namespace Netcd.Ctl.Recovery;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 
 namespace Netcd.Disk.Segments;
 

@@ -1,5 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Wire;
@@ -117,7 +118,7 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         file.Read(field.Start, bytes);
         try
         {
-            return (SnapshotMetadataCodec.Decode(bytes), SnapshotMetadataCodec.DialectOf(bytes).ToDirectoryDialect());
+            return (SnapshotMetadataCodec.Decode(bytes), SnapshotMetadataCodec.DialectOf(bytes));
         }
         catch (WireFormatException malformed)
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Wire;
@@ -41,7 +42,7 @@ internal sealed class SnapshotFrame(IFile file, Dialect dialect)
         _data.Flush();
         var end = new ArrayBufferWriter<byte>();
         var encoded = new ArrayBufferWriter<byte>();
-        SnapshotMetadataCodec.Encode(encoded, metadata, dialect.ToPeerDialect());
+        SnapshotMetadataCodec.Encode(encoded, metadata, dialect);
         new ProtoWriter(end).Bytes(MetadataField, encoded.WrittenSpan);
         file.Write(HeadBytes + _data.Bytes, end.WrittenSpan);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Snapshots;

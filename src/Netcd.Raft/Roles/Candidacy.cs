@@ -22,10 +22,10 @@ internal sealed class Candidacy
     /// Only voters of the present configuration count. A majority of refusals ends the election, in the 3.4 dialect as
     /// many as make a majority impossible: of four voters two.
     /// </summary>
-    public Tally Tally(Configuration configuration, PeerDialect dialect)
+    public Tally Tally(Configuration configuration, Dialect dialect)
     {
         var quorum = configuration.Quorum;
-        var refusalsToLose = dialect == PeerDialect.Etcd34 ? configuration.Voters.Count - quorum + 1 : quorum;
+        var refusalsToLose = dialect == Dialect.Etcd34 ? configuration.Voters.Count - quorum + 1 : quorum;
         var granted = 0;
         var refused = 0;
         foreach (var voter in configuration.Voters)

@@ -1,7 +1,7 @@
 namespace Netcd.Raft.Roles;
 
 /// <summary>Counts ticks without a leader up to a time-out that chance decides on (Raft §5.2).</summary>
-internal sealed class ElectionTimer(int electionTicks, ulong seed, PeerDialect dialect)
+internal sealed class ElectionTimer(int electionTicks, ulong seed, Dialect dialect)
 {
     private SeededRandom _random = new(seed);
     private int _timeoutTicks = int.MaxValue; // Idle until the first Restart.
@@ -21,9 +21,9 @@ internal sealed class ElectionTimer(int electionTicks, ulong seed, PeerDialect d
         {
             _ when _setTicks is { } ticks => ElapsedTicks >= ticks,
             // Somewhere in one to just under two election time-outs, each as likely.
-            PeerDialect.Etcd34 => ElapsedTicks >= _timeoutTicks,
+            Dialect.Etcd34 => ElapsedTicks >= _timeoutTicks,
             // A new throw at each tick behind the first election time-out: early ends are likelier.
-            PeerDialect.Etcd23 => ElapsedTicks > electionTicks && ElapsedTicks - electionTicks > Throw(),
+            Dialect.Etcd23 => ElapsedTicks > electionTicks && ElapsedTicks - electionTicks > Throw(),
             _ => throw new InvariantViolatedException($"peer dialect {dialect}"),
         };
     }

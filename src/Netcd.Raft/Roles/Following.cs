@@ -72,7 +72,7 @@ internal sealed class Following(MemberState member)
 
     /// <summary>3.4 takes no snapshot from a time when it did not belong to the cluster: it could never act on it.</summary>
     private bool IsForUs(SnapshotMetadata snapshot) =>
-        member.Config.Dialect == PeerDialect.Etcd23
+        member.Config.Dialect == Dialect.Etcd23
         || snapshot.Voters.Contains(member.Id)
         || snapshot.Learners.Contains(member.Id);
 

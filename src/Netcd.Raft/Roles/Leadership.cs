@@ -71,7 +71,7 @@ internal sealed class Leadership
     public bool Tick()
     {
         _isHeartbeatDue = _followers.All.Count > 0;
-        if (_member.Config.Dialect == PeerDialect.Etcd23)
+        if (_member.Config.Dialect == Dialect.Etcd23)
         {
             ResumeProbes();
         }
@@ -122,7 +122,7 @@ internal sealed class Leadership
 
         follower.IsRecentlyActive = true;
         follower.AnswerHeartbeat(response.Context.Span);
-        if (_member.Config.Dialect == PeerDialect.Etcd34)
+        if (_member.Config.Dialect == Dialect.Etcd34)
         {
             follower.Resume(); // At 2.3 each tick does.
         }

@@ -16,7 +16,7 @@ internal sealed class LeadershipTransfer(MemberState member, ProgressSet followe
 
     /// <summary>Whether a member can be the target: another voter that knows what it is told, as 2.3 does not.</summary>
     public bool MayStart(MemberId target) => followers.Find(target) is { IsLearner: false } voter
-        && (member.Config.Dialect == PeerDialect.Etcd34 || voter.EchoesContext);
+        && (member.Config.Dialect == Dialect.Etcd34 || voter.EchoesContext);
 
     /// <summary>Begins, or changes the target, if it can be one.</summary>
     public void Start(MemberId target)

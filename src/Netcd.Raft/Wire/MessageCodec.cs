@@ -19,10 +19,10 @@ public static class MessageCodec
     internal const int EntriesMax = 256 * 1024;
 
     // etcd writes a snapshot into every message, most of the time one of nothing.
-    private static readonly byte[] NoSnapshot23 = EncodeMetadata(new() { Id = EntryId.Zero }, PeerDialect.Etcd23);
-    private static readonly byte[] NoSnapshot34 = EncodeMetadata(new() { Id = EntryId.Zero }, PeerDialect.Etcd34);
+    private static readonly byte[] NoSnapshot23 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd23);
+    private static readonly byte[] NoSnapshot34 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd34);
 
-    public static void Encode(IBufferWriter<byte> output, Message message, PeerDialect dialect)
+    public static void Encode(IBufferWriter<byte> output, Message message, Dialect dialect)
     {
         EncodeBeforeSnapshot(output, message);
         var metadata = message.Snapshot is { } snapshot ? EncodeMetadata(snapshot, dialect) : NoSnapshot(dialect);
@@ -66,7 +66,7 @@ public static class MessageCodec
         writer.Varint(MessageFields.Commit, message.Commit);
     }
 
-    internal static byte[] EncodeMetadata(SnapshotMetadata metadata, PeerDialect dialect)
+    internal static byte[] EncodeMetadata(SnapshotMetadata metadata, Dialect dialect)
     {
         var encoded = new ArrayBufferWriter<byte>();
         SnapshotMetadataCodec.Encode(encoded, metadata, dialect);
@@ -86,10 +86,10 @@ public static class MessageCodec
         }
     }
 
-    private static byte[] NoSnapshot(PeerDialect dialect) => dialect switch
+    private static byte[] NoSnapshot(Dialect dialect) => dialect switch
     {
-        PeerDialect.Etcd23 => NoSnapshot23,
-        PeerDialect.Etcd34 => NoSnapshot34,
+        Dialect.Etcd23 => NoSnapshot23,
+        Dialect.Etcd34 => NoSnapshot34,
         _ => throw new InvariantViolatedException($"peer dialect {dialect}"),
     };
 }

@@ -20,7 +20,7 @@ public static class SnapshotMessageCodec
     /// <param name="dataBytes">How long the snapshot's data is.</param>
     /// <param name="dialect">The dialect of the member that reads it.</param>
     public static (ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> Tail) Frame(
-        Message message, long dataBytes, PeerDialect dialect)
+        Message message, long dataBytes, Dialect dialect)
     {
         Invariant.Holds(message.Snapshot is not null);
         var metadata = MessageCodec.EncodeMetadata(message.Snapshot!, dialect); // Just checked.

@@ -12,7 +12,7 @@ public static class SnapshotMetadataCodec
     private const int LearnersField = 2;
     private const int AutoLeaveField = 5;
 
-    public static void Encode(IBufferWriter<byte> output, SnapshotMetadata metadata, PeerDialect dialect)
+    public static void Encode(IBufferWriter<byte> output, SnapshotMetadata metadata, Dialect dialect)
     {
         var members = new ArrayBufferWriter<byte>();
         var memberWriter = new ProtoWriter(members);
@@ -21,7 +21,7 @@ public static class SnapshotMetadataCodec
             memberWriter.Varint(VotersField, voter.Value);
         }
 
-        if (dialect == PeerDialect.Etcd34) // 2.3 knows neither learners nor joint configurations.
+        if (dialect == Dialect.Etcd34) // 2.3 knows neither learners nor joint configurations.
         {
             foreach (var learner in metadata.Learners)
             {
@@ -70,7 +70,7 @@ public static class SnapshotMetadataCodec
     }
 
     /// <summary>Which etcd's form it has: 3.4 always writes a field more than 2.3.</summary>
-    public static PeerDialect DialectOf(ReadOnlySpan<byte> input)
+    public static Dialect DialectOf(ReadOnlySpan<byte> input)
     {
         var reader = new ProtoReader(input);
         while (reader.Next())
@@ -85,12 +85,12 @@ public static class SnapshotMetadataCodec
             {
                 if (members.Field == AutoLeaveField)
                 {
-                    return PeerDialect.Etcd34;
+                    return Dialect.Etcd34;
                 }
             }
         }
 
-        return PeerDialect.Etcd23;
+        return Dialect.Etcd23;
     }
 
     private static (ImmutableArray<MemberId> Voters, ImmutableArray<MemberId> Learners) DecodeMembers(

@@ -1,4 +1,3 @@
-using Netcd.Disk;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Reads;
@@ -23,7 +22,7 @@ internal sealed class DriverParts
         var (node, membership, peers, pending) = (shared.Node, shared.Membership, shared.Peers, shared.Pending);
         _news = new MembershipNews(membership.ClusterId, start.ToldIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
-        var versions = new VersionGate(membership, shared.Dialect, _news);
+        var versions = new VersionGate(membership, shared.Version, _news);
         versions.CheckPresent();
 
         var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
@@ -39,8 +38,7 @@ internal sealed class DriverParts
                 new KeysApplier(state.Keys, membership, versions),
                 directory.KeepsV3Data ? v3.Applier : null,
                 membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _news, logger),
-            new ReadRounds(
-                node, pending, shared.RequestIds, options.ElectionTicks, isSilentAtFirst: shared.Dialect == Dialect.Etcd23),
+            new ReadRounds(node, pending, shared.RequestIds, options.ElectionTicks, isSilentAtFirst: !shared.Version.HasReadIndex),
             DutiesOf(shared, changes, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _news, logger),
@@ -49,7 +47,7 @@ internal sealed class DriverParts
             pending,
             new ProposalsAtLeader(node, pending, options.ElectionTicks),
             shared.Leaders,
-            new TickWatch(options, shared.Dialect, peers, shared.Time, logger),
+            new TickWatch(options, directory.Dialect, peers, shared.Time, logger),
             shared.Clock);
         shared.Receiver.Connect(Driver, new IncomingSnapshots(
             directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.Memory, logger));
@@ -80,7 +78,7 @@ internal sealed class DriverParts
         new ExpirySweep(
             shared.State.Keys,
             shared.Options.ElectionTimeout,
-            isSteady: () => shared.Dialect == Dialect.Etcd23 && !shared.Membership.IsAlone),
+            isSteady: () => shared.Version.NeedsSyncEntries && !shared.Membership.IsAlone),
         v3.LeaseExpiry,
         v3.AutoCompaction,
         v3.Quota,

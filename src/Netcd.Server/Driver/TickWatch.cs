@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Transport;

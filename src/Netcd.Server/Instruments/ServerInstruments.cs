@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
-using Netcd.Server.Membership;
 
 namespace Netcd.Server.Instruments;
 
@@ -29,7 +28,7 @@ internal static class ServerInstruments
             "Which version is running. 1 for 'cluster_version' label with current cluster version");
         AddFact("etcd_server_id", "server_id", member.Id.ToString,
             "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.");
-        AddFact("etcd_server_version", "server_version", DialectVersions.Own(member.Dialect).ToString,
+        AddFact("etcd_server_version", "server_version", member.Version.Server.ToString,
             "Which version is running. 1 for 'server_version' label with current version.");
         meter.CreateObservableGauge(
             "netcd_build_info", () => new Measurement<long>(1, new("commit", member.Build.Commit), new("version", member.Build.Version)),

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 using Netcd.Server.Stats;
@@ -13,7 +13,7 @@ namespace Netcd.Server.Membership;
 /// <remarks>It is never lowered. A cluster of one sets its version when it publishes itself.</remarks>
 internal sealed class ClusterVersionMonitor(
     ClusterMembership membership,
-    Dialect dialect,
+    AnnouncedVersion announced,
     Proposer proposals,
     LeaderObserver leaders,
     MemberLife life,
@@ -46,7 +46,7 @@ internal sealed class ClusterVersionMonitor(
         var present = membership.Current.Version;
         if (present is null)
         {
-            var first = decided ?? DialectVersions.Minimum(dialect);
+            var first = decided ?? announced.MinCluster;
             var shown = Shown(first);
             Log.SetsInitialVersion(logger, shown);
             await ProposeAsync(first);
@@ -62,7 +62,7 @@ internal sealed class ClusterVersionMonitor(
     /// <summary>The lowest version of all members; null if one of them does not tell.</summary>
     private async Task<Version?> DecideAsync()
     {
-        var own = DialectVersions.Own(dialect);
+        var own = announced.Server;
         var others = membership.Current.Members.Values.Where(other => other.Id != membership.Id).ToArray();
         var versions = await Task.WhenAll(others.Select(AskAsync));
         var lowest = own;
@@ -82,7 +82,7 @@ internal sealed class ClusterVersionMonitor(
             lowest = version < lowest ? version : lowest;
         }
 
-        return DialectVersions.OfCluster(lowest);
+        return AnnouncedVersion.ClusterVersionOf(lowest);
     }
 
     private async Task<Version?> AskAsync(MemberRecord other)

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
@@ -14,7 +13,7 @@ namespace Netcd.Server.Membership;
 /// <summary>Proposes changes of the membership and tells what became of them.</summary>
 internal sealed class MembershipChanges(
     MemberId self,
-    Dialect dialect,
+    AnnouncedVersion announced,
     ClusterMembership membership,
     IPeerTransport peers,
     PeerUrlCheck urls,
@@ -116,7 +115,7 @@ internal sealed class MembershipChanges(
     private bool IsLearner(MemberId member) =>
         membership.Current.Members.TryGetValue(member, out var known) && known.IsLearner;
 
-    private bool KnowsLearners(ClusterView view) => dialect == Dialect.Etcd34
+    private bool KnowsLearners(ClusterView view) => announced.HasLearners
         && EtcdVersion.TryParse(view.Version, out var version) && version >= FirstWithLearners;
 
     private async ValueTask<MembershipResult.Failed?> FindObstacleAsync(

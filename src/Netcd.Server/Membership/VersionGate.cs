@@ -1,12 +1,12 @@
 using System.Text;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Startup;
 using Netcd.Transport;
 
 namespace Netcd.Server.Membership;
 
 /// <summary>Stops a member whose cluster has gone on to a version that it does not speak.</summary>
-internal sealed class VersionGate(ClusterMembership membership, Dialect dialect, MembershipNews news)
+internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion announced, MembershipNews news)
 {
     /// <summary>Checks a version that the log sets, and says so.</summary>
     /// <exception cref="MemberStartException">It is too high.</exception>
@@ -29,18 +29,18 @@ internal sealed class VersionGate(ClusterMembership membership, Dialect dialect,
 
     private void Check(string version)
     {
-        var highest = DialectVersions.HighestTakenOver(dialect);
-        if (!EtcdVersion.TryParse(version, out var cluster) || DialectVersions.OfCluster(cluster) <= highest)
+        var highest = announced.MaxClusterTakenOver;
+        if (!EtcdVersion.TryParse(version, out var cluster) || AnnouncedVersion.ClusterVersionOf(cluster) <= highest)
         {
             return;
         }
 
-        var advice = dialect == Dialect.Etcd23
+        var advice = announced.Dialect == Dialect.Etcd23
             ? "Start a version that the cluster speaks with this data directory."
             : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from, and "
                 + "copy the keys to a new cluster.";
         throw new MemberStartException(
-            $"cluster cannot be downgraded (current version: {DialectVersions.Own(dialect)} is lower than determined cluster "
+            $"cluster cannot be downgraded (current version: {announced.Server} is lower than determined cluster "
             + $"version: {cluster.ToString(2)}). {advice}");
     }
 }

@@ -26,12 +26,9 @@ public static class V3Request
     public static bool CreatesStoreData(EntryEnvelope entry) => LogCommandCodec.Decode(entry) is { } command
         && (command is LogCommand.OfAlarm { Action: AlarmAction.Raise } || FindWrite(command) is not null);
 
-    /// <summary>Whether a member that keeps v3 data applies such a write.</summary>
-    public static bool IsOfTheStore(string written) => written is Key or Lease;
-
     /// <summary>Why such a request stops a member, and what to do, as the rest of a sentence about it.</summary>
     public static string Refusal(string written) =>
-        $"it writes {written} by a request of the v3 API, which " + (IsOfTheStore(written)
+        $"it writes {written} by a request of the v3 API, which " + (written is Key or Lease
             ? "the 2.3 dialect does not have; start with --dialect=3.4 to apply it, or with --allow-v3-keys to skip it"
             : "netcd does not serve yet; put an etcd in the place of this member or, if nobody needs v3 keys there, start with --allow-v3-keys "
                 + "to pass over it");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Server.Membership;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -19,12 +19,12 @@ internal sealed class ClusterCompatibility(MemberOptions options, IClusterInquir
             .OfType<RemoteVersion>().ToArray();
         var versions = reported.Select(version => version.Cluster)
             .Select(text => EtcdVersion.TryParse(text, out var version) ? version : null).OfType<Version>().ToArray();
-        foreach (var dialect in new[] { Dialect.Etcd34, Dialect.Etcd23 })
+        foreach (var announced in new[] { AnnouncedVersion.Etcd3, AnnouncedVersion.Etcd2 })
         {
-            if (versions.Length > 0 && versions.All(version => DialectVersions.Speaks(dialect, version)))
+            if (versions.Length > 0 && versions.All(announced.CanJoin))
             {
-                return options.Dialect is null || options.Dialect == dialect
-                    ? dialect
+                return options.Dialect is null || options.Dialect == announced.Dialect
+                    ? announced.Dialect
                     : throw Incompatible(
                         $"its version is {versions[0]}; start without --dialect, and the member speaks what the cluster does");
             }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Membership;
 
 namespace Netcd.Server.Startup;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Transport.Inquiry;
 
@@ -20,7 +21,7 @@ internal sealed class Joining(MemberOptions options, IClusterInquiry inquiry, IL
         var self = members.Single(member => member.Name == own.Name);
         var others = members.Remove(self);
         var dialect = await new ClusterCompatibility(options, inquiry, logger).ChooseDialectAsync(others, cancellationToken);
-        if (dialect == Dialect.Etcd34 && !options.AllowV3Keys)
+        if (AnnouncedVersion.For(dialect).HasV3Api && !options.AllowV3Keys)
         {
             await V3Writes.CheckClusterAsync(others, inquiry, cancellationToken);
         }

@@ -25,16 +25,16 @@ internal static class OptionsOfParts
 
     /// <param name="options">The member's.</param>
     /// <param name="instruments">Measures how long others take to answer; null if nobody wants to know.</param>
-    /// <param name="dialect">What the directory is written in.</param>
+    /// <param name="version">What the member announces.</param>
     /// <param name="identity">The member and its cluster.</param>
     public static TransportOptions ForTransport(
-        this MemberOptions options, PeerInstruments? instruments, Dialect dialect, WalMetadata identity) => new()
+        this MemberOptions options, PeerInstruments? instruments, AnnouncedVersion version, WalMetadata identity) => new()
         {
             Id = identity.Member,
             ClusterId = identity.Cluster,
             PeerUrls = options.AdvertisePeerUrls ?? options.InitialCluster.FirstOrDefault(
                 founder => founder.Name == options.Name)?.PeerUrls ?? [],
-            Dialect = dialect.ToPeerDialect(),
+            Version = version,
             ElectionTimeout = options.ElectionTimeout,
             ProbeAnswered = instruments is null ? null : instruments.ProbeAnswered,
         };
@@ -44,7 +44,7 @@ internal static class OptionsOfParts
         Id = id,
         ElectionTicks = options.ElectionTicks,
         Seed = options.Seed,
-        Dialect = dialect.ToPeerDialect(),
+        Dialect = dialect,
         PreVote = options.PreVote,
     };
 }

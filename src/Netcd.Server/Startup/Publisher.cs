@@ -1,6 +1,5 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
@@ -12,7 +11,7 @@ namespace Netcd.Server.Startup;
 /// <summary>Tells the cluster this member's name and client URLs, for as long as it takes.</summary>
 internal sealed class Publisher(
     ClusterMembership membership,
-    Dialect dialect,
+    AnnouncedVersion announced,
     Proposer proposals,
     LeaderObserver leaders,
     MemberLife life,
@@ -54,7 +53,7 @@ internal sealed class Publisher(
     /// </summary>
     private async Task RaiseVersionAsync()
     {
-        var own = DialectVersions.OfCluster(DialectVersions.Own(dialect));
+        var own = announced.Cluster;
         if (EtcdVersion.TryParse(membership.Current.Version, out var known) && known >= own)
         {
             return;

@@ -18,7 +18,7 @@ internal static class V3Writes
     {
         foreach (var entry in entries)
         {
-            if (entry.Type == EntryType.Normal && FindWrite(entry) is { } written && !(keepsV3Data && V3Request.IsOfTheStore(written)))
+            if (entry.Type == EntryType.Normal && FindWrite(entry, keepsV3Data) is { } written)
             {
                 throw new MemberStartException(
                     $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: "
@@ -45,11 +45,14 @@ internal static class V3Writes
         }
     }
 
-    private static string? FindWrite(Entry entry)
+    private static string? FindWrite(Entry entry, bool keepsV3Data)
     {
         try
         {
-            return V3Request.FindWrite(EntryEnvelope.Decode(entry.Data));
+            var envelope = EntryEnvelope.Decode(entry.Data);
+            return keepsV3Data && envelope.Kind is EntryKind.Put or EntryKind.Txn or EntryKind.LeaseGrant
+                ? null
+                : V3Request.FindWrite(envelope);
         }
         catch (WireFormatException)
         {

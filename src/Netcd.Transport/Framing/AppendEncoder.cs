@@ -7,7 +7,7 @@ using Netcd.Raft.Wire;
 namespace Netcd.Transport.Framing;
 
 /// <summary>Writes the append stream: an append that goes on where the last one ended is told by its entries only.</summary>
-internal sealed class AppendEncoder(PeerDialect dialect) : IFrameEncoder
+internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
 {
     private readonly ArrayBufferWriter<byte> _message = new();
     private EntryId _last;

@@ -6,7 +6,7 @@ using Netcd.Raft.Wire;
 namespace Netcd.Transport.Framing;
 
 /// <summary>Writes the message stream: each message with its length before it.</summary>
-internal sealed class MessageEncoder(PeerDialect dialect) : IFrameEncoder
+internal sealed class MessageEncoder(Dialect dialect) : IFrameEncoder
 {
     private static readonly Message LinkHeartbeat = new() { Type = MessageType.Heartbeat };
 

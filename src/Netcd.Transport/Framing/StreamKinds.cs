@@ -22,7 +22,7 @@ internal static class StreamKinds
         _ => throw new UnreachableException($"{kind} has no name."),
     };
 
-    public static IFrameEncoder EncoderOf(StreamKind kind, PeerDialect dialect) => kind switch
+    public static IFrameEncoder EncoderOf(StreamKind kind, Dialect dialect) => kind switch
     {
         StreamKind.Message => new MessageEncoder(dialect),
         StreamKind.Append => new AppendEncoder(dialect),

@@ -13,7 +13,7 @@ internal sealed class Admission(TransportOptions local, RepeatedLines lines, ILo
     private static readonly Version SilentVersion = new(2, 0);
 
     private readonly byte[] _clusterId = Encoding.ASCII.GetBytes(local.ClusterId.ToString());
-    private readonly byte[] _version = Encoding.ASCII.GetBytes(local.ServerVersion.ToString());
+    private readonly byte[] _version = Encoding.ASCII.GetBytes(local.Version.Server.ToString());
 
     /// <summary>Begins the answer to a message; false if it is refused and answered.</summary>
     public bool TryAdmitPost(HttpExchange exchange)
@@ -70,17 +70,17 @@ internal sealed class Admission(TransportOptions local, RepeatedLines lines, ILo
             return false;
         }
 
-        if (server < MajorMinor(local.MinClusterVersion))
+        if (server < MajorMinor(local.Version.MinCluster))
         {
             Refuse(exchange, "incompatible version"u8, $"remote version is too low: {server}, this one is of "
-                + $"{local.ServerVersion}; run members of one kind only");
+                + $"{local.Version.Server}; run members of one kind only");
             return false;
         }
 
-        if (minimum > MajorMinor(local.ServerVersion))
+        if (minimum > MajorMinor(local.Version.Server))
         {
             Refuse(exchange, "incompatible version"u8, $"local version is too low: it wants {minimum}, this one is of "
-                + $"{local.ServerVersion}; run members of one kind only");
+                + $"{local.Version.Server}; run members of one kind only");
             return false;
         }
 

@@ -42,7 +42,7 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
         {
             exchange.AbandonBody();
             admission.Note(exchange, $"error unmarshaling raft message ({failure.Message})");
-            TextPage.Write(exchange, statusCode: 400, local.Options.Dialect == PeerDialect.Etcd23
+            TextPage.Write(exchange, statusCode: 400, local.Options.Dialect == Dialect.Etcd23
                 ? "error unmarshaling raft message"u8
                 : "error unmarshalling raft message"u8);
         }
@@ -71,7 +71,7 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
     private async Task RefuseAsync(HttpExchange exchange)
     {
         TextPage.Write(exchange, statusCode: 500, "error processing raft message"u8);
-        if (local.Options.Dialect == PeerDialect.Etcd34)
+        if (local.Options.Dialect == Dialect.Etcd34)
         {
             await exchange.FlushAsync();
             exchange.Abort();

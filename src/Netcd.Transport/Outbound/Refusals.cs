@@ -46,7 +46,7 @@ internal static class Refusals
                 "no member listens for peers there; if it is the member's client URL, give its peer URL instead"),
             HttpStatusCode.NotFound => new PeerFailure(
                 "unknown",
-                local.Dialect == PeerDialect.Etcd23
+                local.Dialect == Dialect.Etcd23
                     ? $"remote member {member} could not recognize local member"
                     : $"peer {member} failed to find local node {local.Id}",
                 "it has yet to learn that this member was added"),
@@ -72,7 +72,7 @@ internal static class Refusals
                 return new PeerFailure(
                     "version",
                     $"request sent was ignored by peer {member} (server version incompatible)",
-                    $"it is of version {theirVersion} and this one of {local.ServerVersion}: run members of one kind only");
+                    $"it is of version {theirVersion} and this one of {local.Version.Server}: run members of one kind only");
             case "cluster ID mismatch":
                 return new PeerFailure(
                     "cluster",

@@ -11,18 +11,18 @@ namespace Netcd.Transport.Outbound;
 internal sealed class SnapshotBody : HttpContent
 {
     private readonly ISnapshotContent _content;
-    private readonly PeerDialect _dialect;
+    private readonly Dialect _dialect;
     private readonly ReadOnlyMemory<byte> _head;
     private readonly ReadOnlyMemory<byte> _tail;
     private readonly long _messageBytes;
 
-    public SnapshotBody(Message message, ISnapshotContent content, PeerDialect dialect)
+    public SnapshotBody(Message message, ISnapshotContent content, Dialect dialect)
     {
         (_content, _dialect) = (content, dialect);
         (_head, _tail) = SnapshotMessageCodec.Frame(message, content.LengthBytes, dialect);
         _messageBytes = _head.Length + content.LengthBytes + _tail.Length;
         Headers.ContentType = new MediaTypeHeaderValue(
-            dialect == PeerDialect.Etcd23 ? "application/protobuf" : "application/octet-stream");
+            dialect == Dialect.Etcd23 ? "application/protobuf" : "application/octet-stream");
     }
 
     /// <summary>How much of the sender's state was written.</summary>
@@ -31,8 +31,8 @@ internal sealed class SnapshotBody : HttpContent
     /// <summary>As in etcd: in 2.3 the body is a message like any other, in 3.4 a stream of unknown length.</summary>
     protected override bool TryComputeLength(out long length)
     {
-        length = _dialect == PeerDialect.Etcd23 ? _messageBytes : 0;
-        return _dialect == PeerDialect.Etcd23;
+        length = _dialect == Dialect.Etcd23 ? _messageBytes : 0;
+        return _dialect == Dialect.Etcd23;
     }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
@@ -48,7 +48,7 @@ internal sealed class SnapshotBody : HttpContent
     private void Write(Stream stream, CancellationToken cancellationToken)
     {
         var output = new StreamWriterBuffer(stream, cancellationToken);
-        if (_dialect == PeerDialect.Etcd34)
+        if (_dialect == Dialect.Etcd34)
         {
             BigEndian.Write(output, (ulong)_messageBytes);
         }
@@ -57,7 +57,7 @@ internal sealed class SnapshotBody : HttpContent
         _content.Write(output);
         output.WriteAll(_tail.Span);
         var start = output.Bytes;
-        if (_dialect == PeerDialect.Etcd34)
+        if (_dialect == Dialect.Etcd34)
         {
             _content.WriteBackend(output);
         }

@@ -82,7 +82,7 @@ internal sealed class SnapshotSender(PeerContact contact, CancellationToken stop
     private async Task<long> PostAsync(Message message, ISnapshotContent content, Uri url)
     {
         var dialect = Local.Options.Dialect;
-        var path = dialect == PeerDialect.Etcd23 ? "/raft" : "/raft/snapshot";
+        var path = dialect == Dialect.Etcd23 ? "/raft" : "/raft/snapshot";
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path);
         PeerHeaders.Add(request, Local.Options);
         var body = new SnapshotBody(message, content, dialect);

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Compaction;
 using Netcd.Server.Membership;

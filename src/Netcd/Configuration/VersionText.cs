@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Netcd.Raft;
 using Netcd.Server;
 
 namespace Netcd.Configuration;
@@ -7,7 +8,7 @@ namespace Netcd.Configuration;
 internal static class VersionText
 {
     /// <summary>The release of etcd whose answers and files netcd gives in its 3.4 dialect.</summary>
-    public const string EtcdVersion = "3.4.23";
+    public static string EtcdVersion { get; } = AnnouncedVersion.Etcd3.Server.ToString();
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
 

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Api.Metrics;
-using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Http;
 using Netcd.Http.Tls;

@@ -1,3 +1,4 @@
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
 

@@ -1,4 +1,5 @@
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Crashes;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Netcd.Disk.Backend;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;

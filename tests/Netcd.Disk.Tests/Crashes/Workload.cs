@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
 

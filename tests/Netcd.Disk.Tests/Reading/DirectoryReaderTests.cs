@@ -1,4 +1,5 @@
 using Netcd.Disk.Reading;
+using Netcd.Raft;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Reading;

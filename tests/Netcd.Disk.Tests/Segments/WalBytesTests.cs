@@ -1,4 +1,5 @@
 using Netcd.Disk.Segments;
+using Netcd.Raft;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Segments;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
 

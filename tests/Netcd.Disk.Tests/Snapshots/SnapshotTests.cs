@@ -47,7 +47,7 @@ public class SnapshotTests
     {
         var output = new ArrayBufferWriter<byte>();
         var metadata = new SnapshotMetadata { Id = new EntryId(2, 204), Voters = [new MemberId(0x3e38436d3c4c858c)] };
-        SnapshotMetadataCodec.Encode(output, metadata, dialect.ToPeerDialect());
+        SnapshotMetadataCodec.Encode(output, metadata, dialect);
         Assert.Equal(expected, Convert.ToHexStringLower(output.WrittenSpan));
     }
 

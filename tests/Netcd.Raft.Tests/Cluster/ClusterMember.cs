@@ -203,7 +203,7 @@ internal sealed class ClusterMember(
     /// </summary>
     private Envelope WithSnapshot(Message message)
     {
-        var snapshot = options.Dialect == PeerDialect.Etcd23 ? disk.Snapshot : NewSnapshot();
+        var snapshot = options.Dialect == Dialect.Etcd23 ? disk.Snapshot : NewSnapshot();
         return new Envelope(id, message with { Snapshot = snapshot.Metadata }, snapshot);
     }
 

@@ -4,14 +4,14 @@ namespace Netcd.Raft.Tests.Cluster;
 internal sealed record ClusterOptions
 {
     public static readonly ClusterOptions Etcd34 = new();
-    public static readonly ClusterOptions Etcd23 = new() { Dialect = PeerDialect.Etcd23 };
+    public static readonly ClusterOptions Etcd23 = new() { Dialect = Dialect.Etcd23 };
     public static readonly ClusterOptions PreVoting = new() { PreVotes = _ => true };
 
     public ulong Seed { get; init; } = 1;
 
     public int ElectionTicks { get; init; } = 10;
 
-    public PeerDialect Dialect { get; init; } = PeerDialect.Etcd34;
+    public Dialect Dialect { get; init; } = Dialect.Etcd34;
 
     /// <summary>Which members ask before they raise the term.</summary>
     public Func<MemberId, bool> PreVotes { get; init; } = _ => false;

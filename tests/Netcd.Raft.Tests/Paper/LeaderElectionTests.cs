@@ -10,7 +10,7 @@ public sealed class LeaderElectionTests
 {
     private static readonly HardState Term2 = new(Term: 2, MemberId.None, Commit: 0);
 
-    public static TheoryData<PeerDialect> Dialects => [PeerDialect.Etcd23, PeerDialect.Etcd34];
+    public static TheoryData<Dialect> Dialects => [Dialect.Etcd23, Dialect.Etcd34];
 
     [Theory]
     [InlineData(Role.Follower)]
@@ -73,7 +73,7 @@ public sealed class LeaderElectionTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void Raft_5_2_a_follower_that_hears_nothing_campaigns_in_the_next_term_and_votes_for_itself(PeerDialect dialect)
+    public void Raft_5_2_a_follower_that_hears_nothing_campaigns_in_the_next_term_and_votes_for_itself(Dialect dialect)
     {
         var member = LoneMember.Of(3, new ClusterOptions { Dialect = dialect }, Term2, terms: [1, 2]);
 
@@ -126,22 +126,22 @@ public sealed class LeaderElectionTests
     [Theory, MemberData(nameof(Elections))]
     public void Raft_5_2_a_candidate_wins_with_the_votes_of_a_majority(int voters, int granted, int refused, Role role)
     {
-        AssertElection(PeerDialect.Etcd23, voters, granted, refused, role);
-        AssertElection(PeerDialect.Etcd34, voters, granted, refused, role);
+        AssertElection(Dialect.Etcd23, voters, granted, refused, role);
+        AssertElection(Dialect.Etcd34, voters, granted, refused, role);
     }
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, 2, 0, 1, Role.Candidate)]
-    [InlineData(PeerDialect.Etcd34, 2, 0, 1, Role.Follower)]
-    [InlineData(PeerDialect.Etcd23, 4, 0, 2, Role.Candidate)]
-    [InlineData(PeerDialect.Etcd34, 4, 0, 2, Role.Follower)]
-    [InlineData(PeerDialect.Etcd23, 4, 1, 2, Role.Candidate)] // Two to two: nobody is elected in this term.
-    [InlineData(PeerDialect.Etcd34, 4, 1, 2, Role.Follower)]
+    [InlineData(Dialect.Etcd23, 2, 0, 1, Role.Candidate)]
+    [InlineData(Dialect.Etcd34, 2, 0, 1, Role.Follower)]
+    [InlineData(Dialect.Etcd23, 4, 0, 2, Role.Candidate)]
+    [InlineData(Dialect.Etcd34, 4, 0, 2, Role.Follower)]
+    [InlineData(Dialect.Etcd23, 4, 1, 2, Role.Candidate)] // Two to two: nobody is elected in this term.
+    [InlineData(Dialect.Etcd34, 4, 1, 2, Role.Follower)]
     public void Raft_5_2_when_half_of_the_voters_refuse_only_the_3_4_dialect_knows_that_nobody_can_win(
-        PeerDialect dialect, int voters, int granted, int refused, Role role) =>
+        Dialect dialect, int voters, int granted, int refused, Role role) =>
         AssertElection(dialect, voters, granted, refused, role);
 
-    private static void AssertElection(PeerDialect dialect, int voters, int granted, int refused, Role role)
+    private static void AssertElection(Dialect dialect, int voters, int granted, int refused, Role role)
     {
         var member = LoneMember.Of(voters, new ClusterOptions { Dialect = dialect });
         member.Do(node => node.Campaign());
@@ -224,7 +224,7 @@ public sealed class LeaderElectionTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void Raft_5_2_time_outs_are_drawn_anew_from_a_range_so_that_votes_are_rarely_split(PeerDialect dialect)
+    public void Raft_5_2_time_outs_are_drawn_anew_from_a_range_so_that_votes_are_rarely_split(Dialect dialect)
     {
         var options = new ClusterOptions { Dialect = dialect };
         const int Rounds = 1000;

@@ -8,7 +8,7 @@ namespace Netcd.Raft.Tests.Progress;
 /// <summary>What a leader sends to a follower, depending on what it knows of it; as at etcd.</summary>
 public sealed class FlowControlTests
 {
-    public static TheoryData<PeerDialect> Dialects => [PeerDialect.Etcd23, PeerDialect.Etcd34];
+    public static TheoryData<Dialect> Dialects => [Dialect.Etcd23, Dialect.Etcd34];
 
     [Fact]
     public void A_new_leader_probes_from_the_end_of_its_log()
@@ -177,7 +177,7 @@ public sealed class FlowControlTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void A_follower_that_is_reported_unreachable_is_probed(PeerDialect dialect)
+    public void A_follower_that_is_reported_unreachable_is_probed(Dialect dialect)
     {
         var member = LoneMember.LeadingFollowed(voterCount: 3, new ClusterOptions { Dialect = dialect });
         member.Propose("x");
@@ -189,11 +189,11 @@ public sealed class FlowControlTests
     }
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, 0)]
-    [InlineData(PeerDialect.Etcd23, 100)]
-    [InlineData(PeerDialect.Etcd34, 0)]
-    [InlineData(PeerDialect.Etcd34, 100)]
-    public void Entries_are_split_by_bytes_but_none_is_held_back_for_its_size(PeerDialect dialect, int appendBytesMax)
+    [InlineData(Dialect.Etcd23, 0)]
+    [InlineData(Dialect.Etcd23, 100)]
+    [InlineData(Dialect.Etcd34, 0)]
+    [InlineData(Dialect.Etcd34, 100)]
+    public void Entries_are_split_by_bytes_but_none_is_held_back_for_its_size(Dialect dialect, int appendBytesMax)
     {
         var options = new ClusterOptions { Dialect = dialect, AppendBytesMax = appendBytesMax };
         var member = LoneMember.LeadingFollowed(voterCount: 2, options);

@@ -7,7 +7,7 @@ namespace Netcd.Raft.Tests.Progress;
 /// <summary>A leader and a follower that needs what the leader has compacted.</summary>
 public sealed class SnapshotSendingTests
 {
-    public static TheoryData<PeerDialect> Dialects => [PeerDialect.Etcd23, PeerDialect.Etcd34];
+    public static TheoryData<Dialect> Dialects => [Dialect.Etcd23, Dialect.Etcd34];
 
     [Fact]
     public void A_follower_behind_the_compacted_part_gets_a_snapshot_and_no_appends_meanwhile()
@@ -73,7 +73,7 @@ public sealed class SnapshotSendingTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void An_answer_that_covers_the_snapshot_ends_the_waiting(PeerDialect dialect)
+    public void An_answer_that_covers_the_snapshot_ends_the_waiting(Dialect dialect)
     {
         var member = WithCompactedLog(new ClusterOptions { Dialect = dialect });
         Reject(member);
@@ -98,7 +98,7 @@ public sealed class SnapshotSendingTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void While_a_snapshot_is_on_its_way_being_unreachable_changes_nothing(PeerDialect dialect)
+    public void While_a_snapshot_is_on_its_way_being_unreachable_changes_nothing(Dialect dialect)
     {
         var member = WithCompactedLog(new ClusterOptions { Dialect = dialect });
         Reject(member);

@@ -73,7 +73,7 @@ internal sealed class RandomRun
     {
         Seed = (ulong)seed,
         ElectionTicks = 5,
-        Dialect = seed % 4 == 0 ? PeerDialect.Etcd23 : PeerDialect.Etcd34,
+        Dialect = seed % 4 == 0 ? Dialect.Etcd23 : Dialect.Etcd34,
         PreVotes = member => seed % 4 == 2 || (seed % 4 == 3 && member.Value % 2 == 0),
         IsFoundedByEntries = seed % 3 == 0,
         AppendBytesMax = seed % 5 == 0 ? 20 : 1024 * 1024,

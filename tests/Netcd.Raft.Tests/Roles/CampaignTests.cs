@@ -9,7 +9,7 @@ namespace Netcd.Raft.Tests.Roles;
 /// <summary>Who campaigns when; the common cases are in the tests of the paper's §5.2.</summary>
 public sealed class CampaignTests
 {
-    public static TheoryData<PeerDialect> Dialects => [PeerDialect.Etcd23, PeerDialect.Etcd34];
+    public static TheoryData<Dialect> Dialects => [Dialect.Etcd23, Dialect.Etcd34];
 
     [Fact]
     public void Who_is_no_voter_campaigns_neither_by_itself_nor_when_asked()
@@ -46,7 +46,7 @@ public sealed class CampaignTests
         for (var seed = 1UL; seed < 50; seed++)
         {
             var node = new RaftNode(
-                new RaftConfig { Id = new MemberId(self), ElectionTicks = 10, Seed = seed, Dialect = PeerDialect.Etcd34 },
+                new RaftConfig { Id = new MemberId(self), ElectionTicks = 10, Seed = seed, Dialect = Dialect.Etcd34 },
                 new RaftState { Configuration = new Configuration { Voters = [Say.Self, Say.Two, Say.Three] } });
             node.Step(Say.Heartbeat(new MemberId(leader), term: 1, commit: 0) with { To = node.Configuration.Voters[0] });
             var passed = 0;
@@ -212,7 +212,7 @@ public sealed class CampaignTests
     }
 
     [Theory, MemberData(nameof(Dialects))]
-    public void Whose_message_of_a_higher_term_it_is_decides_whom_a_member_follows(PeerDialect dialect)
+    public void Whose_message_of_a_higher_term_it_is_decides_whom_a_member_follows(Dialect dialect)
     {
         var options = new ClusterOptions { Dialect = dialect };
         var byHeartbeat = LoneMember.Of(voterCount: 3, options);

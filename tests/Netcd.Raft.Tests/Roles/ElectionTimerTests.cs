@@ -5,9 +5,9 @@ namespace Netcd.Raft.Tests.Roles;
 public class ElectionTimerTests
 {
     [Theory]
-    [InlineData(PeerDialect.Etcd34, 10)] // From one to just under two elections.
-    [InlineData(PeerDialect.Etcd23, 11)] // From just over one to two.
-    public void Time_outs_fill_the_range_of_their_dialect(PeerDialect dialect, int shortest)
+    [InlineData(Dialect.Etcd34, 10)] // From one to just under two elections.
+    [InlineData(Dialect.Etcd23, 11)] // From just over one to two.
+    public void Time_outs_fill_the_range_of_their_dialect(Dialect dialect, int shortest)
     {
         var timer = new ElectionTimer(electionTicks: 10, seed: 1, dialect);
         var lengths = Enumerable.Range(0, 10_000).Select(_ => LengthOf(timer)).Distinct().Order().ToArray();
@@ -18,9 +18,9 @@ public class ElectionTimerTests
     }
 
     [Theory]
-    [InlineData(PeerDialect.Etcd34)]
-    [InlineData(PeerDialect.Etcd23)]
-    public void The_same_seed_gives_the_same_time_outs(PeerDialect dialect)
+    [InlineData(Dialect.Etcd34)]
+    [InlineData(Dialect.Etcd23)]
+    public void The_same_seed_gives_the_same_time_outs(Dialect dialect)
     {
         var one = new ElectionTimer(electionTicks: 10, seed: 42, dialect);
         var other = new ElectionTimer(electionTicks: 10, seed: 42, dialect);

@@ -200,7 +200,7 @@ internal sealed class ScenarioRunner
         var count = (int)Number(arguments[0]);
         return RaftCluster.Of(count, new ClusterOptions
         {
-            Dialect = arguments.Contains("etcd-2.3") ? PeerDialect.Etcd23 : PeerDialect.Etcd34,
+            Dialect = arguments.Contains("etcd-2.3") ? Dialect.Etcd23 : Dialect.Etcd34,
             IsFoundedByEntries = arguments.Contains("founded"),
             PreVotes = _ => arguments.Contains("pre-vote"),
             AppendBytesMax = arguments.Contains("one-entry") ? 0 : ClusterOptions.Etcd34.AppendBytesMax,

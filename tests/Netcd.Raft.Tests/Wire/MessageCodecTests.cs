@@ -16,38 +16,38 @@ public class MessageCodecTests
         + "003800480050005800600068007000780080010040034a0a12080a0228001000180050005800";
 
     /// <summary>Messages as etcd sent them.</summary>
-    public static TheoryData<PeerDialect, MessageType, string> Recorded => new()
+    public static TheoryData<Dialect, MessageType, string> Recorded => new()
     {
-        { PeerDialect.Etcd23, MessageType.Heartbeat, "08081000180020002800300040004a0812060a001000180050005800" },
+        { Dialect.Etcd23, MessageType.Heartbeat, "08081000180020002800300040004a0812060a001000180050005800" },
         {
-            PeerDialect.Etcd23, MessageType.Append,
+            Dialect.Etcd23, MessageType.Append,
             "080310e6ff859091c5f5f321188e98f0b6e8b5eea57f2002280130033a060800100218044003"
             + "4a0812060a001000180050005800"
         },
         {
-            PeerDialect.Etcd34, MessageType.Vote,
+            Dialect.Etcd34, MessageType.Vote,
             "0805109593bddbfcba83cf6618baf1c0f593c5a4da4620022801300240004a0a12080a0228001000180050005800"
         },
         {
-            PeerDialect.Etcd34, MessageType.Append,
+            Dialect.Etcd34, MessageType.Append,
             RecordedAppend
         },
         {
-            PeerDialect.Etcd34, MessageType.Heartbeat,
+            Dialect.Etcd34, MessageType.Heartbeat,
             "0808109593bddbfcba83cf6618baf1c0f593c5a4da4620022800300040054a0a12080a0228001000180050005800"
         },
         {
-            PeerDialect.Etcd34, MessageType.TimeoutNow,
+            Dialect.Etcd34, MessageType.TimeoutNow,
             "080e109593bddbfcba83cf6618baf1c0f593c5a4da4620022800300040004a0a12080a0228001000180050005800"
         },
         {
-            PeerDialect.Etcd34, MessageType.PreVote,
+            Dialect.Etcd34, MessageType.PreVote,
             "081110b194d7e3feba9d93ee0118eacfe2c9c28db4b1950120022801300240004a0a12080a0228001000180050005800"
         },
     };
 
     [Theory, MemberData(nameof(Recorded))]
-    public void What_etcd_sent_is_read_and_written_again_to_the_byte(PeerDialect dialect, MessageType type, string hex)
+    public void What_etcd_sent_is_read_and_written_again_to_the_byte(Dialect dialect, MessageType type, string hex)
     {
         var bytes = Convert.FromHexString(hex);
 
@@ -77,7 +77,7 @@ public class MessageCodecTests
     {
         var message = Full(MessageType.Snapshot);
 
-        var read = MessageCodec.Decode(Encoded(message, PeerDialect.Etcd34));
+        var read = MessageCodec.Decode(Encoded(message, Dialect.Etcd34));
 
         AssertSame(message, read);
     }
@@ -112,7 +112,7 @@ public class MessageCodecTests
     {
         const ulong Seed = 1;
         var random = new SeededRandom(Seed);
-        var whole = Encoded(Full(MessageType.Snapshot), PeerDialect.Etcd34);
+        var whole = Encoded(Full(MessageType.Snapshot), Dialect.Etcd34);
         for (var round = 0; round < 20_000; round++)
         {
             var damaged = whole[..(int)(random.Next() % (ulong)(whole.Length + 1))];
@@ -164,7 +164,7 @@ public class MessageCodecTests
             actual with { Entries = [], Context = default, Snapshot = null });
     }
 
-    internal static byte[] Encoded(Message message, PeerDialect dialect)
+    internal static byte[] Encoded(Message message, Dialect dialect)
     {
         var output = new ArrayBufferWriter<byte>();
         MessageCodec.Encode(output, message, dialect);

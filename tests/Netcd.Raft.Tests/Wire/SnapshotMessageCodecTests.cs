@@ -12,10 +12,10 @@ public class SnapshotMessageCodecTests
     private static readonly Message Sent = MessageCodecTests.Full(MessageType.Snapshot);
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, 0)]
-    [InlineData(PeerDialect.Etcd34, 1)]
-    [InlineData(PeerDialect.Etcd34, 100_000)]
-    public void What_goes_around_the_data_makes_one_message_with_it(PeerDialect dialect, int dataBytes)
+    [InlineData(Dialect.Etcd23, 0)]
+    [InlineData(Dialect.Etcd34, 1)]
+    [InlineData(Dialect.Etcd34, 100_000)]
+    public void What_goes_around_the_data_makes_one_message_with_it(Dialect dialect, int dataBytes)
     {
         var whole = Whole(dataBytes, dialect);
 
@@ -31,7 +31,7 @@ public class SnapshotMessageCodecTests
     [InlineData(100_000)]
     public void The_data_is_found_as_soon_as_its_length_has_come(int dataBytes)
     {
-        var whole = Whole(dataBytes, PeerDialect.Etcd34);
+        var whole = Whole(dataBytes, Dialect.Etcd34);
         var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // All of it is there.
         var data = whole.AsSpan(head.HeadBytes, (int)head.DataBytes);
         var tail = whole.AsSpan(head.HeadBytes + (int)head.DataBytes);
@@ -95,7 +95,7 @@ public class SnapshotMessageCodecTests
     [Fact]
     public void A_tail_of_another_length_is_refused()
     {
-        var whole = Whole(dataBytes: 5, PeerDialect.Etcd34);
+        var whole = Whole(dataBytes: 5, Dialect.Etcd34);
         var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // All of it is there.
 
         Assert.Throws<WireFormatException>(() => head.Complete(whole.AsSpan(head.HeadBytes + 6)));
@@ -106,7 +106,7 @@ public class SnapshotMessageCodecTests
     {
         const ulong Seed = 2;
         var random = new SeededRandom(Seed);
-        var whole = Whole(dataBytes: 5, PeerDialect.Etcd34);
+        var whole = Whole(dataBytes: 5, Dialect.Etcd34);
         for (var round = 0; round < 20_000; round++)
         {
             var damaged = whole[..(int)(random.Next() % (ulong)(whole.Length + 1))];
@@ -130,7 +130,7 @@ public class SnapshotMessageCodecTests
         }
     }
 
-    private static byte[] Whole(int dataBytes, PeerDialect dialect)
+    private static byte[] Whole(int dataBytes, Dialect dialect)
     {
         var (head, tail) = SnapshotMessageCodec.Frame(Sent, dataBytes, dialect);
         var data = new byte[dataBytes];

@@ -190,13 +190,13 @@ public sealed class ApplierTests : IDisposable
                 Id = new MemberId(1),
                 ClusterId = new ClusterId(1),
                 PeerUrls = [],
-                Dialect = PeerDialect.Etcd34,
+                Version = AnnouncedVersion.Etcd3,
                 ElectionTimeout = TimeSpan.FromSeconds(1),
             },
             new PeerReceiver(new MemberId(1), membership, new DriverInbox()));
         var news = new MembershipNews(new ClusterId(1), toldIndex: 0, NullLogger.Instance);
         return new Applier(
-            new KeysApplier(_store, membership, new VersionGate(membership, Dialect.Etcd34, news)),
+            new KeysApplier(_store, membership, new VersionGate(membership, AnnouncedVersion.Etcd3, news)),
             revisions: null,
             membership,
             new PeerRoster(new MemberId(1), peers),

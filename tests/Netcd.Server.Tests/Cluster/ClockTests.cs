@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Store;
 using Netcd.TestKit.Fixtures;

@@ -1,4 +1,3 @@
-using Netcd.Disk;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -20,5 +19,5 @@ internal static class InquiryAnswers
         ]);
 
     public static RemoteVersion VersionOf(Member member) => new(
-        member.Dialect == Dialect.Etcd34 ? "3.4.23" : "2.3.8", member.Cluster.Version ?? "not_decided");
+        member.Version.Server.ToString(), member.Cluster.Version ?? "not_decided");
 }

@@ -1,4 +1,3 @@
-using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Messages;

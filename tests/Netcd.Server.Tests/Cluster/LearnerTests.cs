@@ -1,4 +1,4 @@
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Membership;
 

@@ -1,4 +1,4 @@
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Store;
 using Netcd.Store.Watching;

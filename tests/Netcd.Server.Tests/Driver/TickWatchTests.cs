@@ -1,4 +1,3 @@
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
@@ -44,7 +43,7 @@ public class TickWatchTests
     private static RaftNode NodeIn(Role role)
     {
         var node = new RaftNode(
-            new RaftConfig { Id = Self, ElectionTicks = 10, Seed = 1, Dialect = PeerDialect.Etcd34 },
+            new RaftConfig { Id = Self, ElectionTicks = 10, Seed = 1, Dialect = Dialect.Etcd34 },
             new RaftState { Configuration = new Configuration { Voters = [Self, Other] } });
         if (role == Role.Leader)
         {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Startup;
 using Netcd.TestKit;

@@ -1,5 +1,5 @@
-using Netcd.Disk;
 using Netcd.Disk.Files;
+using Netcd.Raft;
 using Netcd.Server.Startup;
 using Netcd.TestKit.Files;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Proposals;
 using Netcd.Server.Startup;
 using Netcd.Server.Tests.Cluster;

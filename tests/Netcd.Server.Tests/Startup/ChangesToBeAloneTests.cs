@@ -1,5 +1,4 @@
 using System.Buffers;
-using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;

@@ -1,5 +1,5 @@
 using Netcd.Configuration;
-using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Tests.Configuration;

@@ -17,7 +17,7 @@ public sealed class FrameTests
     public async Task An_append_that_goes_on_is_told_by_its_entries_only()
     {
         var output = new ArrayBufferWriter<byte>();
-        var encoder = new AppendEncoder(PeerDialect.Etcd23);
+        var encoder = new AppendEncoder(Dialect.Etcd23);
         encoder.Encode(output, Append(previousIndex: 4, entries: [5, 6], commit: 4));
         var whole = output.WrittenCount;
         encoder.Encode(output, Append(previousIndex: 6, entries: [7], commit: 6));
@@ -41,7 +41,7 @@ public sealed class FrameTests
     public async Task A_new_term_or_a_jump_is_told_whole()
     {
         var output = new ArrayBufferWriter<byte>();
-        var encoder = new AppendEncoder(PeerDialect.Etcd34);
+        var encoder = new AppendEncoder(Dialect.Etcd34);
         Message[] sent =
         [
             Append(previousIndex: 4, entries: [5], commit: 4),
@@ -59,9 +59,9 @@ public sealed class FrameTests
     }
 
     [Theory]
-    [InlineData(PeerDialect.Etcd23, "000000000000001c08081000180020002800300040004a0812060a001000180050005800")]
-    [InlineData(PeerDialect.Etcd34, "000000000000001e08081000180020002800300040004a0a12080a02280010001800" + "50005800")]
-    public async Task The_link_heartbeat_of_the_message_stream_is_etcds(PeerDialect dialect, string hex)
+    [InlineData(Dialect.Etcd23, "000000000000001c08081000180020002800300040004a0812060a001000180050005800")]
+    [InlineData(Dialect.Etcd34, "000000000000001e08081000180020002800300040004a0a12080a02280010001800" + "50005800")]
+    public async Task The_link_heartbeat_of_the_message_stream_is_etcds(Dialect dialect, string hex)
     {
         var output = new ArrayBufferWriter<byte>();
         new MessageEncoder(dialect).EncodeLinkHeartbeat(output);
@@ -140,8 +140,8 @@ public sealed class FrameTests
     {
         var output = new ArrayBufferWriter<byte>();
         IFrameEncoder encoder = stream == "append"
-            ? new AppendEncoder(PeerDialect.Etcd34)
-            : new MessageEncoder(PeerDialect.Etcd34);
+            ? new AppendEncoder(Dialect.Etcd34)
+            : new MessageEncoder(Dialect.Etcd34);
         encoder.Encode(output, Append(previousIndex: 4, entries: [5, 6], commit: 4));
         encoder.Encode(output, Append(previousIndex: 6, entries: [7], commit: 6));
         encoder.EncodeLinkHeartbeat(output);

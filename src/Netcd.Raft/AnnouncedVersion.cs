@@ -1,0 +1,65 @@
+namespace Netcd.Raft;
+
+/// <summary>The etcd release that a member claims to be, and what peers and clients may therefore expect. Immutable.</summary>
+public sealed record AnnouncedVersion
+{
+    public static AnnouncedVersion Etcd2 { get; } = new()
+    {
+        Dialect = Dialect.Etcd23,
+        Server = new Version(2, 3, 8),
+        MinCluster = new Version(2, 2, 0),
+        MaxClusterTakenOver = new Version(2, 3, 0),
+        NeedsSyncEntries = true,
+    };
+
+    public static AnnouncedVersion Etcd3 { get; } = new()
+    {
+        Dialect = Dialect.Etcd34,
+        Server = new Version(3, 4, 23),
+        MinCluster = new Version(3, 0, 0),
+        MaxClusterTakenOver = new Version(3, 5, 0), // For the v2 API, 3.5 writes the same as 3.4.
+        HasV3Api = true,
+        HasLearners = true,
+        HasReadIndex = true,
+        ReportsCommitIndex = true,
+    };
+
+    /// <summary>The format that this release reads and writes.</summary>
+    public required Dialect Dialect { get; init; }
+
+    /// <summary>The version in <c>/version</c>, <c>Status</c>, metrics and peer headers.</summary>
+    public required Version Server { get; init; }
+
+    /// <summary>The lowest cluster version that it works with.</summary>
+    public required Version MinCluster { get; init; }
+
+    /// <summary>The highest cluster version whose log and snapshots it understands.</summary>
+    public required Version MaxClusterTakenOver { get; init; }
+
+    /// <summary>Whether the release has the v3 API, and its routes on the peer port.</summary>
+    public bool HasV3Api { get; init; }
+
+    /// <summary>Whether it has learners. The cluster must have reached 3.4 too.</summary>
+    public bool HasLearners { get; init; }
+
+    /// <summary>Whether every leader responds to a read index request.</summary>
+    public bool HasReadIndex { get; init; }
+
+    /// <summary>Whether <c>X-Raft-Index</c> is the commit index rather than the applied index.</summary>
+    public bool ReportsCommitIndex { get; init; }
+
+    /// <summary>Whether peers expect SYNC entries even when no key is due.</summary>
+    public bool NeedsSyncEntries { get; init; }
+
+    /// <summary>The version of a cluster whose members are all of this release.</summary>
+    public Version Cluster => ClusterVersionOf(Server);
+
+    /// <summary>Returns what a member with this dialect announces.</summary>
+    public static AnnouncedVersion For(Dialect dialect) => dialect == Dialect.Etcd23 ? Etcd2 : Etcd3;
+
+    /// <summary>Drops the patch level: <c>3.4.23</c> becomes <c>3.4.0</c>.</summary>
+    public static Version ClusterVersionOf(Version member) => new(member.Major, member.Minor, 0);
+
+    /// <summary>Whether a member may join a running cluster of this version.</summary>
+    public bool CanJoin(Version cluster) => cluster >= MinCluster && ClusterVersionOf(cluster) <= Cluster;
+}

@@ -1,0 +1,15 @@
+namespace Netcd.Raft.Tests;
+
+public sealed class AnnouncedVersionTests
+{
+    [Theory]
+    [InlineData(Dialect.Etcd23, "2.1.0", false)]
+    [InlineData(Dialect.Etcd23, "2.3.0", true)]
+    [InlineData(Dialect.Etcd23, "3.0.0", false)]
+    [InlineData(Dialect.Etcd34, "2.3.0", false)]
+    [InlineData(Dialect.Etcd34, "3.0.0", true)]
+    [InlineData(Dialect.Etcd34, "3.4.30", true)]
+    [InlineData(Dialect.Etcd34, "3.5.0", false)]
+    public void A_member_joins_clusters_up_to_its_own_minor_version(Dialect dialect, string cluster, bool canJoin) =>
+        Assert.Equal(canJoin, AnnouncedVersion.For(dialect).CanJoin(Version.Parse(cluster)));
+}

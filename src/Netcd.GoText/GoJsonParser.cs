@@ -8,10 +8,14 @@ public ref struct GoJsonParser
     /// <summary>Deep enough for any sane body, shallow enough for a thread-pool stack.</summary>
     public const int DepthMax = 500;
 
+    /// <summary>Bounds the parsed tree to about 10 MB. A value of two bytes becomes an object of about a hundred.</summary>
+    public const int ValuesMax = 100_000;
+
     private readonly ReadOnlyMemory<byte> _body;
     private readonly ReadOnlySpan<byte> _text;
     private int _position;
     private int _depth;
+    private int _values;
 
     private GoJsonParser(ReadOnlyMemory<byte> body)
     {
@@ -35,6 +39,11 @@ public ref struct GoJsonParser
 
     private GoJsonValue ParseValue()
     {
+        if (++_values > ValuesMax)
+        {
+            throw new GoJsonSyntaxException($"the JSON text has more than {ValuesMax} values") { ExceedsLimit = true };
+        }
+
         SkipSpace();
         switch (Peek())
         {
@@ -64,7 +73,7 @@ public ref struct GoJsonParser
         {
             throw new GoJsonSyntaxException($"invalid character '{(isObject ? '{' : '[')}' exceeded max depth of {DepthMax}")
             {
-                IsTooDeep = true,
+                ExceedsLimit = true,
             };
         }
 

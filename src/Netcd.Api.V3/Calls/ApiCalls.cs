@@ -26,7 +26,8 @@ internal sealed class ApiCalls
         Backups = new BackupCalls(member);
         Users = new UserCalls(member, headers, raft, options, logRefusedLogin);
         Methods = new MethodTable(this, headers, member.V3.CallCounts);
-        Dispatcher = new CallDispatcher(member, Users, writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));
+        Dispatcher = new CallDispatcher(
+            member, Users, RequestMemory.For(options), writeAudit is null ? null : new CallAudit(member.Clock, writeAudit));
     }
 
     public MethodTable Methods { get; }

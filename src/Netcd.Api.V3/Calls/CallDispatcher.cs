@@ -6,15 +6,18 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>The one path of every call, on every transport: decode, admit, execute, count, audit. Thread-safe.</summary>
-internal sealed class CallDispatcher(Member member, UserCalls users, CallAudit? audit)
+internal sealed class CallDispatcher(Member member, UserCalls users, RequestMemory memory, CallAudit? audit)
 {
     private readonly StreamLeader _streamLeader = new(member);
+
+    public RequestMemory Memory => memory;
 
     /// <exception cref="RpcException">The call failed with a status.</exception>
     /// <exception cref="OperationCanceledException">The client is gone, or the deadline has passed.</exception>
     public async ValueTask RunAsync(V3Call call)
     {
         var (method, startedAt, code) = (call.Method, member.Clock.GetTimestamp(), StatusCode.Unknown);
+        using var reservation = call.Memory = memory.Reserve();
         method.Metrics.Begin();
         try
         {

@@ -92,6 +92,13 @@ internal static class Refusals
     public static RpcException ResponseTooLarge(long bytes) =>
         new(new Status(StatusCode.ResourceExhausted, $"grpc: trying to send message larger than max ({bytes} vs. {int.MaxValue})"));
 
+    public static RpcException RequestNeedsTooMuchMemory(long bytes, long bytesMax) => New(
+        StatusCode.ResourceExhausted,
+        $"too little memory to decode the request ({bytes} vs. {bytesMax} bytes); split it, or give the member more memory");
+
+    public static RpcException RequestMemoryInUse() =>
+        New(StatusCode.Unavailable, "too little memory for so many large requests at once, try again later");
+
     public static RpcException TxnScansTooMuch() =>
         New(StatusCode.ResourceExhausted, "the compares and deletes of the txn request cover too many keys; split it");
 

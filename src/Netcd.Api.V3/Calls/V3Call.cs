@@ -9,7 +9,13 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>One call as its handler sees it, on any transport: the caller, the requests and the responses.</summary>
 internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport transport, CancellationToken cancellationToken)
 {
+    /// <summary>What a decoded message or list item takes at most, with its share of checks and results.</summary>
+    private const long ItemBytes = 160;
+
     public V3Method Method => method;
+
+    /// <summary>Accounts for the decoded request. The dispatcher sets it.</summary>
+    public RequestMemory.Reservation? Memory { get; set; }
 
     /// <summary>The caller's address, certificate, credentials and deadline.</summary>
     public CallOrigin Origin => origin;
@@ -41,7 +47,8 @@ internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport 
         method.Metrics.Receive();
         try
         {
-            WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
+            var items = WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
+            Memory?.Resize((3L * bytes.Length) + (ItemBytes * items)); // The bytes are copied into the log entry and the log's buffer.
             (Request, RequestBytes) = (method.Decode(bytes), bytes);
             return true;
         }

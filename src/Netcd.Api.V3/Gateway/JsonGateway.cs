@@ -107,14 +107,23 @@ internal sealed class JsonGateway : IHttpHandler
         }
 
         await SocketThread.LeaveAsync();
+        using var memory = _dispatcher.Memory.Reserve();
+        JsonRequests requests;
         try
         {
-            var requests = new JsonRequests(method, body.Bytes.Span, _messageBytesMax);
-            await new JsonCall(exchange, method, requests).RunAsync(_dispatcher, origin);
+            requests = new JsonRequests(method, body.Bytes.Span, _messageBytesMax, memory);
         }
         catch (GatewayException malformed)
         {
             GatewayErrors.Refuse(exchange, JsonRequests.StatusOf(malformed, method));
+            return;
         }
+        catch (RpcException rejected)
+        {
+            GatewayErrors.Refuse(exchange, rejected.Status);
+            return;
+        }
+
+        await new JsonCall(exchange, method, requests).RunAsync(_dispatcher, origin);
     }
 }

@@ -7,15 +7,23 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>The requests of one HTTP body or WebSocket message, transcoded to protobuf.</summary>
 internal sealed class JsonRequests
 {
+    /// <summary>What the parser takes for one JSON token at most.</summary>
+    private const long TokenBytes = 64;
+
     private readonly Queue<ReadOnlyMemory<byte>> _messages;
     private readonly int _bytesMax;
 
     /// <exception cref="GatewayException">The first JSON value is not a request of the method.</exception>
-    public JsonRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax)
+    /// <exception cref="RpcException">There is no memory to parse it.</exception>
+    public JsonRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Reservation memory)
     {
+        var tokens = json.Count((byte)',') + json.Count((byte)':') + (2L * (json.Count((byte)'{') + json.Count((byte)'[')));
+        tokens += method.HasRequestStream ? json.Count("null"u8) : 0; // Each is a request, and they need no separator.
+        memory.Resize((2L * json.Length) + (TokenBytes * tokens));
         var type = method.Descriptor.InputType;
         _messages = new(method.HasRequestStream ? MessageReader.ReadAll(type, json) : [MessageReader.Read(type, json)]);
         _bytesMax = bytesMax;
+        memory.Resize(json.Length + (TokenBytes * _messages.Count));
     }
 
     /// <summary>The status for malformed JSON. As in etcd, it depends on whether the requests are a stream.</summary>

@@ -13,7 +13,9 @@ namespace Netcd.Api.V3.Gateway;
 /// <param name="method">The method that is called.</param>
 /// <param name="bytesMax">The limits for a client message as JSON, and for a request as protobuf.</param>
 /// <param name="closed">Canceled when the client closes the connection.</param>
-internal sealed class SocketCall(WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed)
+/// <param name="memory">Accounts for the current client message.</param>
+internal sealed class SocketCall(
+    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory)
     : ICallTransport
 {
     private const int ReceiveBytes = 4096;
@@ -29,6 +31,7 @@ internal sealed class SocketCall(WebSocket socket, V3Method method, (int Json, i
         using var timer = CallDeadline.StartTimer(origin, closed.Token);
         await using var stream = await exchange.SwitchProtocolAsync();
         using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
+        using var memory = dispatcher.Memory.Reserve();
         try
         {
             var lastMessage = new ArrayBufferWriter<byte>();
@@ -36,7 +39,9 @@ internal sealed class SocketCall(WebSocket socket, V3Method method, (int Json, i
             {
                 lastMessage.Write("Not Found"u8);
             }
-            else if ((isValid ? await new SocketCall(socket, method, bytesMax, closed).RunAsync(dispatcher, origin, timer) : problem) is { } error)
+            else if ((isValid
+                ? await new SocketCall(socket, method, bytesMax, closed, memory).RunAsync(dispatcher, origin, timer)
+                : problem) is { } error)
             {
                 GatewayErrors.WriteRefusal(lastMessage, error);
             }
@@ -131,11 +136,12 @@ internal sealed class SocketCall(WebSocket socket, V3Method method, (int Json, i
             }
 
             json.Advance(data.Count);
+            memory.Resize(2L * json.Capacity);
             isComplete = data.EndOfMessage;
         }
 
         await SocketThread.LeaveAsync();
-        _requests = new JsonRequests(method, json.WrittenSpan, bytesMax.Protobuf);
+        _requests = new JsonRequests(method, json.WrittenSpan, bytesMax.Protobuf, memory);
     }
 
     private async ValueTask<ValueWebSocketReceiveResult?> TryReceiveFrameAsync(Memory<byte> buffer, CancellationToken cancellationToken)

@@ -11,14 +11,16 @@ internal static class WireTypeCheck
     private const int Varint = 0;
     private const int LengthDelimited = 2;
 
+    /// <returns>The number of nested messages and list items, which determines the size of the decoded message.</returns>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static void Check(MessageDescriptor type, ReadOnlySpan<byte> message, int depth)
+    public static int Check(MessageDescriptor type, ReadOnlySpan<byte> message, int depth)
     {
         if (depth > 2 * KeyRequestCodec.TxnDepthMax) // Only transactions nest, with two messages for each level.
         {
             throw Refusals.TooManyOperations();
         }
 
+        var items = 0;
         var reader = new ProtoReader(message);
         while (reader.Next())
         {
@@ -30,13 +32,20 @@ internal static class WireTypeCheck
 
             if (field is { FieldType: FieldType.Message })
             {
-                Check(field.MessageType, reader.Bytes(), depth + 1);
+                items += 1 + Check(field.MessageType, reader.Bytes(), depth + 1);
+            }
+            else if (field is { IsRepeated: true, FieldType: not (FieldType.Bytes or FieldType.String) } && reader.WireType != Varint)
+            {
+                items += reader.Bytes().Length;
             }
             else
             {
+                items += field is { IsRepeated: true } ? 1 : 0;
                 reader.Skip();
             }
         }
+
+        return items;
     }
 
     private static bool Accepts(FieldDescriptor field, int wireType) =>

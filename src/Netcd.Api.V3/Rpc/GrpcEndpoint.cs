@@ -56,7 +56,7 @@ internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
         var status = Status.DefaultSuccess;
         try
         {
-            var transport = new GrpcTransport(context, method, options.MessageBytesMax);
+            var transport = new GrpcTransport(context, method, options.MessageBytesMax, calls.Dispatcher.Memory);
             await calls.Dispatcher.RunAsync(new V3Call(method, origin, transport, timer?.Token ?? aborted));
         }
         catch (RpcException failure)

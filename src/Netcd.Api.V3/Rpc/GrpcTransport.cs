@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
@@ -10,7 +11,7 @@ using Netcd.Http.Connections;
 namespace Netcd.Api.V3.Rpc;
 
 /// <summary>gRPC's framing on one HTTP/2 stream: each message has a prefix with a compression flag and its length.</summary>
-internal sealed class GrpcTransport(HttpContext context, V3Method method, int requestBytesMax) : ICallTransport
+internal sealed class GrpcTransport(HttpContext context, V3Method method, int requestBytesMax, RequestMemory memory) : ICallTransport
 {
     private const int PrefixBytes = 5;
 
@@ -20,16 +21,22 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
     public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
     {
         var body = context.Request.BodyReader;
+        using var buffered = memory.Reserve();
         while (true)
         {
             var read = await body.ReadAsync(cancellationToken);
             var (isCompressed, length) = ReadPrefix(read.Buffer);
             var excess = read.Buffer.Length - PrefixBytes - length;
-            if (length > requestBytesMax)
+            try
+            {
+                var received = Math.Min(read.Buffer.Length, length); // Not what is only announced.
+                buffered.Resize(length <= requestBytesMax ? 2 * received : throw Refusals.RequestTooLarge(length, requestBytesMax));
+            }
+            catch (RpcException)
             {
                 body.AdvanceTo(read.Buffer.Start);
                 await SkipAsync(body, PrefixBytes + length, cancellationToken); // Else the client sees a reset instead of the status.
-                throw Refusals.RequestTooLarge(length, requestBytesMax);
+                throw;
             }
 
             if (method.HasRequestStream ? excess >= 0 : excess == 0 && read.IsCompleted)

@@ -93,7 +93,7 @@ internal static class AuthRequestJson
         }
         catch (Exception malformed) when (malformed is GoJsonSyntaxException or FormatException)
         {
-            problem = malformed is GoJsonSyntaxException { IsTooDeep: true } ? $"{Invalid} {malformed.Message}" : Invalid;
+            problem = malformed is GoJsonSyntaxException { ExceedsLimit: true } ? $"{Invalid} {malformed.Message}" : Invalid;
             return false;
         }
     }

@@ -36,6 +36,9 @@ internal static class ServerMethods
         DefragmentRequest => "/v3/maintenance/defragment",
         MoveLeaderRequest => "/v3/maintenance/transfer-leadership",
         HashKVRequest => "/v3/maintenance/hashkv",
+        HashRequest => "/v3/maintenance/hash",
+        SnapshotRequest => "/v3/maintenance/snapshot",
+        WatchRequest => "/v3/watch",
         AuthenticateRequest => "/v3/auth/authenticate",
         _ => throw new ArgumentException(request.Descriptor.Name, nameof(request)),
     };

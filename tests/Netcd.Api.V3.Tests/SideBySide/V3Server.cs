@@ -20,7 +20,7 @@ internal sealed partial class V3Server : IDisposable
     private readonly Maintenance.MaintenanceClient _maintenance;
     private readonly HttpClient _http = new();
 
-    private V3Server(ServerProcess process)
+    public V3Server(ServerProcess process)
     {
         _process = process;
         _channel = GrpcChannel.ForAddress(process.Options.ClientUrl, new GrpcChannelOptions { MaxReceiveMessageSize = null });

@@ -92,6 +92,11 @@ public sealed class RaftNode
             return; // Lost its way, or of a member that is removed.
         }
 
+        if (message.Term > long.MaxValue || message.Snapshot?.Id.Index > long.MaxValue)
+        {
+            return; // No cluster counts that far. Counting on from there would overflow, at every start.
+        }
+
         switch (TermRules.Judge(_member, message))
         {
             case TermVerdict.RaiseTerm:

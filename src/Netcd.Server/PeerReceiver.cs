@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
@@ -25,7 +26,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     /// learn is gone. What they believe that one to hold on its disk, this one does not (etcd takes it, and panics).
     /// </summary>
     public bool TryReceive(Message message) =>
-        (message.To != self && message.To != MemberId.None) || inbox.TryReceive(message);
+        (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(message);
 
     public Task ReceiveSnapshotAsync(
         Stream data,
@@ -44,4 +45,8 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     public bool IsRemoved(MemberId member) => membership.Current.Removed.Contains(member);
 
     public void ReportOwnRemoval() => inbox.Post(() => _driver?.EndAsRemoved());
+
+    /// <summary>Finds a snapshot message without its data, and an empty configuration change, which the log cannot store.</summary>
+    private static bool IsMalformed(Message message) => message.Type == MessageType.Snapshot
+        || (message.Entries.Count > 0 && message.Entries.Any(static entry => entry.Type != EntryType.Normal && entry.Data.IsEmpty));
 }

@@ -1,5 +1,6 @@
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
@@ -29,5 +30,21 @@ public class PeerReceiverTests
         }));
 
         Assert.Equal(taken, inbox.TakeAll(withProposals: false).Messages.Count);
+    }
+
+    [Fact]
+    public void A_snapshot_or_a_configuration_change_without_data_is_dropped()
+    {
+        var inbox = new DriverInbox();
+        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new KeyStore()), inbox);
+
+        Assert.True(receiver.TryReceive(new Message { Type = MessageType.Snapshot, From = new MemberId(1), To = Self }));
+        Assert.True(receiver.TryReceive(new Message
+        {
+            Type = MessageType.Append,
+            Entries = [new Entry { Type = EntryType.ConfChange, Id = new EntryId(1, 1), Data = default }],
+        }));
+
+        Assert.Empty(inbox.TakeAll(withProposals: false).Messages);
     }
 }

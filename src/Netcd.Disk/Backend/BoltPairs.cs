@@ -10,9 +10,10 @@ internal sealed class BoltPairs(BoltReader reader, IFile file, Action<ReadOnlySp
     private long _nodes;
 
     /// <param name="nodeOffset">The top of the tree.</param>
-    public void Read(long nodeOffset)
+    /// <param name="depth">The number of pages above it. A cycle must not overflow the stack.</param>
+    public void Read(long nodeOffset, int depth = 0)
     {
-        if (++_nodes > (file.Length / reader.PageBytes) + 1)
+        if (++_nodes > (file.Length / reader.PageBytes) + 1 || depth > BoltReader.DepthMax)
         {
             throw reader.Malformed($"the page at byte {nodeOffset} is in its tree twice");
         }
@@ -32,7 +33,7 @@ internal sealed class BoltPairs(BoltReader reader, IFile file, Action<ReadOnlySp
             case BoltLayout.BranchFlag:
                 foreach (var page in ChildrenOf(node, count))
                 {
-                    Read(reader.Offset(page)); // Which replaces the node.
+                    Read(reader.Offset(page), depth + 1); // Which replaces the node.
                 }
 
                 break;

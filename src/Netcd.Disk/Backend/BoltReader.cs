@@ -7,9 +7,11 @@ namespace Netcd.Disk.Backend;
 /// <summary>Finds buckets and keys in a bbolt file along the tree of its current meta page.</summary>
 internal sealed class BoltReader
 {
+    public const int DepthMax = 64;
+
+    private const int PageBytesMin = 512;
     private const int PageBytesDefault = 4096;
     private const int PageBytesMax = 64 * 1024;
-    private const int DepthMax = 64;
 
     private readonly IFile _file;
     private readonly int _pageBytes;
@@ -119,7 +121,8 @@ internal sealed class BoltReader
 
     /// <param name="nodeOffset">The top of a tree.</param>
     /// <param name="seen">The nodes met so far: none has two parents, or damage could make a walk without end.</param>
-    private List<Element> Leaves(long nodeOffset, HashSet<long> seen)
+    /// <param name="depth">How many more levels the tree may have.</param>
+    private List<Element> Leaves(long nodeOffset, HashSet<long> seen, int depth = DepthMax)
     {
         if (!seen.Add(nodeOffset))
         {
@@ -129,7 +132,7 @@ internal sealed class BoltReader
         var node = ReadNode(nodeOffset);
         return node.IsLeaf
             ? node.Elements
-            : [.. node.Elements.SelectMany(element => Leaves(Offset(element.ChildPage), seen))];
+            : [.. node.Elements.SelectMany(element => Leaves(Offset(element.ChildPage), seen, Deeper(depth)))];
     }
 
     private int Deeper(int depth) => depth > 1 ? depth - 1 : throw Malformed("its tree has no end");
@@ -158,9 +161,14 @@ internal sealed class BoltReader
 
         var isLeaf = flags == BoltLayout.LeafFlag;
         var elements = new List<Element>(count);
+        var keyBytes = 0L;
         for (var i = 0; i < count; i++)
         {
             elements.Add(ReadElement(offset + BoltLayout.PageHeaderBytes + (i * (long)BoltLayout.ElementBytes), isLeaf));
+            if ((keyBytes += elements[i].Key.Length) > _file.Length)
+            {
+                throw Malformed($"the keys of the page at byte {offset} overlap");
+            }
         }
 
         return new Node(isLeaf, elements);
@@ -191,6 +199,7 @@ internal sealed class BoltReader
         var isWhole = count == bytes.Length &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes) == BoltLayout.Magic &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(4)) == BoltLayout.Version &&
+            BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) is >= PageBytesMin and <= PageBytesMax &&
             BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(BoltLayout.MetaSummedBytes)) ==
                 BoltLayout.Checksum(bytes.AsSpan(0, BoltLayout.MetaSummedBytes));
         return !isWhole

@@ -49,7 +49,7 @@ public sealed class IncomingBackend : IDisposable
     public void TakeOver(BackendCluster cluster)
     {
         var reader = new BoltReader(_file);
-        if (BackendFile.IsCheckpoint(_file, reader) || !BackendFile.HasV3Data(_file, reader))
+        if (!BackendFile.HasV3Data(_file, reader) || BackendFile.IsCheckpoint(_file, reader)) // Adopting it reads both, and must not fail.
         {
             return;
         }

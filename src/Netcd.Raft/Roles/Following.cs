@@ -16,10 +16,14 @@ internal sealed class Following(MemberState member)
         }
 
         // A leader has all that is committed (Raft §5.4.3): one of the two logs has lost what was promised.
-        Invariant.Holds(!log.ContradictsCommitted(append.Previous));
-        if (append.Previous.Index < log.Committed)
+        var isCommitted = append.Previous.Index < log.Committed;
+        if (log.ContradictsCommitted(append.Previous) || (isCommitted && append.Entries.Any(entry => log.ContradictsCommitted(entry.Id))))
         {
-            Invariant.Holds(!append.Entries.Any(entry => log.ContradictsCommitted(entry.Id)));
+            throw Conflict(append, $"has other entries than those that are committed here, up to index {log.Committed}");
+        }
+
+        if (isCommitted)
+        {
             Acknowledge(append.From, log.Committed);
         }
         else if (!log.Contains(append.Previous))
@@ -37,6 +41,11 @@ internal sealed class Following(MemberState member)
 
     public void Heartbeat(Message heartbeat)
     {
+        if (heartbeat.Commit > member.Log.LastIndex)
+        {
+            throw Conflict(heartbeat, $"expects index {heartbeat.Commit} in this log, which ends at {member.Log.LastIndex}");
+        }
+
         member.Log.CommitTo(heartbeat.Commit);
         member.Outbox.SendAfterSync(
             member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with { Context = heartbeat.Context });
@@ -56,6 +65,10 @@ internal sealed class Following(MemberState member)
 
         Acknowledge(message.From, member.Log.Committed);
     }
+
+    private static InvariantViolatedException Conflict(Message message, string problem) => new(
+        $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
+        + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.");
 
     private void Install(SnapshotMetadata snapshot)
     {

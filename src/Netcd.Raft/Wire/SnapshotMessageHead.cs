@@ -12,6 +12,11 @@ public sealed class SnapshotMessageHead
 
     internal SnapshotMessageHead(ReadOnlySpan<byte> start, FieldPlace snapshot, FieldPlace data, long messageBytes)
     {
+        if (data.End > snapshot.End || snapshot.End > messageBytes)
+        {
+            throw new WireFormatException("the data of a snapshot passes the end of its message");
+        }
+
         _messageStart = start[..snapshot.Start].ToArray();
         _snapshotStart = start[snapshot.ContentStart..data.Start].ToArray();
         _snapshotRestBytes = snapshot.End - data.End;

@@ -51,7 +51,7 @@ internal sealed class Applier(
         var (envelope, v2) = Understood(entry, static e => Decode(e));
         if (v2 is not null)
         {
-            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Index, nowNs));
+            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Id, nowNs));
             return v2;
         }
 
@@ -91,10 +91,17 @@ internal sealed class Applier(
         return null;
     }
 
-    private ProposalResult ApplyV2(KeyCommand command, ulong index, long nowNs)
+    private ProposalResult ApplyV2(KeyCommand command, EntryId entry, long nowNs)
     {
-        using var step = steps.Apply(index, command.RequestId);
-        return keys.Apply(command, nowNs);
+        using var step = steps.Apply(entry.Index, command.RequestId);
+        try
+        {
+            return keys.Apply(command, nowNs);
+        }
+        catch (JsonException malformed)
+        {
+            throw new EntryNotUnderstoodException(entry, $"the attributes of a member are malformed: {malformed.Message}");
+        }
     }
 
     private void ApplyV3(RevisionsApplier applier, LogCommand command, ulong index)

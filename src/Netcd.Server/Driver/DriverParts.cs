@@ -50,7 +50,7 @@ internal sealed class DriverParts
             new TickWatch(options, directory.Dialect, peers, shared.Time, logger),
             shared.Clock);
         shared.Receiver.Connect(Driver, new IncomingSnapshots(
-            directory, Driver, shared.Inbox, shared.Life.Completion, options.Threads, options.Memory, logger));
+            directory, Driver, state.Keys, shared.Inbox, shared.Life.Completion, options.Threads, options.Memory, logger));
     }
 
     public MemberDriver Driver { get; }

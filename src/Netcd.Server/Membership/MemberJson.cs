@@ -57,30 +57,33 @@ public static class MemberJson
 
     /// <summary>Reads any of the three forms over what is already known of the member.</summary>
     /// <exception cref="JsonException">The text is not JSON, or not of a member.</exception>
-    public static MemberRecord Read(ReadOnlyMemory<byte> json, MemberRecord known)
+    public static MemberRecord Read(ReadOnlyMemory<byte> json, MemberRecord known) => Parse(json, root => known with
     {
-        using var document = JsonDocument.Parse(json);
-        var root = document.RootElement;
-        if (root.ValueKind != JsonValueKind.Object)
-        {
-            throw new JsonException("A member is a JSON object.");
-        }
-
-        return known with
-        {
-            Name = root.TryGetProperty("name", out var name) ? name.GetString() ?? "" : known.Name,
-            PeerUrls = root.TryGetProperty("peerURLs", out var peerUrls) ? ReadList(peerUrls) : known.PeerUrls,
-            ClientUrls = root.TryGetProperty("clientURLs", out var clientUrls) ? ReadList(clientUrls) : known.ClientUrls,
-            IsLearner = root.TryGetProperty("isLearner", out var learner) ? learner.GetBoolean() : known.IsLearner,
-        };
-    }
+        Name = root.TryGetProperty("name", out var name) ? name.GetString() ?? "" : known.Name,
+        PeerUrls = root.TryGetProperty("peerURLs", out var peerUrls) ? ReadList(peerUrls) : known.PeerUrls,
+        ClientUrls = root.TryGetProperty("clientURLs", out var clientUrls) ? ReadList(clientUrls) : known.ClientUrls,
+        IsLearner = root.TryGetProperty("isLearner", out var learner) ? learner.GetBoolean() : known.IsLearner,
+    });
 
     /// <summary>Whether the context of a change makes a learner a voter (etcd 3.4).</summary>
     /// <exception cref="JsonException">The text is not JSON.</exception>
-    public static bool IsPromotion(ReadOnlyMemory<byte> json)
+    public static bool IsPromotion(ReadOnlyMemory<byte> json) =>
+        Parse(json, static root => root.TryGetProperty("isPromote", out var isPromotion) && isPromotion.GetBoolean());
+
+    /// <summary>Reports a wrong type or invalid UTF-8 as a <see cref="JsonException"/>, like a syntax error.</summary>
+    private static T Parse<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> read)
     {
         using var document = JsonDocument.Parse(json);
-        return document.RootElement.TryGetProperty("isPromote", out var isPromotion) && isPromotion.GetBoolean();
+        try
+        {
+            return document.RootElement.ValueKind == JsonValueKind.Object
+                ? read(document.RootElement)
+                : throw new JsonException("A member is a JSON object.");
+        }
+        catch (InvalidOperationException mismatch)
+        {
+            throw new JsonException($"A member has an invalid field: {mismatch.Message}", mismatch);
+        }
     }
 
     private static ImmutableArray<string> ReadList(JsonElement list) =>

@@ -7,8 +7,10 @@ using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
+using Netcd.Server.Startup;
 using Netcd.Server.State;
 using Netcd.Server.Storage;
+using Netcd.Store;
 using Netcd.Store.Persistence;
 
 namespace Netcd.Server.Snapshots;
@@ -17,6 +19,7 @@ namespace Netcd.Server.Snapshots;
 internal sealed class IncomingSnapshots(
     DataDirectory directory,
     MemberDriver driver,
+    KeyReader keys,
     DriverInbox inbox,
     Task driverEnded,
     IMemberThreads threads,
@@ -88,14 +91,15 @@ internal sealed class IncomingSnapshots(
                     $"the v3 keys behind the snapshot are those of index {state.RevisionsIndex}, not {snapshotIndex}");
             }
 
-            backend?.TakeOver(ClusterViewReader.Read(state.Keys).ToBackend());
+            var cluster = ClusterViewReader.Read(state.Keys); // Reject a bad member here, before the driver depends on it.
+            backend?.TakeOver(cluster.ToBackend());
             return state;
         }
         catch (OutOfMemoryException)
         {
             throw new IOException(memory.DescribeShortage(bytes));
         }
-        catch (StoreFormatException malformed)
+        catch (Exception malformed) when (malformed is StoreFormatException or MemberStartException)
         {
             throw new IOException($"the snapshot's data is not a store: {malformed.Message}", malformed);
         }
@@ -110,7 +114,13 @@ internal sealed class IncomingSnapshots(
         var done = new TaskCompletionSource(threads.Waiting);
         inbox.Post(() =>
         {
-            if (driver.TryTakeIn(received))
+            var v2Index = received.State.Keys.CurrentIndex;
+            if (received.Message.Snapshot?.Id.Index > driver.Node.CommitIndex && v2Index < keys.CurrentIndex)
+            {
+                received.Dispose();
+                done.SetException(new IOException($"its v2 index {v2Index} is behind this member's {keys.CurrentIndex}"));
+            }
+            else if (driver.TryTakeIn(received))
             {
                 done.SetResult();
             }

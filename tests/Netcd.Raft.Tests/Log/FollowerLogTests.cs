@@ -63,11 +63,17 @@ public sealed class FollowerLogTests
     }
 
     [Fact]
+    public void A_message_with_a_term_that_would_overflow_is_dropped() =>
+        Assert.Empty(Follower(commit: 1, terms: [1, 1]).Step(Say.Heartbeat(Say.Two, term: ulong.MaxValue, commit: 1)));
+
+    [Fact]
     public void A_heartbeat_that_commits_beyond_the_log_stops_the_member()
     {
         var member = Follower(commit: 1, terms: [1, 1]);
 
-        Assert.Throws<InvariantViolatedException>(() => member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 3)));
+        var failure = Assert.Throws<InvariantViolatedException>(() => member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 3)));
+
+        Assert.Contains("expects index 3 in this log, which ends at 2", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

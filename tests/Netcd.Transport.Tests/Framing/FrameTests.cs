@@ -1,8 +1,13 @@
 using System.Buffers;
+using System.Net;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Raft.Wire;
+using Netcd.TestKit;
+using Netcd.TestKit.Fuzzing;
 using Netcd.Transport.Framing;
+using Netcd.Transport.Inbound;
 using Netcd.Wire;
 
 namespace Netcd.Transport.Tests.Framing;
@@ -93,34 +98,68 @@ public sealed class FrameTests
     }
 
     [Theory]
-    [InlineData("message", 71)]
-    [InlineData("append", 72)]
-    public async Task Garbage_ends_the_stream_and_nothing_else(string stream, int seed)
+    [InlineData("message")]
+    [InlineData("append")]
+    public Task Garbage_ends_the_stream_and_nothing_else(string stream)
     {
-        var random = new Random(seed);
-        var good = Good(stream);
-        for (var round = 0; round < 2000; round++)
+        var (frames, message) = (Good(stream), new ArrayBufferWriter<byte>());
+        MessageCodec.Encode(message, Append(previousIndex: 4, entries: [5, 6], commit: 4), Dialect.Etcd34);
+        byte[] kind = stream == "append" ? [(byte)AppendFrame.Whole] : [];
+        return FuzzAsync(
+            random => random.Next(2) == 0
+                ? Mutation.Of(frames, random)
+                : [.. kind, .. Block(Mutate(message.WrittenSpan, random)), .. frames],
+            bytes => ReadAllAsync(DecoderOf(stream), bytes));
+    }
+
+    [Theory]
+    [InlineData(Dialect.Etcd23)]
+    [InlineData(Dialect.Etcd34)]
+    public Task A_mutated_snapshot_message_is_delivered_or_refused(Dialect dialect)
+    {
+        var metadata = new SnapshotMetadata { Id = new EntryId(2, 9), Voters = [From, To], Learners = [] };
+        var message = new Message { Type = MessageType.Snapshot, From = From, To = To, Term = 2, Snapshot = metadata };
+        var (head, tail) = SnapshotMessageCodec.Frame(message, dataBytes: 2, dialect);
+        return FuzzAsync(random => Mutate([.. head.Span, .. "{}"u8, .. tail.Span], random), async bytes =>
         {
-            var bytes = good.ToArray();
-            for (var flips = random.Next(1, 8); flips > 0; flips--)
+            using var stream = new MemoryStream(bytes);
+            using var input = new FrameInput(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
+            var snapshot = await SnapshotMessageReader.BeginAsync(input, bytes.Length);
+            await snapshot.DeliverAsync(new RecordingReceiver(), CancellationToken.None);
+        });
+    }
+
+    [Fact]
+    public void Snapshot_data_that_passes_the_end_of_its_field_is_refused() =>
+        Assert.Throws<WireFormatException>(() => SnapshotMessageCodec.ReadHead([0x08, 7, 0x4a, 1, 0x0a, 2, 0, 0], messageBytes: 8));
+
+    /// <summary>Reading from memory completes on the calling thread, so that its allocations can be counted.</summary>
+    private static async Task FuzzAsync(Func<Random, byte[]> mutate, Func<byte[], Task> readAsync)
+    {
+        var random = new Random(FuzzSeed.Value);
+        var (inputs, refused) = (LongRun.Choose(inCi: 4000, inLongRun: 100_000), 0);
+        for (var i = 0; i < inputs; i++)
+        {
+            var bytes = mutate(random);
+            var (thread, before) = (Environment.CurrentManagedThreadId, GC.GetAllocatedBytesForCurrentThread());
+            var failure = await Record.ExceptionAsync(() => readAsync(bytes));
+            if (failure is not (null or IOException or WireFormatException))
             {
-                bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+                throw FuzzSeed.Failure(i, bytes, failure);
             }
 
-            try
-            {
-                await ReadAllAsync(DecoderOf(stream), bytes[..random.Next(bytes.Length + 1)]);
-            }
-            catch (Exception failure) when (failure is IOException or WireFormatException)
-            {
-                continue;
-            }
-            catch (Exception failure)
-            {
-                Assert.Fail($"seed {seed}, round {round}: {failure}");
-            }
+            refused += failure is null ? 0 : 1;
+            Assert.Equal(thread, Environment.CurrentManagedThreadId);
+            Assert.True(GC.GetAllocatedBytesForCurrentThread() - before < 4_000_000, $"{FuzzSeed.Replay}. Input {i} took too much memory.");
         }
+
+        Assert.InRange(refused, 1, inputs - 1);
     }
+
+    private static byte[] Mutate(ReadOnlySpan<byte> message, Random random) =>
+        ProtoMutation.Of(message.ToArray(), random, growthBytesMax: 20_000);
+
+    private static byte[] Block(byte[] bytes) => [.. BitConverter.GetBytes(IPAddress.HostToNetworkOrder((long)bytes.Length)), .. bytes];
 
     /// <summary>Decodes all that is there.</summary>
     private static async Task<List<Message?>> ReadAllAsync(IFrameDecoder decoder, byte[] bytes)

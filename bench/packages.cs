@@ -3,8 +3,8 @@
 #:property RestorePackagesWithLockFile=false
 #:property PublishAot=false
 
-// Measures the packages for .NET programs (docs/dotnet.md). The first part asks a member in another process, whose client URL is
-// the argument, so that only the client's memory counts.
+// Measures the .NET packages (docs/dotnet.md). The first part calls a member in another process, so that only the client's memory is
+// counted. The argument is that member's client URL.
 
 using System.Diagnostics;
 using Netcd.Client;
@@ -61,7 +61,8 @@ async Task WatchAsync()
     var began = Stopwatch.GetTimestamp();
     await client.Keys.SetAsync("/figures/watched", "after");
     await Task.WhenAll(seen);
-    Console.WriteLine($"{Watches:#,0} watches: {bytes:#,0} bytes each; all have an event after {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
+    Console.WriteLine(
+        $"{Watches:#,0} watches: {bytes:#,0} bytes each; all have an event after {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
 }
 
 static async Task StartAsync(int members)
@@ -74,5 +75,6 @@ static async Task StartAsync(int members)
     began = Stopwatch.GetTimestamp();
     await RepeatAsync(200, () => cluster.Client.Keys.SetAsync("/a", "1"));
     var write = Stopwatch.GetElapsedTime(began).TotalMilliseconds / 200;
-    Console.WriteLine($"{members} members: ready after {ready:0} ms, {(Environment.WorkingSet - before) / 1e6 / members:0} MB each, a PUT takes {write:0.0} ms");
+    Console.WriteLine($"{members} members: ready after {ready:0} ms, {(Environment.WorkingSet - before) / 1e6 / members:0} MB each, a "
+        + $"PUT takes {write:0.0} ms");
 }

@@ -3,7 +3,7 @@
 #:package Netcd.Aspire.Hosting@*
 #:property PublishAot=false
 
-// An Aspire app host with netcd in it. It ends when that is healthy; one with services of yours would call Run.
+// An Aspire app host that runs netcd. It exits once netcd is healthy. A host with your own services would call Run.
 
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;

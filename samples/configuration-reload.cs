@@ -1,6 +1,6 @@
 #:package Netcd.Extensions.Configuration@*
 
-// Settings come from keys, and change when the keys do.
+// Loads configuration from keys and reloads it when they change.
 
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Primitives;

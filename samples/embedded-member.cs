@@ -1,7 +1,7 @@
 #:package Netcd.Embedded@*
 #:package Netcd.Client@*
 
-// A store in this program: it counts how often the program was started.
+// Embeds a member in this program and uses it to count the program's starts.
 
 using Netcd.Client;
 using Netcd.Embedded;

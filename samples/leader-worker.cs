@@ -1,6 +1,6 @@
 #:package Netcd.Extensions.Hosting@*
 
-// Start this several times: one process writes reports at a time. When it ends, the next one goes on at once.
+// Start this several times. Only the leader writes reports. When it exits, another process takes over at once.
 
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,7 +1,7 @@
 #:package Netcd.Client@*
 
-// Two workers want to change one account. A lock lets one of them in at a time, and the token protects the account from a worker
-// that was paused for so long that another one got its lock.
+// Two workers update one account. The lock admits one at a time. The fencing token protects the account from a worker that was paused
+// for so long that it lost the lock.
 
 using Netcd.Client;
 using Netcd.Client.Locks;
@@ -16,7 +16,7 @@ async Task WorkAsync(string name)
 {
     await using var held = await new DistributedLock(client, "/samples/lock", new LockOptions { Holder = name }).AcquireAsync();
     var balance = account.Balance;
-    await Task.Delay(100, held.Lost); // Work, which stops if the lock is lost.
+    await Task.Delay(100, held.Lost); // Simulated work, canceled if the lock is lost.
     account.Change(balance + 50, held.FencingToken);
 }
 

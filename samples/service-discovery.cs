@@ -1,6 +1,6 @@
 #:package Netcd.Client@*
 
-// Two processes serve, here in one program, and a caller always knows which.
+// Two service instances register, here from one program, and a client tracks which are alive.
 
 using Netcd.Client;
 using Netcd.Client.Contents;
@@ -19,6 +19,6 @@ await foreach (var content in DirectoryContent.WatchAsync(client, "/samples/mail
         break;
     }
 
-    // They are refreshed all the time, which the caller does not notice; that one ends, it does.
+    // TTL refreshes do not notify the watcher. Removing a registration does.
     await (content.Keys.Count == 2 ? first : second).DisposeAsync();
 }

@@ -1,6 +1,6 @@
 #:package Netcd.Testing@*
 
-// Three members in one process. One stops, and nobody notices.
+// Runs three members in one process. The client keeps working when one stops.
 
 using Netcd.Testing;
 

@@ -3,16 +3,16 @@ using Netcd.Server.Proposals;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>A PUT as it goes into the log and comes out of it.</summary>
+/// <summary>Measures encoding a v2 PUT as a log entry and decoding it.</summary>
 [MemoryDiagnoser]
 public class CommandCodecBenchmarks
 {
-    private readonly KeyCommand _command = Samples.Put(number: 500);
-    private readonly byte[] _encoded = KeyCommandCodec.Encode(Samples.Put(number: 500));
+    private readonly V2Command _command = Samples.Put(number: 500);
+    private readonly byte[] _encoded = V2CommandCodec.Encode(Samples.Put(number: 500));
 
     [Benchmark]
-    public byte[] Encode() => KeyCommandCodec.Encode(_command);
+    public byte[] Encode() => V2CommandCodec.Encode(_command);
 
     [Benchmark]
-    public KeyCommand? Decode() => KeyCommandCodec.Decode(_encoded);
+    public V2Command? Decode() => V2CommandCodec.Decode(_encoded);
 }

@@ -3,14 +3,14 @@ using Netcd.Store;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>Setting a thousand keys that expire at different moments, and their expiry in one call.</summary>
+/// <summary>Measures setting 1,000 keys with different expiration times and expiring them in one call.</summary>
 [MemoryDiagnoser]
 public class ExpiryBenchmarks
 {
     private const int KeyCount = 1000;
 
     private readonly KeyPath[] _keys = [.. Enumerable.Range(start: 0, KeyCount).Select(Samples.Key)];
-    private KeyStore _store = new();
+    private V2Store _store = new();
 
     [GlobalSetup]
     public void Fill() => _store = Samples.Store(keyCount: 100_000);

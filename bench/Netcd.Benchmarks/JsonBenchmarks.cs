@@ -6,11 +6,11 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>The JSON of answers: one node, one event, and a listing of 1,000 keys.</summary>
+/// <summary>Measures writing the JSON of v2 responses: one node, one event, and a listing of 1,000 keys.</summary>
 [MemoryDiagnoser]
 public class JsonBenchmarks
 {
-    private readonly CountingWriter _output = new();
+    private readonly DiscardingBufferWriter _output = new();
     private StoreNode _node;
     private StoreNode _directory;
     private StoreEvent? _event;
@@ -20,17 +20,17 @@ public class JsonBenchmarks
     {
         var store = Samples.Store(keyCount: 1000);
         var key = Samples.Key(number: 500);
-        _event = ((StoreResult.Done)store.Set(key, directory: false, Samples.Value, Expiration.None, Samples.NowNs)).Event;
-        _node = ((GetResult.Found)store.Get(key)).Node;
-        _directory = ((GetResult.Found)store.Get(key.Parent)).Node;
+        _event = ((V2WriteResult.Done)store.Set(key, directory: false, Samples.Value, Expiration.None, Samples.NowNs)).Event;
+        _node = ((V2GetResult.Found)store.Get(key)).Node;
+        _directory = ((V2GetResult.Found)store.Get(key.Parent)).Node;
     }
 
     [Benchmark]
-    public void Node() => ClientJson.WriteGet(_output, _node, recursive: false, Samples.NowNs);
+    public void Node() => V2ResponseJson.WriteGet(_output, _node, recursive: false, Samples.NowNs);
 
     [Benchmark]
-    public void Event() => ClientJson.WriteEvent(_output, _event!); // Set by Fill, before anything is measured.
+    public void Event() => V2ResponseJson.WriteEvent(_output, _event!); // Set by Fill, before anything is measured.
 
     [Benchmark]
-    public void Listing1000() => ClientJson.WriteGet(_output, _directory, recursive: true, Samples.NowNs);
+    public void Listing1000() => V2ResponseJson.WriteGet(_output, _directory, recursive: true, Samples.NowNs);
 }

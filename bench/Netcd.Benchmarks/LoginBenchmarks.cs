@@ -4,30 +4,30 @@ using Netcd.Store;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>What a request with a remembered password costs beyond one without authentication.</summary>
+/// <summary>Measures the overhead of authenticating a request whose password is cached.</summary>
 [MemoryDiagnoser]
 public class LoginBenchmarks
 {
     private readonly AuthRecords _records;
-    private readonly PasswordCheck _passwords;
+    private readonly PasswordAuthenticator _passwords;
 
     public LoginBenchmarks()
     {
-        var store = new KeyStore();
+        var store = new V2Store();
         Put(AuthKeys.Enabled, "true"u8);
-        Put(AuthKeys.Users.Append("alice"u8), AuthJson.OfStored(new AuthUser
+        Put(AuthKeys.Users.Append("alice"u8), AuthJson.ToStoredJson(new AuthUser
         {
             Name = "alice",
             PasswordHash = PasswordHash.Create("wonderland"u8),
             Roles = ["app"],
         }));
-        Put(AuthKeys.Roles.Append("app"u8), AuthJson.OfStored(new AuthRole
+        Put(AuthKeys.Roles.Append("app"u8), AuthJson.ToStoredJson(new AuthRole
         {
             Name = "app",
             Permissions = new KeyPermissions { Read = ["/bench/*"], Write = ["/bench/*"] },
         }));
         _records = new AuthRecords(store);
-        _passwords = new PasswordCheck(_records, TimeProvider.System);
+        _passwords = new PasswordAuthenticator(_records, TimeProvider.System);
 
         void Put(KeyPath path, ReadOnlySpan<byte> value) =>
             store.Set(path, directory: false, value.ToArray(), Expiration.None, nowNs: 0);

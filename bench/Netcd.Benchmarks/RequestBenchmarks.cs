@@ -7,7 +7,7 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>From the bytes of a request to its checked parameters.</summary>
+/// <summary>Measures parsing a request, from its bytes to its validated parameters.</summary>
 [MemoryDiagnoser]
 public class RequestBenchmarks
 {
@@ -25,7 +25,7 @@ public class RequestBenchmarks
     private readonly byte[] _escapedForm =
         Encoding.ASCII.GetBytes("value=" + string.Concat(Enumerable.Repeat("%7B%22a%22%3A+1%7D", count: 16)));
 
-    private readonly KeysForm _parameters = new();
+    private readonly V2Form _parameters = new();
 
     [GlobalSetup]
     public void ReadParameters()
@@ -33,7 +33,7 @@ public class RequestBenchmarks
         var reader = new FormReader(_form);
         while (reader.Read())
         {
-            _parameters.Offer(reader.Name, reader.Value);
+            _parameters.AddIfAbsent(reader.Name, reader.Value);
         }
     }
 
@@ -50,7 +50,7 @@ public class RequestBenchmarks
     public int FormWithEscapes() => ReadForm(_escapedForm);
 
     [Benchmark]
-    public bool KeysParameters() => KeysRequestParser.Parse(_parameters, isGet: false, out _) is null;
+    public bool KeysParameters() => V2RequestParser.Parse(_parameters, isGet: false, out _) is null;
 
     private bool ReadHead(ReadOnlySequence<byte> input)
     {

@@ -10,17 +10,17 @@ internal static class Samples
 {
     public const int ValueBytes = 256;
 
-    /// <summary>The clock wherever one is asked for; no benchmark depends on the real one.</summary>
+    /// <summary>A fixed current time. No benchmark depends on the real clock.</summary>
     public const long NowNs = 1_750_000_000_000_000_000;
 
     public static readonly byte[] Value = Encoding.ASCII.GetBytes(new string('v', ValueBytes));
 
-    /// <summary>A thousand keys to a directory, as clients see most trees.</summary>
+    /// <summary>Returns a key path. Each directory holds 1,000 keys, as in a typical tree.</summary>
     public static KeyPath Key(int number) => KeyPath.Parse($"/1/bench/d{number / 1000}/k{number}");
 
-    public static KeyStore Store(int keyCount)
+    public static V2Store Store(int keyCount)
     {
-        var store = new KeyStore();
+        var store = new V2Store();
         for (var i = 0; i < keyCount; i++)
         {
             store.Set(Key(i), directory: false, Value, Expiration.None, NowNs);
@@ -29,10 +29,10 @@ internal static class Samples
         return store;
     }
 
-    public static KeyCommand Put(int number) => new()
+    public static V2Command Put(int number) => new()
     {
         RequestId = 0x1234_5678_9abc_def0,
-        Method = KeyMethod.Put,
+        Method = V2Method.Put,
         Path = Key(number),
         Value = Value,
     };
@@ -41,6 +41,6 @@ internal static class Samples
     {
         Type = EntryType.Normal,
         Id = new EntryId(Term: 1, index),
-        Data = KeyCommandCodec.Encode(Put(number: (int)(index % 1000))),
+        Data = V2CommandCodec.Encode(Put(number: (int)(index % 1000))),
     };
 }

@@ -4,14 +4,14 @@ using Netcd.Store;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>Writing a store of 100,000 keys as a snapshot's JSON, and reading it back.</summary>
+/// <summary>Measures writing a store of 100,000 keys as snapshot JSON and loading it again.</summary>
 [MemoryDiagnoser]
 public class SnapshotBenchmarks
 {
     private const int KeyCount = 100_000;
 
     private readonly ArrayBufferWriter<byte> _text = new();
-    private KeyStore _store = new();
+    private V2Store _store = new();
 
     [GlobalSetup]
     public void Fill()
@@ -26,11 +26,11 @@ public class SnapshotBenchmarks
     [Benchmark]
     public long Write100000()
     {
-        var output = new CountingWriter();
+        var output = new DiscardingBufferWriter();
         _store.Freeze().WriteTo(output);
         return output.BytesWritten;
     }
 
     [Benchmark]
-    public KeyStore Load100000() => KeyStore.Load([_text.WrittenMemory]);
+    public V2Store Load100000() => V2Store.Load([_text.WrittenMemory]);
 }

@@ -8,9 +8,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>
-/// Appending to the write-ahead log: durable on a real disk (below the temporary directory), and the encoding alone.
-/// </summary>
+/// <summary>Measures WAL appends: with fsync on a real disk (in the temporary directory), and the encoding alone.</summary>
 [MemoryDiagnoser]
 public class WalBenchmarks
 {
@@ -41,22 +39,22 @@ public class WalBenchmarks
     public void AppendAndSync()
     {
         Append();
-        ReleaseNowAndThen();
+        PurgePeriodically();
     }
 
-    /// <summary>The same, and then the commit index, as a leader does before it answers.</summary>
+    /// <summary>Appends and syncs, then saves the commit index, as a leader does before it responds.</summary>
     [Benchmark]
     public void AppendSyncAndCommit()
     {
         Append();
         Directory.Wal.Save(new HardState(Term: 1, new MemberId(1), _lastIndex), []);
-        ReleaseNowAndThen();
+        PurgePeriodically();
     }
 
     [Benchmark]
     public int EncodeOnly()
     {
-        _records.Begin(crc: 0);
+        _records.Reset(crc: 0);
         foreach (var entry in _entries)
         {
             _records.AddEntry(entry);
@@ -85,8 +83,8 @@ public class WalBenchmarks
         Directory.Wal.Save(state, _entries);
     }
 
-    /// <summary>Keeps the disk from filling up, once in many thousand appends.</summary>
-    private void ReleaseNowAndThen()
+    /// <summary>Purges old segments once in many thousand appends, so that the disk does not fill up.</summary>
+    private void PurgePeriodically()
     {
         _bytesSinceRelease += EntryCount * (long)_entries[0].Data.Length;
         if (_bytesSinceRelease > SegmentBytes)

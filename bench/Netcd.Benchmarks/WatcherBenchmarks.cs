@@ -5,15 +5,15 @@ using Netcd.Store.Watching;
 
 namespace Netcd.Benchmarks;
 
-/// <summary>One write that a thousand recursive stream watchers are told of, and their taking it.</summary>
+/// <summary>Measures one write that notifies 1,000 recursive stream watchers, including reading the event from each.</summary>
 [MemoryDiagnoser]
 public class WatcherBenchmarks
 {
     private const int WatcherCount = 1000;
 
     private readonly KeyPath _key = Samples.Key(number: 0);
-    private readonly Watcher[] _watchers = new Watcher[WatcherCount];
-    private KeyStore _store = new();
+    private readonly V2Watcher[] _watchers = new V2Watcher[WatcherCount];
+    private V2Store _store = new();
 
     [GlobalSetup]
     public void Watch()
@@ -22,7 +22,7 @@ public class WatcherBenchmarks
         for (var i = 0; i < WatcherCount; i++)
         {
             var result = _store.Watch(_key.Parent, recursive: true, stream: true, sinceIndex: 0);
-            _watchers[i] = ((WatchResult.Watching)result).Watcher;
+            _watchers[i] = ((V2WatchResult.Watching)result).Watcher;
         }
     }
 
@@ -34,7 +34,7 @@ public class WatcherBenchmarks
         foreach (var watcher in _watchers)
         {
             var next = watcher.NextAsync(CancellationToken.None);
-            bytes += Taken(next).SharedClientJson.Length;
+            bytes += GetQueuedEvent(next).SharedClientJson.Length;
         }
 
         return bytes;
@@ -49,8 +49,8 @@ public class WatcherBenchmarks
         }
     }
 
-    /// <summary>The event is there before it is asked for, or the benchmark would measure something else.</summary>
-    private static StoreEvent Taken(ValueTask<StoreEvent?> next) =>
+    /// <summary>Returns the event, which must already be queued. Otherwise the benchmark would measure the wait.</summary>
+    private static StoreEvent GetQueuedEvent(ValueTask<StoreEvent?> next) =>
         next is { IsCompletedSuccessfully: true, Result: { } taken }
             ? taken
             : throw new InvalidOperationException("The watcher was not told.");

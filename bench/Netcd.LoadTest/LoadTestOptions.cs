@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 
 namespace Netcd.LoadTest;
 
-/// <summary>What the user asked for.</summary>
+/// <summary>The command-line options.</summary>
 internal sealed record LoadTestOptions
 {
     public const string Usage = """
@@ -19,8 +19,8 @@ internal sealed record LoadTestOptions
 
     public string[] Only { get; init; } = ["*"];
 
-    /// <summary>Whether the user only wants to know which workloads there are.</summary>
-    public bool Lists { get; init; }
+    /// <summary>Whether to list the workloads instead of running them.</summary>
+    public bool ListOnly { get; init; }
 
     public int Rounds { get; init; } = 3;
 
@@ -28,17 +28,17 @@ internal sealed record LoadTestOptions
 
     public int KeyCount { get; init; } = 100_000;
 
-    /// <summary>Null: publish it.</summary>
+    /// <summary>The netcd command, or null to publish netcd from this repository.</summary>
     public string? Netcd { get; init; }
 
-    /// <summary>Null: Debian's.</summary>
+    /// <summary>The etcd command, or null for Debian's etcd.</summary>
     public string? Etcd { get; init; }
 
-    /// <exception cref="ArgumentException">The arguments cannot be read.</exception>
+    /// <exception cref="ArgumentException">The arguments are invalid.</exception>
     public static LoadTestOptions Parse(string[] arguments)
     {
         const string List = "--list";
-        var options = new LoadTestOptions { Lists = arguments.Contains(List) };
+        var options = new LoadTestOptions { ListOnly = arguments.Contains(List) };
         foreach (var pair in arguments.Where(argument => argument != List).Chunk(2))
         {
             if (pair.Length != 2)
@@ -49,9 +49,9 @@ internal sealed record LoadTestOptions
             options = pair[0] switch
             {
                 "--only" => options with { Only = pair[1].Split(',') },
-                "--rounds" => options with { Rounds = Number(pair) },
-                "--seconds" => options with { Duration = TimeSpan.FromSeconds(Number(pair)) },
-                "--keys" => options with { KeyCount = Number(pair) },
+                "--rounds" => options with { Rounds = ParsePositiveInt(pair) },
+                "--seconds" => options with { Duration = TimeSpan.FromSeconds(ParsePositiveInt(pair)) },
+                "--keys" => options with { KeyCount = ParsePositiveInt(pair) },
                 "--netcd" => options with { Netcd = pair[1] },
                 "--etcd" => options with { Etcd = pair[1] },
                 _ => throw new ArgumentException($"{pair[0]} is unknown."),
@@ -61,19 +61,19 @@ internal sealed record LoadTestOptions
         return options;
     }
 
-    /// <summary>The names of <paramref name="workloads"/> that are to run.</summary>
-    /// <exception cref="ArgumentException">One that was asked for is none of them.</exception>
+    /// <summary>Returns the names in <paramref name="workloads"/> that match <c>--only</c>.</summary>
+    /// <exception cref="ArgumentException">A pattern matches no workload.</exception>
     public IReadOnlyList<string> Choose(IReadOnlyList<string> workloads)
     {
-        var unknown = Only.FirstOrDefault(pattern => !workloads.Any(workload => Fits(pattern, workload)));
+        var unknown = Only.FirstOrDefault(pattern => !workloads.Any(workload => Matches(pattern, workload)));
         return unknown is null
-            ? [.. workloads.Where(workload => Only.Any(pattern => Fits(pattern, workload)))]
+            ? [.. workloads.Where(workload => Only.Any(pattern => Matches(pattern, workload)))]
             : throw new ArgumentException($"--only: no workload is called {unknown}; --list shows all.");
     }
 
-    private static bool Fits(string pattern, string workload) => FileSystemName.MatchesSimpleExpression(pattern, workload);
+    private static bool Matches(string pattern, string workload) => FileSystemName.MatchesSimpleExpression(pattern, workload);
 
-    private static int Number(string[] pair) =>
+    private static int ParsePositiveInt(string[] pair) =>
         int.TryParse(pair[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
             ? number
             : throw new ArgumentException($"{pair[0]} must be a positive number, not {pair[1]}.");

@@ -3,7 +3,7 @@ using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Workloads;
 
-// One thread waits for all sockets and handles what arrives itself: the load must cost less than the servers.
+// Poll all sockets and run their completions inline on one thread. The load generator must use less CPU than the servers.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1");
 
@@ -12,15 +12,15 @@ IReadOnlyList<string> names;
 try
 {
     options = LoadTestOptions.Parse(args);
-    names = options.Choose([.. AllWorkloads.Of(options).Select(workload => workload.Name)]);
+    names = options.Choose([.. AllWorkloads.Create(options).Select(workload => workload.Name)]);
 }
-catch (ArgumentException problem)
+catch (ArgumentException exception)
 {
-    Console.Error.WriteLine($"{problem.Message}\n{LoadTestOptions.Usage}");
+    Console.Error.WriteLine($"{exception.Message}\n{LoadTestOptions.Usage}");
     return 2;
 }
 
-if (options.Lists)
+if (options.ListOnly)
 {
     Console.WriteLine(string.Join('\n', names));
     return 0;
@@ -35,17 +35,17 @@ AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     }
     catch (IOException)
     {
-        // Not there, or a server that dies with this process still writes.
+        // The folder does not exist, or a server that exits with this process is still writing.
     }
 };
 
-using var netcd = new Contender("netcd", options.Netcd ?? Programs.PublishNetcd(), workFolder, Preparation.OfV2);
-using var etcd = new Contender("etcd", options.Etcd ?? Programs.InstallEtcd(), workFolder, Preparation.OfV2);
+using var netcd = new BenchTarget("netcd", options.Netcd ?? BenchBinaries.PublishNetcd(), workFolder, ServerWarmup.RunV2);
+using var etcd = new BenchTarget("etcd", options.Etcd ?? BenchBinaries.InstallEtcd(), workFolder, ServerWarmup.RunV2);
 var isValid = true;
-Console.WriteLine(Comparison.Header);
-foreach (var workload in AllWorkloads.Of(options).Where(workload => names.Contains(workload.Name)))
+Console.WriteLine(WorkloadComparison.Header);
+foreach (var workload in AllWorkloads.Create(options).Where(workload => names.Contains(workload.Name)))
 {
-    var comparison = new Comparison(workload.Name);
+    var comparison = new WorkloadComparison(workload.Name);
     for (var round = 0; round < options.Rounds; round++)
     {
         Console.Error.WriteLine($"{workload.Name}: round {round + 1} of {options.Rounds}");

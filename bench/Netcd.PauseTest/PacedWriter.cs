@@ -6,8 +6,8 @@ using Netcd.Mvcc.Requests;
 
 namespace Netcd.PauseTest;
 
-/// <summary>The thread that writes: so many requests a second, each timed, as the driver of a member does it.</summary>
-internal sealed class PacedWriter(RevisionStore store, int keys)
+/// <summary>Writes at a fixed rate from one thread, as a member's driver does, and times each write.</summary>
+internal sealed class PacedWriter(MvccStore store, int keys)
 {
     public const int WritesPerSecond = 40_000;
     public const int ValueBytes = 256;
@@ -17,7 +17,7 @@ internal sealed class PacedWriter(RevisionStore store, int keys)
     private readonly byte[] _value = new byte[ValueBytes];
     private ulong _next;
 
-    /// <summary>Puts the next key, in an order that looks like chance and is none.</summary>
+    /// <summary>Puts the next key, in a deterministic pseudo-random order.</summary>
     public void Write()
     {
         var number = _next++ * 0x9E3779B97F4A7C15 % (ulong)keys;
@@ -25,12 +25,12 @@ internal sealed class PacedWriter(RevisionStore store, int keys)
         store.Apply(new PutRequest { Key = key, Value = _value });
     }
 
-    /// <param name="seconds">How long.</param>
-    /// <param name="beside">What another thread does again and again meanwhile.</param>
-    public Pauses Run(int seconds, Action? beside)
+    /// <param name="seconds">How long to run.</param>
+    /// <param name="background">Work that another thread repeats meanwhile.</param>
+    public PauseResults Run(int seconds, Action? background)
     {
         using var done = new CancellationTokenSource();
-        var other = beside is null ? Task.CompletedTask : Task.Run(() => Repeat(beside, done.Token));
+        var other = background is null ? Task.CompletedTask : Task.Run(() => Repeat(background, done.Token));
         var times = new long[seconds * WritesPerSecond];
         var (pausesBefore, longest, collections) = (GC.GetTotalPauseDuration(), TimeSpan.Zero, GC.CollectionCount(0));
         var start = Stopwatch.GetTimestamp();
@@ -39,7 +39,7 @@ internal sealed class PacedWriter(RevisionStore store, int keys)
             var due = start + (i / (WritesPerSecond / BatchesPerSecond) * Stopwatch.Frequency / BatchesPerSecond);
             while (Stopwatch.GetTimestamp() < due)
             {
-                if (!store.ContinueCompaction()) // As the driver: when it has written all that came.
+                if (!store.ContinueCompaction()) // Like the driver, compact only when no write is pending.
                 {
                     Thread.Sleep(0);
                 }
@@ -58,10 +58,10 @@ internal sealed class PacedWriter(RevisionStore store, int keys)
         done.Cancel();
         other.Wait();
         Array.Sort(times);
-        return new Pauses(Time(times[^1]), Time(times[^(times.Length / 10_000)]), pauses, longest);
+        return new PauseResults(ToTimeSpan(times[^1]), ToTimeSpan(times[^(times.Length / 10_000)]), pauses, longest);
     }
 
-    private static TimeSpan Time(long ticks) => Stopwatch.GetElapsedTime(0, ticks);
+    private static TimeSpan ToTimeSpan(long ticks) => Stopwatch.GetElapsedTime(0, ticks);
 
     private static void Repeat(Action action, CancellationToken done)
     {

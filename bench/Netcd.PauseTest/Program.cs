@@ -6,12 +6,12 @@ using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
 using Netcd.PauseTest;
 
-// How long do single writes take beside a large history of keys? Arguments: millions of versions, seconds of writing.
+// Measures write latency in an MVCC store with a large history. Arguments: millions of versions, seconds of writing.
 CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 var versions = (args.Length > 0 ? int.Parse(args[0], provider: null) : 8) * 1_000_000;
 var seconds = args.Length > 1 ? int.Parse(args[1], provider: null) : 20;
 
-var store = new RevisionStore();
+var store = new MvccStore();
 var writer = new PacedWriter(store, keys: versions / 4);
 var clock = Stopwatch.StartNew();
 for (var i = 0; i < versions; i++)
@@ -19,22 +19,29 @@ for (var i = 0; i < versions; i++)
     writer.Write();
 }
 
-Console.WriteLine($"{versions:N0} versions of {PacedWriter.ValueBytes} bytes written in {clock.Elapsed.TotalSeconds:F1} s; {GC.GetTotalMemory(forceFullCollection: true) >> 20:N0} MB in use");
-Console.WriteLine($"{PacedWriter.WritesPerSecond:N0} writes a second | longest write | of 10,000 one was slower than | collector's pauses, longest");
+Console.WriteLine($"{versions:N0} versions of {PacedWriter.ValueBytes} bytes written "
+    + $"in {clock.Elapsed.TotalSeconds:F1} s; {GC.GetTotalMemory(forceFullCollection: true) >> 20:N0} MB in use");
+Console.WriteLine(
+    $"{PacedWriter.WritesPerSecond:N0} writes a second | longest write | of 10,000 one was slower than | collector's pauses, longest");
 
-Report("alone", writer.Run(seconds, beside: null));
+Report("alone", writer.Run(seconds, background: null));
 
-var all = new RangeRequest(new KeyRange(Encoding.ASCII.GetBytes("k"), Encoding.ASCII.GetBytes("l"))) { Limit = 100_000, Revision = store.CurrentRevision };
-Report("beside ranges of 100,000 keys at an old revision", writer.Run(seconds, beside: () => store.Range(all)));
+var all = new RangeRequest(new KeyRange(Encoding.ASCII.GetBytes("k"), Encoding.ASCII.GetBytes("l")))
+{
+    Limit = 100_000,
+    Revision = store.CurrentRevision,
+};
+Report("beside ranges of 100,000 keys at an old revision", writer.Run(seconds, background: () => store.Range(all)));
 
 var checkpointBytes = 0L;
-Report("beside checkpoints", writer.Run(seconds, beside: () =>
-    store.Freeze().Read(StoredNames.Keys, (key, value) => checkpointBytes += key.Length + value.Length)));
+Report("beside checkpoints", writer.Run(seconds, background: () =>
+    store.Freeze().Read(MvccBuckets.Keys, (key, value) => checkpointBytes += key.Length + value.Length)));
 
 store.Compact(store.CurrentRevision - versions / 8);
-Report("beside a compaction", writer.Run(seconds, beside: null));
+Report("beside a compaction", writer.Run(seconds, background: null));
 Console.WriteLine($"{GC.GetTotalMemory(forceFullCollection: true) >> 20:N0} MB in use");
 GC.KeepAlive(store);
 
-static void Report(string what, Pauses pauses) => Console.WriteLine(
-    $"{what} | {pauses.LongestWrite.TotalMilliseconds:F1} ms | {pauses.SlowWrite.TotalMicroseconds:F0} us | {pauses.Collector.TotalMilliseconds:F0} ms, {pauses.LongestCollection.TotalMilliseconds:F0} ms");
+static void Report(string label, PauseResults pauses) => Console.WriteLine(
+    $"{label} | {pauses.LongestWrite.TotalMilliseconds:F1} ms | {pauses.P9999Write.TotalMicroseconds:F0} us "
+        + $"| {pauses.TotalGcPause.TotalMilliseconds:F0} ms, {pauses.LongestGcPause.TotalMilliseconds:F0} ms");

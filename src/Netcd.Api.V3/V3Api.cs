@@ -18,14 +18,14 @@ public sealed class V3Api : IAsyncDisposable
 
     /// <param name="member">The member that serves the API.</param>
     /// <param name="options">The limits of the API.</param>
-    /// <param name="writeAudit">Takes lines of the audit log; null if none is kept.</param>
-    /// <param name="tellRefused">Takes where a log-in came from, its name and why it was refused.</param>
+    /// <param name="writeAudit">Writes a line to the audit log; null if auditing is off.</param>
+    /// <param name="logFailedLogin">Logs a failed login: remote address, user name and reason.</param>
     public V3Api(
-        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> tellRefused)
+        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
     {
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(options);
-        var calls = new Lazy<ApiCalls>(() => new ApiCalls(member, options, writeAudit, tellRefused));
+        var calls = new Lazy<V3Handlers>(() => new V3Handlers(member, options, writeAudit, logFailedLogin));
         var grpc = new Lazy<GrpcEndpoint>(() => new GrpcEndpoint(calls.Value, options));
         var http2 = new Http2Options
         {
@@ -33,22 +33,22 @@ public sealed class V3Api : IAsyncDisposable
             MinClientPingInterval = options.ClientPingIntervalMin,
             PingInterval = options.PingInterval,
             PingTimeout = options.PingTimeout,
-            BytesReceived = member.V3.CallCounts.Receive,
-            BytesSent = member.V3.CallCounts.Send,
+            BytesReceived = member.V3.CallCounters.AddReceivedBytes,
+            BytesSent = member.V3.CallCounters.AddSentBytes,
         };
         _http2 = new Http2Server(http2, context => grpc.Value.HandleAsync(context));
-        Gateway = new GatewayAtFirstUse(new(() => new JsonGateway(calls.Value, options)));
+        Gateway = new LazyGatewayHandler(new(() => new JsonGateway(calls.Value, options)));
     }
 
-    /// <summary>Gets connections that speak HTTP/2.</summary>
+    /// <summary>Handles HTTP/2 connections.</summary>
     public ConnectionHandler Grpc => _http2;
 
-    /// <summary>Answers what is asked below <c>/v3/</c> and <c>/v3beta/</c>.</summary>
+    /// <summary>Handles requests under <c>/v3/</c> and <c>/v3beta/</c>.</summary>
     public IHttpHandler Gateway { get; }
 
     public ValueTask DisposeAsync() => _http2.DisposeAsync();
 
-    private sealed class GatewayAtFirstUse(Lazy<IHttpHandler> gateway) : IHttpHandler
+    private sealed class LazyGatewayHandler(Lazy<IHttpHandler> gateway) : IHttpHandler
     {
         public ValueTask HandleAsync(HttpExchange exchange) => gateway.Value.HandleAsync(exchange);
     }

@@ -4,7 +4,7 @@ using Netcd.Raft;
 
 namespace Netcd.Api;
 
-/// <summary>The header that tells which cluster answered; its text never changes while the member runs.</summary>
+/// <summary>The <c>X-Etcd-Cluster-Id</c> response header. Its value is constant while the member runs.</summary>
 internal sealed class ClusterIdHeader(ClusterId clusterId)
 {
     private readonly byte[] _text = Encoding.ASCII.GetBytes(clusterId.ToString());

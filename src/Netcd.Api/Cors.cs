@@ -5,13 +5,15 @@ using Netcd.Http.Responses;
 
 namespace Netcd.Api;
 
-/// <summary>Adds the headers that let pages of other origins use the client port (<c>--cors</c>).</summary>
+/// <summary>Adds the CORS headers that let web pages from other origins use the client port (<c>--cors</c>).</summary>
 public sealed class Cors
 {
     private readonly bool _allowsAll;
     private readonly byte[][] _origins;
 
-    /// <param name="origins">Origins as browsers send them, compared exactly; <c>*</c> allows all, none allows none.</param>
+    /// <param name="origins">
+    /// The allowed origins as browsers send them, matched exactly. <c>*</c> allows all, and an empty list allows none.
+    /// </param>
     public Cors(ImmutableArray<string> origins)
     {
         _allowsAll = origins.Contains("*");

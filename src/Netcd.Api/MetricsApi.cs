@@ -7,8 +7,8 @@ using Netcd.Http.Routing;
 namespace Netcd.Api;
 
 /// <summary>
-/// A port for programs that only watch over a member (<c>--listen-metrics-urls</c>): health, probes and <c>/metrics</c>,
-/// as on the client port, and nothing else. Thread-safe.
+/// The HTTP handler of a monitoring port (<c>--listen-metrics-urls</c>). Serves only health, probes and <c>/metrics</c>, as the client
+/// port does. Thread-safe.
 /// </summary>
 public sealed class MetricsApi : IHttpHandler
 {
@@ -22,7 +22,7 @@ public sealed class MetricsApi : IHttpHandler
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (GoMux.TryAnswer(exchange))
+        if (GoMux.TryRespond(exchange))
         {
             return ValueTask.CompletedTask;
         }
@@ -41,7 +41,7 @@ public sealed class MetricsApi : IHttpHandler
         return HandleProbesAsync(exchange);
     }
 
-    /// <summary>Answers <c>/livez</c> and <c>/readyz</c>, and says of everything else that it is not there.</summary>
+    /// <summary>Serves <c>/livez</c> and <c>/readyz</c>, and returns 404 for any other path.</summary>
     internal async ValueTask HandleProbesAsync(HttpExchange exchange)
     {
         foreach (var probe in _probes)

@@ -10,38 +10,37 @@ using Netcd.Transport.Inbound;
 namespace Netcd.Api;
 
 /// <summary>
-/// The peer port: what members say to each other (see <c>Netcd.Transport</c>), who belongs to the cluster, and the
-/// version. Thread-safe.
+/// The HTTP handler of the peer port: Raft traffic (see <c>Netcd.Transport</c>), the member list and the version. Thread-safe.
 /// </summary>
 public sealed class PeerApi : IHttpHandler
 {
     private readonly Member _member;
-    private readonly PeerEndpoints _consensus;
+    private readonly PeerEndpoints _raft;
     private readonly ClusterIdHeader _clusterId;
     private readonly VersionEndpoint _version;
     private readonly PromotionEndpoint _promotion;
-    private readonly LeasesEndpoint _leases;
-    private readonly StatusEndpoint _status;
+    private readonly PeerLeasesEndpoint _leases;
+    private readonly ClusterStatusEndpoint _status;
 
-    public PeerApi(Member member, PeerEndpoints consensus)
+    public PeerApi(Member member, PeerEndpoints raft)
     {
         ArgumentNullException.ThrowIfNull(member);
-        ArgumentNullException.ThrowIfNull(consensus);
+        ArgumentNullException.ThrowIfNull(raft);
         _member = member;
-        _consensus = consensus;
+        _raft = raft;
         _clusterId = new ClusterIdHeader(member.ClusterId);
         _version = new VersionEndpoint(member);
         _promotion = new PromotionEndpoint(member, _clusterId);
-        _leases = new LeasesEndpoint(member);
-        _status = new StatusEndpoint(member);
+        _leases = new PeerLeasesEndpoint(member);
+        _status = new ClusterStatusEndpoint(member);
     }
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (!GoMux.TryAnswer(exchange)
+        if (!GoMux.TryRespond(exchange)
             && !GoMux.TryAddSlash(exchange, "/raft/stream/"u8)
-            && !await _consensus.TryHandleAsync(exchange))
+            && !await _raft.TryHandleAsync(exchange))
         {
             await HandleOthersAsync(exchange);
         }
@@ -57,7 +56,7 @@ public sealed class PeerApi : IHttpHandler
         {
             _version.Handle(exchange);
         }
-        else if (exchange.Path.SequenceEqual(StatusEndpoint.Path))
+        else if (exchange.Path.SequenceEqual(ClusterStatusEndpoint.Path))
         {
             return _status.HandlePeerAsync(exchange);
         }

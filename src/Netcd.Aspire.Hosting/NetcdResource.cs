@@ -2,7 +2,7 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Netcd.Aspire.Hosting;
 
-/// <summary>A member of netcd that the app host starts. Its connection string is its client URL.</summary>
+/// <summary>A netcd member that the app host starts. Its connection string is its client URL.</summary>
 public sealed class NetcdResource : ExecutableResource, IResourceWithConnectionString
 {
     internal const string Client = "client";
@@ -15,10 +15,10 @@ public sealed class NetcdResource : ExecutableResource, IResourceWithConnectionS
         PeerEndpoint = new EndpointReference(this, Peer);
     }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The endpoint that clients connect to.</summary>
     public EndpointReference ClientEndpoint { get; }
 
-    /// <summary>The client URL, as <c>AddNetcdClient</c> of Netcd.Extensions.Hosting takes it.</summary>
+    /// <summary>The client URL, in the form that <c>AddNetcdClient</c> of Netcd.Extensions.Hosting expects.</summary>
     public ReferenceExpression ConnectionStringExpression =>
         ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Url)}");
 

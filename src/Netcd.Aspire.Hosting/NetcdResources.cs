@@ -3,14 +3,14 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Netcd.Aspire.Hosting;
 
-/// <summary>Adds netcd to an app host.</summary>
+/// <summary>Extension methods that add netcd to an Aspire app host.</summary>
 public static class NetcdResources
 {
-    /// <summary>Adds a member that is a cluster of its own. It is healthy when it takes writes.</summary>
-    /// <param name="builder">The app host.</param>
+    /// <summary>Adds a single-member netcd cluster. The resource is healthy when it accepts writes.</summary>
+    /// <param name="builder">The app host's builder.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="command">The program; one without a path is looked for in PATH. Default <c>netcd</c>.</param>
-    /// <param name="dataDirectory">Where it keeps its data; null for <c>.netcd/NAME</c> beside the app host.</param>
+    /// <param name="command">The executable. A name without a path is looked up in PATH. Default <c>netcd</c>.</param>
+    /// <param name="dataDirectory">The data directory; null for <c>.netcd/NAME</c> in the app host's directory.</param>
     public static IResourceBuilder<NetcdResource> AddNetcd(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, string command = "netcd", string? dataDirectory = null)
     {
@@ -21,10 +21,10 @@ public static class NetcdResources
             .WithHttpEndpoint(name: NetcdResource.Client)
             .WithHttpEndpoint(name: NetcdResource.Peer)
             .WithArgs(context => AddArguments(context.Args, resource, directory))
-            .WithHttpHealthCheck("/health?exclude=NOSPACE", endpointName: NetcdResource.Client); // That alarm stops no v2 write.
+            .WithHttpHealthCheck("/health?exclude=NOSPACE", endpointName: NetcdResource.Client); // That alarm does not block v2 writes.
     }
 
-    /// <summary>The ports are chosen when the app host starts.</summary>
+    /// <summary>Adds the arguments as expressions, because the ports are assigned only when the app host starts.</summary>
     private static void AddArguments(IList<object> arguments, NetcdResource resource, string directory)
     {
         var client = UrlOf(resource.ClientEndpoint);

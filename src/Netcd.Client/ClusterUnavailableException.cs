@@ -1,6 +1,6 @@
 namespace Netcd.Client;
 
-/// <summary>No member could be asked, or one did not answer to the end.</summary>
+/// <summary>Thrown when no member could be reached, or a response was incomplete.</summary>
 public sealed class ClusterUnavailableException : NetcdException
 {
     internal ClusterUnavailableException(IReadOnlyList<EndpointFailure> failures, bool mayBeDone)
@@ -10,10 +10,10 @@ public sealed class ClusterUnavailableException : NetcdException
         MayBeDone = mayBeDone;
     }
 
-    /// <summary>Each endpoint that was tried, and why it failed, in the order of the attempts.</summary>
+    /// <summary>Each endpoint that was tried and why it failed, in the order of the attempts.</summary>
     public IReadOnlyList<EndpointFailure> Failures { get; }
 
     private static string Describe(IReadOnlyList<EndpointFailure> failures, bool mayBeDone) =>
         string.Join("; ", failures.Select(failure => $"{failure.Endpoint.OriginalString}: {failure.Reason}"))
-        + (mayBeDone ? "; the change may be done all the same" : "");
+        + (mayBeDone ? "; the change may have been applied anyway" : "");
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Client;
 
-/// <summary>Why one endpoint gave no answer.</summary>
+/// <summary>Describes why an endpoint did not respond.</summary>
 /// <param name="Endpoint">The client URL that was tried.</param>
-/// <param name="Reason">What went wrong, for a person.</param>
-/// <param name="Exception">The failure as an exception, for a program to examine.</param>
+/// <param name="Reason">A human-readable description of the failure.</param>
+/// <param name="Exception">The underlying exception.</param>
 public sealed record EndpointFailure(Uri Endpoint, string Reason, Exception Exception);

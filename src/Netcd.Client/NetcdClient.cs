@@ -6,20 +6,22 @@ using Netcd.Client.Statistics;
 
 namespace Netcd.Client;
 
-/// <summary>A client of one cluster, whose members are netcds or etcds with the v2 API. Thread-safe; make one and keep it.</summary>
+/// <summary>A client for the v2 API of one netcd or etcd cluster. Thread-safe; create one instance and reuse it.</summary>
 public sealed class NetcdClient : IDisposable
 {
     private readonly ClusterConnection _cluster;
 
-    /// <summary>A client that reaches the cluster at these client URLs.</summary>
-    /// <exception cref="ArgumentException">There is none, or one is no URL of HTTP.</exception>
+    /// <summary>Creates a client that connects to the given client URLs.</summary>
+    /// <exception cref="ArgumentException">The list is empty, or a URL is not a valid client URL.</exception>
     public NetcdClient(params IReadOnlyList<Uri> endpoints)
         : this(new NetcdClientOptions { Endpoints = endpoints })
     {
     }
 
-    /// <summary>A client with certificates, a password, or time-outs of its own.</summary>
-    /// <exception cref="ArgumentException">The options have no endpoint, one that is no URL of HTTP, or a certificate without its key.</exception>
+    /// <summary>Creates a client with options such as certificates, credentials and timeouts.</summary>
+    /// <exception cref="ArgumentException">
+    /// The options have no endpoint, an invalid client URL, or a certificate without its private key.
+    /// </exception>
     public NetcdClient(NetcdClientOptions options)
     {
         _cluster = new ClusterConnection(options);
@@ -36,22 +38,26 @@ public sealed class NetcdClient : IDisposable
     /// <summary>The members of the cluster.</summary>
     public MembersClient Members { get; }
 
-    /// <summary>Users, roles, and whether passwords are wanted.</summary>
+    /// <summary>Users, roles and the authentication setting.</summary>
     public AuthClient Auth { get; }
 
-    /// <summary>Health, versions and counters of the member that answers.</summary>
+    /// <summary>Health, versions and statistics of the member that responds.</summary>
     public StatisticsClient Statistics { get; }
 
-    /// <summary>The client URLs that are asked, the one that answered last first. Set them when the cluster moves.</summary>
+    /// <summary>
+    /// The client URLs in the order they are tried, starting with the one that responded last. Set them when the cluster moves.
+    /// </summary>
     public IReadOnlyList<Uri> Endpoints
     {
         get => _cluster.Endpoints;
         set => _cluster.Endpoints = value;
     }
 
-    /// <summary>Goes on with the client URLs that the members advertise, so that the client survives their replacement.</summary>
+    /// <summary>
+    /// Switches to the client URLs that the members advertise, so that the client keeps working when members are replaced.
+    /// </summary>
     /// <returns>The client URLs that the members advertise.</returns>
-    /// <exception cref="NetcdException">No member answers, or none advertises a URL; nothing changed.</exception>
+    /// <exception cref="NetcdException">No member responded, or none advertises a URL. The endpoints are unchanged.</exception>
     public async Task<IReadOnlyList<Uri>> SyncEndpointsAsync(CancellationToken cancellationToken = default)
     {
         var members = await Members.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -65,13 +71,13 @@ public sealed class NetcdClient : IDisposable
         return advertised;
     }
 
-    /// <summary>Ends open requests and watches, with an <see cref="ObjectDisposedException"/> for those who wait for them.</summary>
+    /// <summary>Cancels pending requests and watches. Their callers get an <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose() => _cluster.Dispose();
 
     internal TimeProvider Time { get; }
 
     internal TimeSpan LongestBackOff { get; }
 
-    /// <summary>Begins with another member next time.</summary>
-    internal void PassOver(Uri endpoint) => _cluster.PassOver(endpoint);
+    /// <summary>Makes the next request start with another endpoint.</summary>
+    internal void SkipEndpoint(Uri endpoint) => _cluster.SkipEndpoint(endpoint);
 }

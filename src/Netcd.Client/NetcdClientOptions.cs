@@ -5,12 +5,12 @@ using System.Text;
 
 namespace Netcd.Client;
 
-/// <summary>How a cluster is reached, and how patiently.</summary>
+/// <summary>The endpoints, credentials and timeouts of a client.</summary>
 public sealed record NetcdClientOptions
 {
     private static readonly Uri DefaultEndpoint = new("http://127.0.0.1:2379");
 
-    /// <summary>Under this key a request to a socket file has its path, for handlers that <see cref="Wrap"/> adds.</summary>
+    /// <summary>The request option that holds the path of a Unix socket endpoint, for handlers that <see cref="Wrap"/> adds.</summary>
     public static HttpRequestOptionsKey<string> SocketFile { get; } = new("Netcd.SocketFile");
 
     /// <summary>
@@ -25,45 +25,44 @@ public sealed record NetcdClientOptions
         init => field = value is [var first, _, ..] && ReferenceEquals(first, DefaultEndpoint) ? [.. value.Skip(1)] : value;
     } = [DefaultEndpoint];
 
-    /// <summary>The user in whose name requests are made; null to make them as a guest.</summary>
+    /// <summary>The user to authenticate as; null to send requests as a guest.</summary>
     public string? UserName { get; init; }
 
     /// <summary>The password of <see cref="UserName"/>.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The authorities that may have signed the certificates of members; null for those that the machine trusts.</summary>
+    /// <summary>The CAs that are trusted to sign member certificates; null to use the system trust store.</summary>
     public X509Certificate2Collection? Authorities { get; init; }
 
-    /// <summary>The certificate that is shown to members, with its private key; null for none.</summary>
+    /// <summary>The client certificate, with its private key; null for none.</summary>
     public X509Certificate2? Certificate { get; init; }
 
-    /// <summary>The authorities between <see cref="Certificate"/> and the one that members know; null if there are none.</summary>
+    /// <summary>The intermediate CAs between <see cref="Certificate"/> and the CA that members trust; null if there are none.</summary>
     public X509Certificate2Collection? Intermediates { get; init; }
 
-    /// <summary>How long a connection to one member may take to be made: at most nine tenths of <see cref="RequestTimeout"/>. Default 2 s.</summary>
+    /// <summary>The timeout for connecting to one member, capped at 90% of <see cref="RequestTimeout"/>. Default 2 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long one member may take to begin its answer, and to go on with it. Default 10 s: a member without a quorum says so
-    /// after 7 s itself. Watches wait without end.
+    /// How long one member may take to start its response, and to send each further part. Default 10 s, because a member without a
+    /// quorum reports that after 7 s. Watches have no timeout.
     /// </summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The longest pause between two attempts of a watch to reach any member. Default 5 s.</summary>
+    /// <summary>The maximum backoff between a watch's attempts to reach a member. Default 5 s.</summary>
     public TimeSpan LongestBackOff { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Where the keys API is below an endpoint. Default <c>/v2/keys</c>.</summary>
+    /// <summary>The path of the keys API on an endpoint. Default <c>/v2/keys</c>.</summary>
     public string KeysPath { get; init; } = "/v2/keys";
 
-    /// <summary>An HTTP proxy to go through; null for none, whatever the environment says.</summary>
+    /// <summary>The HTTP proxy to use; null for none. Proxy environment variables are ignored.</summary>
     public IWebProxy? Proxy { get; init; }
 
-    /// <summary>The clock that time-outs and pauses go by. Default: the system's.</summary>
+    /// <summary>The clock for timeouts and delays. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// Puts handlers of your own, which count, trace or change requests, around the one that makes the connections; or replaces
-    /// it. Null for none.
+    /// Wraps or replaces the HTTP handler that makes the connections, for example to count, trace or modify requests. Null for none.
     /// </summary>
     public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }
 

@@ -1,38 +1,38 @@
 namespace Netcd.Client;
 
-/// <summary>Why a member refused a request, by etcd's numbers.</summary>
+/// <summary>etcd's v2 error codes.</summary>
 public enum NetcdErrorCode
 {
-    /// <summary>The answer has no number: one about members, users or roles, or no answer at all.</summary>
+    /// <summary>No error code: the request was for members, users or roles, or there was no response.</summary>
     None = 0,
 
-    /// <summary>There is no such key.</summary>
+    /// <summary>The key does not exist.</summary>
     KeyNotFound = 100,
 
-    /// <summary>The key is not as the condition wants it.</summary>
+    /// <summary>The key does not match the condition.</summary>
     CompareFailed = 101,
 
     /// <summary>The key is a directory.</summary>
     NotAFile = 102,
 
-    /// <summary>A part of the path is a key with a value, and so has nothing below it.</summary>
+    /// <summary>A component of the path is a key, not a directory.</summary>
     NotADirectory = 104,
 
-    /// <summary>There is such a key already.</summary>
+    /// <summary>The key already exists.</summary>
     KeyExists = 105,
 
-    /// <summary>The root can be neither written nor deleted.</summary>
+    /// <summary>The root cannot be written or deleted.</summary>
     RootIsReadOnly = 107,
 
-    /// <summary>The directory has something in it.</summary>
+    /// <summary>The directory is not empty.</summary>
     DirectoryNotEmpty = 108,
 
-    /// <summary>The user may not do this, or the name or password is wrong.</summary>
+    /// <summary>The user lacks permission, or the user name or password is wrong.</summary>
     Unauthorized = 110,
 
-    /// <summary>The cluster gave no answer in time: it has no leader, or lost it meanwhile.</summary>
+    /// <summary>The request timed out in the cluster, which has no leader or lost it during the request.</summary>
     RaftInternal = 300,
 
-    /// <summary>The events that a watch should begin with are no longer remembered.</summary>
+    /// <summary>The events at which a watch should start are no longer in the history.</summary>
     HistoryCleared = 401,
 }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Netcd.Client;
 
-/// <summary>A request that a member refused, or that no member answered.</summary>
+/// <summary>Thrown when a member rejects a request, or no member responds.</summary>
 public class NetcdException : Exception
 {
     internal NetcdException(string message, Exception? inner)
@@ -10,24 +10,24 @@ public class NetcdException : Exception
     {
     }
 
-    /// <summary>Why it was refused.</summary>
+    /// <summary>The v2 error code.</summary>
     public NetcdErrorCode ErrorCode { get; internal init; }
 
-    /// <summary>The words of the member, such as <c>Key not found</c>; empty if no member answered.</summary>
+    /// <summary>The member's error message, such as <c>Key not found</c>; empty if no member responded.</summary>
     public string ServerMessage { get; internal init; } = "";
 
-    /// <summary>What the refusal is about, such as the key; empty if the member did not say.</summary>
+    /// <summary>The cause of the error, such as the key; empty if the member gave none.</summary>
     public string Reason { get; internal init; } = "";
 
-    /// <summary>The index of the store when it was refused; 0 if unknown.</summary>
+    /// <summary>The store index at the time of the error; 0 if unknown.</summary>
     public ulong Index { get; internal init; }
 
-    /// <summary>The status of the answer; null if there was none.</summary>
+    /// <summary>The HTTP status of the response; null if there was no response.</summary>
     public HttpStatusCode? StatusCode { get; internal init; }
 
     /// <summary>
-    /// Whether the change that was asked for may be done all the same, or be done later. False means that it is not done and
-    /// will not be.
+    /// Whether the outcome is unknown: the requested change may have been applied, or may be applied later. False means that it was not
+    /// and will not be applied.
     /// </summary>
     public bool MayBeDone { get; internal init; }
 }

@@ -8,17 +8,19 @@ using Netcd.Http.Routing;
 
 namespace Netcd.Console;
 
-/// <summary>Serves the console below <c>/console/</c>; all other requests are for the API that its page speaks to. Thread-safe.</summary>
-/// <param name="api">The API.</param>
-/// <param name="figures">What the server measured; null where that says nothing about a member.</param>
-/// <param name="memberUrls">The client URLs of the members as they are now: the page asks each how it is.</param>
-public sealed class ConsoleApi(IHttpHandler api, FigureHistory? figures, Func<IEnumerable<string>> memberUrls) : IHttpHandler
+/// <summary>
+/// Serves the web console under <c>/console/</c>, and passes all other requests to the API that the console uses. Thread-safe.
+/// </summary>
+/// <param name="api">The handler of the API.</param>
+/// <param name="history">The server's metrics history; null if its metrics do not describe a member.</param>
+/// <param name="memberUrls">Returns the current client URLs of the members, which the page polls for their status.</param>
+public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<IEnumerable<string>> memberUrls) : IHttpHandler
 {
     private const string StartPage = "index.html";
 
-    private readonly PageFiles _files = new();
+    private readonly StaticAssetCache _files = new();
 
-    /// <summary>Where the console stands.</summary>
+    /// <summary>The path prefix of the console.</summary>
     public static ReadOnlySpan<byte> Prefix => "/console/"u8;
 
     public ValueTask HandleAsync(HttpExchange exchange)
@@ -26,25 +28,25 @@ public sealed class ConsoleApi(IHttpHandler api, FigureHistory? figures, Func<IE
         ArgumentNullException.ThrowIfNull(exchange);
         if (exchange.Path.StartsWith(Prefix))
         {
-            Answer(exchange);
+            ServeConsole(exchange);
             return ValueTask.CompletedTask;
         }
 
         return GoMux.TryAddSlash(exchange, Prefix) ? ValueTask.CompletedTask : api.HandleAsync(exchange);
     }
 
-    private void Answer(HttpExchange exchange)
+    private void ServeConsole(HttpExchange exchange)
     {
         var name = Encoding.UTF8.GetString(exchange.Path[Prefix.Length..]);
         if (exchange.Method is not (RequestMethod.Get or RequestMethod.Head))
         {
             TextPage.MethodNotAllowed(exchange, "GET, HEAD"u8);
         }
-        else if (name == "figures" && figures is not null)
+        else if (name == "figures" && history is not null)
         {
             exchange.AddHeader("Content-Type"u8, "application/json"u8);
             exchange.AddHeader("Cache-Control"u8, "no-store"u8);
-            figures.Write(exchange.Body, After(exchange.RawQuery));
+            history.Write(exchange.Body, ParseAfter(exchange.RawQuery));
         }
         else if (_files.Find(name.Length == 0 ? StartPage : name) is { } file)
         {
@@ -56,23 +58,23 @@ public sealed class ConsoleApi(IHttpHandler api, FigureHistory? figures, Func<IE
         }
     }
 
-    /// <summary>The number in <c>after=1700000000</c>; without one, everything is wanted.</summary>
-    private static long After(ReadOnlySpan<byte> query) =>
+    /// <summary>Parses the number in <c>after=1700000000</c>. Returns 0, meaning all samples, if it is absent.</summary>
+    private static long ParseAfter(ReadOnlySpan<byte> query) =>
         query.StartsWith("after="u8) && long.TryParse(query["after=".Length..], CultureInfo.InvariantCulture, out var time) ? time : 0;
 
-    private void Send(HttpExchange exchange, PageFile file)
+    private void Send(HttpExchange exchange, StaticAsset file)
     {
-        PagePolicy.AddTo(exchange, memberUrls());
-        exchange.AddHeader("Cache-Control"u8, "no-cache"u8); // Kept, but asked about: a new version must not meet old files.
-        exchange.AddHeader("Etag"u8, file.Tag);
+        SecurityHeaders.AddTo(exchange, memberUrls());
+        exchange.AddHeader("Cache-Control"u8, "no-cache"u8); // Cache but revalidate, so that a new version never runs with old files.
+        exchange.AddHeader("Etag"u8, file.ETag);
         exchange.AddHeader("Vary"u8, "Accept-Encoding"u8);
-        if (exchange.Header("If-None-Match"u8).IndexOf(file.Tag) >= 0)
+        if (exchange.Header("If-None-Match"u8).IndexOf(file.ETag) >= 0)
         {
             exchange.StatusCode = 304;
             return;
         }
 
-        exchange.AddHeader("Content-Type"u8, file.Type);
+        exchange.AddHeader("Content-Type"u8, file.ContentType);
         if (exchange.Header("Accept-Encoding"u8).IndexOf("gzip"u8) < 0)
         {
             exchange.Write(file.Plain);

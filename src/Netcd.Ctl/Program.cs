@@ -12,31 +12,32 @@ using Netcd.Ctl.Watching;
 
 namespace Netcd.Ctl;
 
-/// <summary>The way in.</summary>
+/// <summary>The entry point of netcdctl.</summary>
 internal static class Program
 {
-    /// <summary>The release of etcdctl whose commands these are.</summary>
+    /// <summary>The etcdctl release whose commands are implemented.</summary>
     private const string EtcdctlVersion = "3.4.23";
 
     private static readonly Command[] Commands =
     [
         RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
-        MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthSwitchCommands.Group,
-        .. SubtreeCommands.All, .. RecoveryCommands.Others, Doctor.Command, Top.Command, Bench.Command, HealthCommand.OfEndpoints,
+        MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthToggleCommands.Group,
+        .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
+        HealthCommand.EndpointGroup,
     ];
 
     private static async Task<int> Main(string[] args)
     {
-        var arguments = OwnArguments.WithAllBytes(args);
-        OwnArguments.HidePasswords();
+        var arguments = ProcessCommandLine.WithRawBytes(args);
+        ProcessCommandLine.HidePasswords();
         using var console = Terminal.OfProcess();
 
-        // A link may have made it etcdctl.
-        var name = Path.GetFileNameWithoutExtension(OwnArguments.CalledAs()) == "etcdctl" ? "etcdctl" : "netcdctl";
+        // The program may be invoked through a link named etcdctl.
+        var name = Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()) == "etcdctl" ? "etcdctl" : "netcdctl";
         return await RunAsync(name, arguments, console, Variables()).ConfigureAwait(false);
     }
 
-    /// <summary>Runs a command line; the result is the exit code.</summary>
+    /// <summary>Runs a command line and returns the exit code.</summary>
     internal static async Task<int> RunAsync(
         string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
@@ -44,8 +45,8 @@ internal static class Program
         try
         {
             var tool = new CommandLineTool(
-                name, version, [.. Commands, CompletionCommand.For(Commands, [.. GlobalFlags.All, .. GlobalFlags.More])],
-                GlobalFlags.All, GlobalFlags.More);
+                name, version, [.. Commands, CompletionCommand.For(Commands, [.. GlobalFlags.All, .. GlobalFlags.Extra])],
+                GlobalFlags.All, GlobalFlags.Extra);
             return await tool.RunAsync(arguments, console, variables).ConfigureAwait(false);
         }
         catch (CommandException problem)

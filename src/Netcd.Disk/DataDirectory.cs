@@ -9,10 +9,10 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk;
 
-/// <summary>A member's data directory: its log, its snapshots and the file that etcd 3.4 wants beside them.</summary>
+/// <summary>A member's data directory: its WAL, its snapshots and the <c>db</c> file that etcd 3.4 requires.</summary>
 /// <remarks>
-/// One thread only, except where a method says so. Opening gives way to <see cref="Create"/> for a new member or
-/// <see cref="Recover"/> for an existing one; after either, <see cref="Wal"/> takes over.
+/// Single-threaded, except where a method says otherwise. After opening, call <see cref="Create"/> for a new member or
+/// <see cref="Recover"/> for an existing one, and then use <see cref="Wal"/>.
 /// </remarks>
 public sealed class DataDirectory : IDisposable
 {
@@ -24,11 +24,12 @@ public sealed class DataDirectory : IDisposable
     private readonly ILogger _logger;
     private readonly IDisposable _directoryLock;
     private readonly Purger _purger;
-    private readonly DirectoryInspection _inspection;
-    private readonly DirectoryMark _forced; // An operator wants that for one start only: the same flag at the next is a left-over.
-    private readonly DirectoryMark _hadV3Data; // In the backend: without it, nobody could tell that they are lost.
+    private readonly DirectoryInspector _inspection;
+    // --force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.
+    private readonly MarkerFile _forced;
+    private readonly MarkerFile _hadV3Data; // Records that the backend had v3 data. Without it, a loss of that data would go unnoticed.
     private Wal? _wal;
-    private int _incoming;
+    private int _incomingCount;
     private bool _leavesV3DataUntouched;
 
     private DataDirectory(
@@ -46,12 +47,12 @@ public sealed class DataDirectory : IDisposable
         _segments = new SegmentSet(fileSystem, layout.Wal, layout.FlagOf(layout.Wal));
         _backend = new BackendFile(fileSystem, layout.Snapshots, logger);
         _purger = new Purger(fileSystem, layout, options, logger);
-        _inspection = new DirectoryInspection(fileSystem, options, layout, _segments, _backend);
-        _forced = new DirectoryMark(fileSystem, layout.Member, "forced");
-        _hadV3Data = new DirectoryMark(fileSystem, layout.Member, "v3");
+        _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
+        _forced = new MarkerFile(fileSystem, layout.Member, "forced");
+        _hadV3Data = new MarkerFile(fileSystem, layout.Member, "v3");
     }
 
-    /// <summary>Whether a member has lived here before: then <see cref="Recover"/>, else <see cref="Create"/>.</summary>
+    /// <summary>Whether the directory already holds a member. If so, call <see cref="Recover"/>; otherwise <see cref="Create"/>.</summary>
     public bool IsInitialized { get; private set; }
 
     /// <summary>Final after <see cref="Create"/> or <see cref="Recover"/>.</summary>
@@ -63,21 +64,21 @@ public sealed class DataDirectory : IDisposable
     /// </summary>
     public bool KeepsV3Data => Dialect == Dialect.Etcd34 && !_leavesV3DataUntouched;
 
-    /// <summary>Whether the last start made a cluster of one out of the member (<c>--force-new-cluster</c>). Survives a crash.</summary>
+    /// <summary>Whether the last start used <c>--force-new-cluster</c> to form a single-member cluster. Survives a crash.</summary>
     public bool WasForced
     {
         get => _forced.IsSet;
         set => _forced.Set(value);
     }
 
-    /// <summary>The file with the v3 keys, for messages.</summary>
+    /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;
 
-    /// <summary>The log. Only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
+    /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
 
-    /// <summary>Creates what is missing, checks the rest and locks it against other processes.</summary>
-    /// <exception cref="DataDirectoryException">It cannot be used as it is.</exception>
+    /// <summary>Creates missing directories, validates the contents and locks the directory against other processes.</summary>
+    /// <exception cref="DataDirectoryException">The directory is unusable.</exception>
     public static DataDirectory Open(IFileSystem fileSystem, DataDirectoryOptions options, ILogger logger)
     {
         var layout = new DirectoryLayout(fileSystem, options);
@@ -104,49 +105,51 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Begins the log of a new member in the directory's dialect.</summary>
+    /// <summary>Creates the WAL of a new member in the directory's dialect.</summary>
     public void Create(WalMetadata metadata) => CreateIn(Dialect, metadata);
 
-    /// <summary>Begins the log of a new member of a cluster that speaks <paramref name="dialect"/>.</summary>
+    /// <summary>Creates the WAL of a new member of a cluster that uses <paramref name="dialect"/>.</summary>
     public void CreateIn(Dialect dialect, WalMetadata metadata)
     {
         Invariant.Holds(!IsInitialized);
         Dialect = dialect;
-        if (_segments.Held.Count != 0)
+        if (_segments.Locked.Count != 0)
         {
-            Log.UnfinishedCreation(_logger, _options.Path);
-            _segments.ForgetUnfinished();
+            DiskLog.UnfinishedCreation(_logger, _options.Path);
+            _segments.AbandonUnfinished();
         }
 
-        var head = new RecordWriter();
-        head.AddCrc();
-        head.AddMetadata(metadata);
-        head.AddSnapshotMarker(EntryId.Zero);
+        var header = new RecordWriter();
+        header.AddCrc();
+        header.AddMetadata(metadata);
+        header.AddSnapshotMarker(EntryId.Zero);
         _layout.Sync();
-        _segments.Add(index: 0, head.Frames);
+        _segments.Add(index: 0, header.Frames);
         if (Dialect == Dialect.Etcd34)
         {
-            // After the log, or a crash would leave what a lost log leaves; before the first entry, for then a log with
-            // entries and without a backend is one of 2.3.
-            _backend.Prepare();
+            // Create the backend after the WAL, or a crash would look like a lost WAL. Create it before the first entry, so that a WAL
+            // with entries and no backend always means 2.3.
+            _backend.EnsureConsistentIndex();
         }
 
-        Start(new WalContents { Metadata = metadata, TailOffset = head.Frames.Length, TailCrc = head.Crc });
+        Start(new WalContents { Metadata = metadata, TailOffset = header.Frames.Length, TailCrc = header.Crc });
         IsInitialized = true;
         var name = dialect.Name();
-        Log.Created(_logger, _options.Path, name);
+        DiskLog.Created(_logger, _options.Path, name);
     }
 
-    /// <summary>Finds the newest usable snapshot and the log after it, and repairs what a crash cut off.</summary>
-    /// <param name="isOfEtcd3">Whether an entry raises the cluster to etcd 3, from which there is no way back to 2.3.</param>
-    /// <exception cref="WalCorruptException">Records are damaged or missing that may have been acknowledged.</exception>
-    public Recovery Recover(Func<Entry, bool> isOfEtcd3)
+    /// <summary>Loads the newest usable snapshot and the log after it, and repairs a torn write.</summary>
+    /// <param name="requiresEtcd3">
+    /// Returns whether an entry raises the cluster version to 3, after which there is no way back to 2.3.
+    /// </param>
+    /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
+    public RecoveredState Recover(Func<Entry, bool> requiresEtcd3)
     {
         Invariant.Holds(IsInitialized);
-        var (snapshot, contents) = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Held, _logger).Read();
+        var (snapshot, contents) = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Locked, _logger).Read();
         var snapshotId = snapshot?.Metadata.Id ?? EntryId.Zero;
-        SettleDialect(isOf34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
-            contents.Entries.Any(isOfEtcd3));
+        FinalizeDialect(isEtcd34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
+            contents.Entries.Any(requiresEtcd3));
 
         new TailRepair(_fileSystem, _logger).Run(_segments.Newest, contents, Dialect);
         _fileSystem.SyncDirectory(_layout.Wal);
@@ -159,30 +162,32 @@ public sealed class DataDirectory : IDisposable
         _purger.KeepSnapshot(snapshotId);
         Start(contents);
         var dialect = Dialect.Name();
-        Log.Recovered(_logger, _options.Path, dialect, snapshotId, contents.Entries.Count,
+        DiskLog.Recovered(_logger, _options.Path, dialect, snapshotId, contents.Entries.Count,
             contents.State.Term, contents.State.Commit);
-        return new Recovery(
-            contents.Metadata!, // Set, or the reader would have thrown.
+        return new RecoveredState(
+            contents.Metadata!, // The reader throws if this is missing.
             snapshot?.Metadata,
             snapshot is null ? null : () => snapshot.ReadData(_fileSystem),
             contents.State,
             contents.Entries);
     }
 
-    /// <summary>First half of a snapshot of what was applied, on the log's thread: marks its place in the log, durably.</summary>
+    /// <summary>
+    /// Step one of taking a snapshot of the applied state: durably writes its marker to the WAL. Call it on the WAL's thread.
+    /// </summary>
     public void MarkSnapshot(EntryId id) => Wal.MarkSnapshot(id, isApplied: true);
 
-    /// <summary>Begins to receive a snapshot from a leader. Any thread, several at once.</summary>
+    /// <summary>Starts receiving a snapshot from a leader. Thread-safe; several may be received concurrently.</summary>
     public IncomingSnapshot ReceiveSnapshot()
     {
-        var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incoming)}";
+        var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
         return new IncomingSnapshot(_fileSystem, Path.Combine(_layout.Snapshots, name), Dialect);
     }
 
     /// <summary>Begins to receive the backend that follows it; null unless <see cref="KeepsV3Data"/>. Any thread.</summary>
     public IncomingBackend? ReceiveBackend()
     {
-        var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incoming)}";
+        var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
         return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) : null;
     }
 
@@ -194,7 +199,7 @@ public sealed class DataDirectory : IDisposable
     /// <param name="backend">What came behind it, finished; null if no v3 data is kept.</param>
     /// <param name="cluster">The cluster as it is in the snapshot.</param>
     /// <param name="state">The hard state with it, which alone makes it count.</param>
-    public void Adopt(IncomingSnapshot snapshot, IncomingBackend? backend, BackendCluster cluster, HardState state)
+    public void InstallSnapshot(IncomingSnapshot snapshot, IncomingBackend? backend, BackendMembership cluster, HardState state)
     {
         Invariant.Holds(snapshot.Metadata is not null);
         var id = snapshot.Metadata!.Id; // Checked just above.
@@ -202,11 +207,11 @@ public sealed class DataDirectory : IDisposable
         Wal.MarkSnapshot(id, isApplied: false);
         if (backend is not null)
         {
-            backend.MoveTo(_backend.PathOfReceived(id.Index)); // Until the state is saved, the present one is still needed.
+            backend.MoveTo(_backend.PathOfReceived(id.Index)); // The current file is still needed until the state is saved.
         }
         else if (Dialect == Dialect.Etcd34)
         {
-            _backend.PrepareFor(id.Index, cluster);
+            _backend.PrepareForSnapshot(id.Index, cluster);
         }
 
         snapshot.MoveTo(_layout.Snapshots);
@@ -214,35 +219,35 @@ public sealed class DataDirectory : IDisposable
         Wal.SaveSynced(state);
         if (backend is not null)
         {
-            _backend.Adopt(id.Index); // After a crash before this, the next start does it.
-            RememberV3Data();
+            _backend.Adopt(id.Index); // After a crash before this point, the next start does it.
+            MarkIfHasV3Data();
         }
 
         _segments.Release(id.Index);
-        Log.AdoptedSnapshot(_logger, id);
+        DiskLog.AdoptedSnapshot(_logger, id);
     }
 
-    /// <summary>Reads what the backend holds of the v3 API, after <see cref="Recover"/>.</summary>
-    /// <param name="buckets">Which buckets, in this order.</param>
-    /// <param name="take">Gets the name of a bucket, a key and its value, which are valid during the call.</param>
-    /// <returns>The index of the last entry that it has; later ones have to be applied to it.</returns>
-    public ulong ReadRevisions(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
+    /// <summary>Reads the v3 data from the backend. Call it after <see cref="Recover"/>.</summary>
+    /// <param name="buckets">The buckets to read, in order.</param>
+    /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <returns>The consistent index. Later entries must be applied on top of the data.</returns>
+    public ulong ReadV3Data(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         if (!KeepsV3Data)
         {
             return 0;
         }
 
-        BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, take);
+        BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, visit);
         return _backend.ReadConsistentIndex();
     }
 
-    /// <summary>Second half, on any thread: streams the data into the snapshot's file, which is durable on return.</summary>
-    /// <param name="metadata">Its place in the log.</param>
-    /// <param name="cluster">The cluster as it is in the snapshot.</param>
-    /// <param name="writeData">Writes the store's JSON.</param>
+    /// <summary>Step two of taking a snapshot, on any thread: streams the data to the snapshot file. Durable on return.</summary>
+    /// <param name="metadata">The snapshot's term, index and members.</param>
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    /// <param name="writeData">Writes the v2 store's JSON.</param>
     /// <returns>The file's length in bytes.</returns>
-    public long SaveSnapshot(SnapshotMetadata metadata, BackendCluster cluster, Action<IBufferWriter<byte>> writeData) =>
+    public long SaveSnapshot(SnapshotMetadata metadata, BackendMembership cluster, Action<IBufferWriter<byte>> writeData) =>
         SaveSnapshot(metadata, cluster, revisions: null, writeData);
 
     /// <summary>Saves a snapshot together with the keys of the v3 API, for which the backend is written anew.</summary>
@@ -252,21 +257,22 @@ public sealed class DataDirectory : IDisposable
     /// <param name="writeData">Writes the store's JSON.</param>
     /// <returns>The length in bytes of the file with the JSON.</returns>
     public long SaveSnapshot(
-        SnapshotMetadata metadata, BackendCluster cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
+        SnapshotMetadata metadata, BackendMembership cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
     {
         if (revisions is not null && KeepsV3Data)
         {
-            _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions); // First: no snapshot may be ahead of it.
-            RememberV3Data();
+            _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions); // Write this first: no snapshot may be ahead of the backend.
+            MarkIfHasV3Data();
         }
         else if (Dialect == Dialect.Etcd34)
         {
-            _backend.PrepareFor(metadata.Id.Index, cluster); // First: etcd 3.4 refuses a snapshot ahead of it.
+            // Write this first: etcd 3.4 rejects a snapshot that is ahead of the backend.
+            _backend.PrepareForSnapshot(metadata.Id.Index, cluster);
         }
 
         var bytes = SnapshotWriter.Write(_fileSystem, _layout.Snapshots, metadata, Dialect, writeData);
         _purger.KeepSnapshot(metadata.Id);
-        Log.SavedSnapshot(_logger, metadata.Id, bytes);
+        DiskLog.SavedSnapshot(_logger, metadata.Id, bytes);
         return bytes;
     }
 
@@ -274,10 +280,10 @@ public sealed class DataDirectory : IDisposable
     /// <param name="index">The index of the last entry that the data includes. It must be durably committed in the log.</param>
     /// <param name="cluster">The cluster at that index.</param>
     /// <param name="revisions">The buckets of the v3 API.</param>
-    public void SaveRevisions(ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
+    public void SaveV3Data(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
     {
         _backend.WriteCheckpoint(index, cluster, revisions);
-        RememberV3Data();
+        MarkIfHasV3Data();
     }
 
     /// <summary>The index of the last entry that the backend includes. Any thread.</summary>
@@ -292,13 +298,13 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Records that for later starts; durable on return.</summary>
     public void SetV3Peer(MemberId peer, bool keepsV3) => V3PeerMark(peer).Set(keepsV3);
 
-    /// <summary>On the log's thread, after a snapshot is saved: gives up the segments that it replaces.</summary>
+    /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Call it on the WAL's thread.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
-    /// <summary>On any thread: deletes the oldest snapshots and released segments beyond the numbers to keep.</summary>
+    /// <summary>Deletes the oldest snapshots and released segments beyond the retention limits. Thread-safe.</summary>
     public void Purge() => _purger.Run();
 
-    /// <summary>Makes everything durable, cuts off zeros behind the log's end and unlocks the directory.</summary>
+    /// <summary>Syncs everything, truncates the zeros after the end of the WAL, and unlocks the directory.</summary>
     public void CloseCleanly()
     {
         _purger.Stop();
@@ -315,65 +321,65 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Unlocks the directory and leaves the files as a crash would.</summary>
     public void Dispose()
     {
-        _purger.Stop(); // A snapshot may still be being saved by another thread, which purges afterwards.
+        _purger.Stop(); // Another thread may still be saving a snapshot, and would purge afterwards.
         _wal?.Dispose();
         _segments.Dispose();
         _directoryLock.Dispose();
     }
 
-    private DirectoryMark V3PeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-peer-{peer}");
+    private MarkerFile V3PeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-peer-{peer}");
 
     private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);
 
     private void Inspect()
     {
         _segments.OpenAll(_logger);
-        _segments.RemoveTemporaries(_logger); // After the locks: a running etcd has such files, too.
+        _segments.RemoveTemporaries(_logger); // Only after taking the locks: a running etcd has such files too.
         foreach (var name in _fileSystem.List(_layout.Snapshots))
         {
             if (name.StartsWith(SnapshotWriter.TemporaryPrefix, StringComparison.Ordinal))
             {
                 _fileSystem.DeleteFile(Path.Combine(_layout.Snapshots, name));
-                Log.RemovedTemporary(_logger, name);
+                DiskLog.RemovedTemporary(_logger, name);
             }
         }
 
         IsInitialized = _inspection.HasMember();
         if (!IsInitialized)
         {
-            _inspection.CheckLogIsNotElsewhere();
+            _inspection.CheckWalIsNotMissing();
         }
 
-        Dialect = IsInitialized ? _inspection.FindDialect() : _inspection.ChooseDialect();
+        Dialect = IsInitialized ? _inspection.DetectDialect() : _inspection.ChooseDialect();
         _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched();
         _inspection.CheckV3Keys(IsInitialized, _leavesV3DataUntouched, _logger);
     }
 
-    private void SettleDialect(bool isOf34)
+    private void FinalizeDialect(bool isEtcd34)
     {
-        _inspection.CheckChoice(_layout.Wal, isOf34);
-        if (isOf34)
+        _inspection.CheckRequestedDialect(_layout.Wal, isEtcd34);
+        if (isEtcd34)
         {
             Dialect = Dialect.Etcd34;
             if (!_backend.Exists)
             {
-                Log.LostBackend(_logger, _backend.FilePath);
+                DiskLog.LostBackend(_logger, _backend.FilePath);
             }
         }
         else if (_options.Dialect == Dialect.Etcd34)
         {
             Dialect = Dialect.Etcd34;
-            Log.ChangesDialect(_logger, _options.Path);
+            DiskLog.ChangesDialect(_logger, _options.Path);
         }
     }
 
     private void PrepareBackend(SnapshotFile? snapshot, WalContents contents)
     {
         var snapshotIndex = snapshot?.Metadata.Id.Index ?? 0;
-        _backend.Prepare();
+        _backend.EnsureConsistentIndex();
         if (_inspection.IsUnstartedRestore(snapshot, contents) && _backend.IsLaggingCopy())
         {
-            Log.RestoredFromLaggingBackend(_logger, _backend.FilePath);
+            DiskLog.RestoredFromLaggingBackend(_logger, _backend.FilePath);
         }
 
         CheckBackendIsNotAhead(snapshotIndex, lastIndex: snapshotIndex + (ulong)contents.Entries.Count);
@@ -390,11 +396,11 @@ public sealed class DataDirectory : IDisposable
 
         if (KeepsV3Data && _inspection.IsRestored)
         {
-            _backend.RenewCheckpoint(); // Once the log goes on, nothing else would tell whose keys they are.
+            _backend.RenewCheckpoint(); // Once the log has grown, nothing else would show that netcd wrote these keys.
         }
 
         _backend.RaiseConsistentIndex(snapshotIndex);
-        RememberV3Data();
+        MarkIfHasV3Data();
         if (KeepsV3Data)
         {
             _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
@@ -418,11 +424,11 @@ public sealed class DataDirectory : IDisposable
         _backend.Rewind(snapshotIndex);
     }
 
-    private void RememberV3Data()
+    private void MarkIfHasV3Data()
     {
         if (KeepsV3Data && !_hadV3Data.IsSet && _backend.HasV3Data())
         {
-            _hadV3Data.Set(holds: true);
+            _hadV3Data.Set(value: true);
         }
     }
 }

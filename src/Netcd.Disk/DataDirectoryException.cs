@@ -2,18 +2,19 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
 
-/// <summary>The data directory cannot be used as it is; one line for the operator.</summary>
+/// <summary>Thrown when the data directory is unusable. The message is one line for the operator.</summary>
 /// <param name="path">The directory or file.</param>
-/// <param name="problem">What is wrong with it, as the rest of a sentence that begins with the path.</param>
+/// <param name="problem">What is wrong, as the rest of a sentence that begins with the path.</param>
 /// <param name="advice">What to do, as a sentence.</param>
 public sealed class DataDirectoryException(string path, string problem, string advice)
     : IOException($"Data directory: {path} {problem}. {advice}")
 {
-    /// <summary>The system refused an operation in it.</summary>
-    /// <param name="failure">What the system said.</param>
-    /// <param name="flag">The flag that chose the place of the file.</param>
+    /// <summary>Wraps a failed operation on a file in the directory.</summary>
+    /// <param name="failure">The operating system's error.</param>
+    /// <param name="flag">The flag that determines the file's location.</param>
     internal DataDirectoryException(DiskFailedException failure, string flag)
-        : this(failure.File, $"cannot be used: {failure.Operation}{DiskFailedException.At(failure.Offset)} failed, {failure.Cause}", AdviceOn(failure.Error, flag))
+        : this(failure.File, $"cannot be used: {failure.Operation}{DiskFailedException.At(failure.Offset)} failed, {failure.Cause}",
+            AdviceOn(failure.Error, flag))
     {
     }
 

@@ -3,12 +3,12 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
 
-/// <summary>The directories inside a data directory: checks what is there and creates what is missing.</summary>
+/// <summary>The subdirectories of a data directory. Validates the existing ones and creates the missing ones.</summary>
 internal sealed class DirectoryLayout
 {
     private const string MemberName = "member";
     private const string ProxyName = "proxy";
-    private const string CertificatesName = "fixtures"; // Those that a member makes for itself (--auto-tls).
+    private const string CertificatesName = "fixtures"; // The certificates that a member generates for itself (--auto-tls).
     private const string WalName = "wal";
     private const string SnapshotName = "snap";
     private const string UnfinishedMemberName = "member.tmp";
@@ -33,7 +33,7 @@ internal sealed class DirectoryLayout
 
     public string Snapshots { get; }
 
-    /// <summary>The flag with which an operator chooses where <paramref name="path"/> is.</summary>
+    /// <summary>Returns the flag that determines the location of <paramref name="path"/>.</summary>
     public string FlagOf(string path) =>
         _options.WalPath is { } wal && (path == wal || path.StartsWith(wal.TrimEnd('/') + '/', StringComparison.Ordinal))
             ? _options.WalPathFlag
@@ -43,7 +43,7 @@ internal sealed class DirectoryLayout
     {
         RequireDirectory(_options.Path);
         _fileSystem.CreateDirectory(_options.Path);
-        MoveOldLayout(logger);
+        MigrateOldLayout(logger);
         CheckNames(logger);
         foreach (var directory in (string[])[Member, Wal, Snapshots])
         {
@@ -53,11 +53,11 @@ internal sealed class DirectoryLayout
 
         foreach (var directory in (string[])[_options.Path, Member, Wal, Snapshots])
         {
-            Probe(directory);
+            CheckWritable(directory);
         }
     }
 
-    /// <summary>Makes the directories' own names durable.</summary>
+    /// <summary>Makes the directory entries of the directories themselves durable.</summary>
     public void Sync()
     {
         _fileSystem.SyncDirectory(Member);
@@ -71,7 +71,7 @@ internal sealed class DirectoryLayout
         }
     }
 
-    /// <summary>The directory above may belong to another user, and be closed to netcd.</summary>
+    /// <summary>Syncs a parent directory, which may belong to another user and be inaccessible.</summary>
     private void SyncIfReadable(string directory)
     {
         try
@@ -101,10 +101,10 @@ internal sealed class DirectoryLayout
         }
     }
 
-    private void Probe(string directory)
+    private void CheckWritable(string directory)
     {
         var probe = Path.Combine(directory, ProbeName);
-        _fileSystem.Open(probe, FileUse.CreatePrivate).Dispose();
+        _fileSystem.Open(probe, FileOpenMode.CreatePrivate).Dispose();
         _fileSystem.DeleteFile(probe);
     }
 
@@ -123,20 +123,20 @@ internal sealed class DirectoryLayout
             throw new DataDirectoryException(_options.Path, "belongs to a proxy", "Choose another --data-dir for a member.");
         }
 
-        foreach (var name in names.Where(IsForeign))
+        foreach (var name in names.Where(IsUnknownName))
         {
-            Log.UnknownName(logger, name, _options.Path);
+            DiskLog.UnknownName(logger, name, _options.Path);
         }
     }
 
-    /// <summary>Whether a name is neither ours nor one that a file system or an administrator's tool leaves behind.</summary>
-    private bool IsForeign(string name) =>
+    /// <summary>Returns whether a name belongs neither to netcd nor to the file system or an administrator's tool.</summary>
+    private bool IsUnknownName(string name) =>
         name is not (MemberName or CertificatesName or LostAndFoundName) && !name.StartsWith('.')
-        && !name.Contains(ClosedDirectory.AsideMark, StringComparison.Ordinal)
+        && !name.Contains(OfflineDataDirectory.MovedAsideInfix, StringComparison.Ordinal)
         && !$"{_options.WalPath}/".StartsWith($"{Path.Combine(_options.Path, name)}/", StringComparison.Ordinal);
 
-    /// <summary>Moves <c>wal</c> and <c>snap</c> of etcd 2.0 below <c>member</c>; goes on where a crash stopped it.</summary>
-    private void MoveOldLayout(ILogger logger)
+    /// <summary>Moves etcd 2.0's <c>wal</c> and <c>snap</c> under <c>member</c>. Resumes after a crash.</summary>
+    private void MigrateOldLayout(ILogger logger)
     {
         var unfinished = Path.Combine(_options.Path, UnfinishedMemberName);
         var oldWal = Path.Combine(_options.Path, WalName);
@@ -161,6 +161,6 @@ internal sealed class DirectoryLayout
         _fileSystem.SyncDirectory(unfinished);
         _fileSystem.Rename(unfinished, Member);
         _fileSystem.SyncDirectory(_options.Path);
-        Log.MovedOldLayout(logger, _options.Path);
+        DiskLog.MovedOldLayout(logger, _options.Path);
     }
 }

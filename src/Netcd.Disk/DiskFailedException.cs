@@ -2,12 +2,12 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk;
 
-/// <summary>The operating system refused or failed an operation on a file; what is on disk is no longer known.</summary>
+/// <summary>Thrown when the operating system fails a file operation. The state on disk is then unknown.</summary>
 /// <param name="file">The file or directory.</param>
-/// <param name="operation">What was tried, as a verb: "write", "sync", ...</param>
-/// <param name="offset">Where in the file, in bytes; null if it was not at a certain place.</param>
+/// <param name="operation">The operation, as a verb: "write", "sync", ...</param>
+/// <param name="offset">The byte offset in the file; null if not applicable.</param>
 /// <param name="error">The kind of failure.</param>
-/// <param name="cause">The system's own text.</param>
+/// <param name="cause">The operating system's message.</param>
 public sealed class DiskFailedException(string file, string operation, long? offset, DiskError error, string cause)
     : IOException($"Cannot {operation} {file}{At(offset)}: {cause}.{Advice(error)}")
 {
@@ -15,7 +15,7 @@ public sealed class DiskFailedException(string file, string operation, long? off
 
     public string Operation { get; } = operation;
 
-    /// <summary>Where in the file, in bytes; null if it was not at a certain place.</summary>
+    /// <summary>The byte offset in the file; null if not applicable.</summary>
     public long? Offset { get; } = offset;
 
     public DiskError Error { get; } = error;
@@ -23,12 +23,12 @@ public sealed class DiskFailedException(string file, string operation, long? off
     public string Cause { get; } = cause;
 
     /// <summary>
-    /// Whether the disk was only full, so that the same can be tried again once there is space. Never after a failed sync or
-    /// cut: whatever the reason, nobody knows then what the disk holds.
+    /// Whether the disk was merely full, so that the operation can be retried once there is space. Never true for a failed sync or
+    /// truncation, after which the content of the disk is unknown.
     /// </summary>
-    public bool IsPassing => Error == DiskError.Full && Operation is not ("sync" or "resize");
+    public bool IsRetryable => Error == DiskError.Full && Operation is not ("sync" or "resize");
 
-    /// <summary>The place as it stands in messages, empty without one.</summary>
+    /// <summary>Formats an offset for messages; empty if there is none.</summary>
     internal static string At(long? offset) => offset is null ? "" : $" at byte {offset}";
 
     private static string Advice(DiskError error) => error switch

@@ -7,8 +7,7 @@ using Netcd.Raft.Log;
 namespace Netcd.Disk;
 
 /// <summary>
-/// Deletes the oldest snapshots, segments and copies of torn segments beyond the numbers to keep, as far as nobody uses
-/// them.
+/// Deletes the oldest snapshots, WAL segments and copies of torn segments beyond the retention limits, unless they are in use.
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, DataDirectoryOptions options, ILogger logger)
@@ -19,7 +18,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     private string _keptSnapshot = "";
     private bool _isStopped;
 
-    /// <summary>Never deletes the file with which the member would start now.</summary>
+    /// <summary>Protects the snapshot from which the member would restart now.</summary>
     public void KeepSnapshot(EntryId id)
     {
         lock (_gate)
@@ -45,8 +44,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     }
 
     /// <summary>
-    /// Deletes nothing from here on, to be called before the segments are unlocked: that one is locked is all that
-    /// tells the purger that it is still needed.
+    /// Stops purging. Call it before the segments are unlocked: a lock is the purger's only sign that a segment is still needed.
     /// </summary>
     public void Stop()
     {
@@ -56,7 +54,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         }
     }
 
-    private void Purge(string directory, int max, Func<string, bool> isCounted)
+    private void Purge(string directory, int max, Func<string, bool> matches)
     {
         if (max == 0)
         {
@@ -66,17 +64,17 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         var current = directory;
         try
         {
-            var names = fileSystem.List(directory).Where(isCounted).ToList();
+            var names = fileSystem.List(directory).Where(matches).ToList();
             foreach (var name in names.Take(Math.Max(0, names.Count - max)))
             {
                 current = Path.Combine(directory, name);
                 using var retired = fileSystem.Retire(current);
                 if (name == _keptSnapshot || !TryDelete(current))
                 {
-                    return; // What is newer is in use as well.
+                    return; // The newer files are in use as well.
                 }
 
-                Log.Purged(logger, current);
+                DiskLog.Purged(logger, current);
                 if (retired is not null)
                 {
                     fileSystem.SyncDirectory(directory);
@@ -86,7 +84,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
         }
         catch (DiskFailedException failure)
         {
-            Log.PurgeFailed(logger, current, failure.Message);
+            DiskLog.PurgeFailed(logger, current, failure.Message);
         }
     }
 
@@ -94,7 +92,7 @@ internal sealed class Purger(IFileSystem fileSystem, DirectoryLayout layout, Dat
     {
         try
         {
-            using var file = fileSystem.Open(path, FileUse.Edit);
+            using var file = fileSystem.Open(path, FileOpenMode.Edit);
             if (!file.TryLock())
             {
                 return false;

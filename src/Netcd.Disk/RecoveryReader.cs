@@ -6,13 +6,13 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk;
 
-/// <summary>Chooses the snapshot to start with and reads the log after it.</summary>
+/// <summary>Selects the snapshot to start from, and reads the log after it.</summary>
 internal sealed class RecoveryReader(
-    IFileSystem fileSystem, string snapshots, IReadOnlyList<HeldSegment> segments, ILogger logger)
+    IFileSystem fileSystem, string snapshots, IReadOnlyList<LockedSegment> segments, ILogger logger)
 {
     private const string BrokenSuffix = ".broken";
 
-    /// <summary>Whether damaged snapshots get another name, so that the next start passes over them.</summary>
+    /// <summary>Whether corrupt snapshots are renamed, so that the next start skips them.</summary>
     public bool RenamesBroken { get; init; } = true;
 
     public (SnapshotFile? Snapshot, WalContents Contents) Read()
@@ -22,14 +22,14 @@ internal sealed class RecoveryReader(
             if (SnapshotName.Parse(name) is not null && OpenSnapshot(name) is { } snapshot &&
                 TryStartFrom(snapshot) is { } contents)
             {
-                return (snapshot, Checked(contents, snapshot.Metadata.Id.Index));
+                return (snapshot, CheckCommitIndex(contents, snapshot.Metadata.Id.Index));
             }
         }
 
-        return (null, Checked(new WalReader(segments, EntryId.Zero).Read(), snapshotIndex: 0));
+        return (null, CheckCommitIndex(new WalReader(segments, EntryId.Zero).Read(), snapshotIndex: 0));
     }
 
-    /// <summary>Null, and renamed, if the file is damaged.</summary>
+    /// <summary>Opens a snapshot. If it is corrupt, returns null and renames it, unless renaming is disabled.</summary>
     private SnapshotFile? OpenSnapshot(string name)
     {
         var path = Path.Combine(snapshots, name);
@@ -45,32 +45,34 @@ internal sealed class RecoveryReader(
         {
             fileSystem.Rename(path, path + BrokenSuffix);
             fileSystem.SyncDirectory(snapshots);
-            Log.BrokenSnapshot(logger, path, $"byte {corrupt.Offset}: {corrupt.Problem}", path + BrokenSuffix);
+            DiskLog.BrokenSnapshot(logger, path, $"byte {corrupt.Offset}: {corrupt.Problem}", path + BrokenSuffix);
             return null;
         }
     }
 
-    /// <summary>Null if the log does not know the snapshot: a crash can leave a file that never came into use.</summary>
+    /// <summary>
+    /// Reads the log after a snapshot. Returns null if the log does not confirm it: a crash can leave a file that was never installed.
+    /// </summary>
     private WalContents? TryStartFrom(SnapshotFile snapshot)
     {
         var id = snapshot.Metadata.Id;
         var contents = new WalReader(segments, id).Read();
         if (!contents.HasMarker)
         {
-            Log.IgnoredSnapshot(logger, snapshot.Path, $"the log has no marker of {id}");
+            DiskLog.IgnoredSnapshot(logger, snapshot.Path, $"the log has no marker of {id}");
             return null;
         }
 
         if (contents.State.Commit < id.Index)
         {
-            Log.IgnoredSnapshot(logger, snapshot.Path, $"the log is committed up to index {contents.State.Commit} only");
+            DiskLog.IgnoredSnapshot(logger, snapshot.Path, $"the log is committed up to index {contents.State.Commit} only");
             return null;
         }
 
         return contents;
     }
 
-    private WalContents Checked(WalContents contents, ulong snapshotIndex)
+    private WalContents CheckCommitIndex(WalContents contents, ulong snapshotIndex)
     {
         var last = snapshotIndex + (ulong)contents.Entries.Count;
         return contents.State.Commit <= last

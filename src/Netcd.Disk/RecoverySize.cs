@@ -35,7 +35,7 @@ public static class RecoverySize
                 return 0;
             }
 
-            using var file = fileSystem.Open(path, FileUse.Observe);
+            using var file = fileSystem.Open(path, FileOpenMode.Observe);
             return file.Length;
         }
     }

@@ -1,8 +1,8 @@
 namespace Netcd.Disk;
 
-/// <summary>A snapshot file is damaged.</summary>
+/// <summary>Thrown when a snapshot file is corrupt.</summary>
 /// <param name="file">The snapshot file.</param>
-/// <param name="offset">Where in it the damage was noticed, in bytes.</param>
+/// <param name="offset">The byte offset at which the corruption was detected.</param>
 /// <param name="problem">What was expected and what was found.</param>
 public sealed class SnapshotCorruptException(string file, long offset, string problem)
     : IOException($"Snapshot {file} is damaged at byte {offset}: {problem}.")

@@ -7,11 +7,11 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk;
 
-/// <summary>The write-ahead log: what a member has promised, durable before anybody hears of it.</summary>
+/// <summary>The write-ahead log. Makes a member's entries and hard state durable before any peer or client is told of them.</summary>
 /// <remarks>
-/// One thread only. After a failed write or sync nobody knows what the disk holds, so every later call throws the same
-/// <see cref="DiskFailedException"/>. A full disk found while writing is the exception
-/// (<see cref="DiskFailedException.IsPassing"/>): the log is as it was before the call, which may be repeated.
+/// Single-threaded. After a failed write or fsync, the content of the disk is unknown, so every later call throws the same
+/// <see cref="DiskFailedException"/>. The exception is a write to a full disk (<see cref="DiskFailedException.IsRetryable"/>): it leaves
+/// the log unchanged, and the call may be retried.
 /// </remarks>
 public sealed class Wal : IDisposable
 {
@@ -27,14 +27,14 @@ public sealed class Wal : IDisposable
 
     private IFile _tail;
     private long _offset;
-    private long _readyEnd;
+    private long _preallocatedEnd;
     private long _cutOffset;
     private uint _crc;
     private HardState _state;
     private ulong _lastIndex;
     private DiskFailedException? _failure;
 
-    /// <summary>Continues a log at the end that was read.</summary>
+    /// <summary>Opens a WAL for appending at the end that recovery found.</summary>
     internal Wal(SegmentSet segments, Dialect dialect, DataDirectoryOptions options, WalContents contents, ILogger logger)
     {
         Invariant.Holds(contents.Metadata is not null);
@@ -45,19 +45,19 @@ public sealed class Wal : IDisposable
         _zeroFillBytes = dialect == Dialect.Etcd34 ? options.ZeroFillBytes : 0;
         _tail = segments.Newest.File;
         _offset = contents.TailOffset;
-        _readyEnd = _tail.Length;
+        _preallocatedEnd = _tail.Length;
         _cutOffset = options.SegmentBytes;
         _crc = contents.TailCrc;
         _state = contents.State;
         _lastIndex = contents.LastIndex;
     }
 
-    /// <summary>Appends and returns when it is durable.</summary>
-    /// <param name="state">The hard state after it; written if it is not empty and differs from the last one.</param>
-    /// <param name="entries">In order; may replace the end of the log, never leave a gap.</param>
+    /// <summary>Appends entries and the hard state, and returns once they are durable.</summary>
+    /// <param name="state">The hard state after the entries. Written if it is not empty and has changed.</param>
+    /// <param name="entries">Consecutive entries. They may overwrite the end of the log, but must not leave a gap.</param>
     /// <remarks>
-    /// A state that moves only the commit index is written but not synced: a crash may lose it, and the next leader
-    /// finds it again (Raft §5.3).
+    /// A state that only advances the commit index is written but not synced. A crash may lose it, and the next leader restores it
+    /// (Raft §5.3).
     /// </remarks>
     public void Save(HardState state, IReadOnlyList<Entry> entries)
     {
@@ -70,10 +70,10 @@ public sealed class Wal : IDisposable
 
         var start = Stopwatch.GetTimestamp();
         CutIfFull();
-        _records.Begin(_crc);
+        _records.Reset(_crc);
         for (var i = 0; i < entries.Count; i++)
         {
-            // What could not be read again must not be written.
+            // Never write what recovery would reject.
             Invariant.Holds(i == 0 ? entries[i].Index <= _lastIndex + 1 : entries[i].Index == entries[i - 1].Index + 1);
             Invariant.Holds(entries[i].Type == EntryType.Normal || !entries[i].Data.IsEmpty);
             _records.AddEntry(entries[i]);
@@ -96,7 +96,7 @@ public sealed class Wal : IDisposable
         _lastIndex = entries.Count == 0 ? _lastIndex : entries[^1].Index;
     }
 
-    /// <summary>Appends a state and returns when it is durable, even if only its commit index is new.</summary>
+    /// <summary>Appends a state and syncs it, even if only its commit index has changed.</summary>
     internal void SaveSynced(HardState state)
     {
         Save(state, []);
@@ -106,21 +106,21 @@ public sealed class Wal : IDisposable
     /// <summary>Makes the last saved commit index durable.</summary>
     public void SyncCommitIndex() => SaveSynced(_state);
 
-    /// <summary>Marks that the log up to here is, or is about to be, in a snapshot.</summary>
-    /// <param name="id">The place.</param>
+    /// <summary>Durably records that the log up to an entry is, or is about to be, covered by a snapshot.</summary>
+    /// <param name="id">The term and index of the snapshot.</param>
     /// <param name="isApplied">
-    /// Whether the entry of this log was applied there. A snapshot that was received may stand for another entry than
-    /// the one at its index, so nothing may be said of what is committed before its file is there.
+    /// Whether this log's entry at that index was applied. A received snapshot may cover a different entry at that index, so the commit
+    /// index must not advance before its file exists.
     /// </param>
     internal void MarkSnapshot(EntryId id, bool isApplied)
     {
         ThrowIfFailed();
         CutIfFull();
-        _records.Begin(_crc);
+        _records.Reset(_crc);
         var state = _state;
         if (isApplied && id.Index <= _lastIndex && id.Index > state.Commit)
         {
-            // etcd 3.4 uses a snapshot only below a commit index that the log knows; what is applied is committed.
+            // etcd 3.4 uses a snapshot only if the WAL's commit index has reached it. An applied entry is committed.
             state = state with { Commit = id.Index };
             _records.AddState(state);
         }
@@ -132,18 +132,18 @@ public sealed class Wal : IDisposable
         _lastIndex = Math.Max(_lastIndex, id.Index);
     }
 
-    /// <summary>Cuts off the zeros behind the end and makes everything durable.</summary>
+    /// <summary>Truncates the preallocated zeros and syncs the file.</summary>
     internal void CloseCleanly()
     {
         if (_failure is null)
         {
-            EndTail();
+            TruncateAndSyncTail();
         }
 
         Dispose();
     }
 
-    /// <summary>Gives up the files and their locks as a crash would.</summary>
+    /// <summary>Closes and unlocks the files without syncing, as a crash would.</summary>
     public void Dispose()
     {
         _failure ??= new DiskFailedException(_tail.Path, "write", offset: null, DiskError.Other, "the log was closed");
@@ -178,31 +178,31 @@ public sealed class Wal : IDisposable
         }
         catch (DiskFailedException failure)
         {
-            Undo(failure);
+            RollBack(failure);
             throw;
         }
 
         _offset += bytes;
-        _readyEnd = Math.Max(_readyEnd, _offset + zeros);
+        _preallocatedEnd = Math.Max(_preallocatedEnd, _offset + zeros);
         _crc = _records.Crc;
     }
 
-    /// <summary>How many zeros to write along: none while the end is within those that are there.</summary>
+    /// <summary>Returns how many zeros to preallocate with a write: none while it ends within the preallocated space.</summary>
     /// <remarks>
-    /// A sync of a file that neither grows nor gets blocks costs a third less, and one write in hundreds pays for it.
+    /// An fsync costs a third less if the file neither grows nor allocates blocks. Only one write in hundreds pays for the zeros.
     /// </remarks>
     private int ZerosAfter(long end)
     {
         const int PageBytes = 4096;
-        return _zeroFillBytes == 0 || end <= _readyEnd
+        return _zeroFillBytes == 0 || end <= _preallocatedEnd
             ? 0
             : (int)(((end + _zeroFillBytes) / PageBytes * PageBytes) - end);
     }
 
-    /// <summary>After a write on a full disk: removes what it left, so that the log may go on.</summary>
-    private void Undo(DiskFailedException failure)
+    /// <summary>Handles a failed write. If the disk was full, truncates the partial write so that the WAL stays usable.</summary>
+    private void RollBack(DiskFailedException failure)
     {
-        if (!failure.IsPassing)
+        if (!failure.IsRetryable)
         {
             _failure = failure;
             return;
@@ -211,7 +211,7 @@ public sealed class Wal : IDisposable
         try
         {
             _tail.SetLength(_offset);
-            _readyEnd = _offset;
+            _preallocatedEnd = _offset;
         }
         catch (DiskFailedException second)
         {
@@ -222,13 +222,13 @@ public sealed class Wal : IDisposable
     private void Sync()
     {
         var start = Stopwatch.GetTimestamp();
-        Try(_tail.Sync);
+        RunOrFail(_tail.Sync);
         var elapsed = Stopwatch.GetElapsedTime(start);
         _options.LogSynced?.Invoke(elapsed);
         var elapsedMs = (long)elapsed.TotalMilliseconds;
         if (elapsedMs > SlowSyncLimitMs)
         {
-            Log.SlowSync(_logger, _tail.Path, elapsedMs, SlowSyncLimitMs);
+            DiskLog.SlowSync(_logger, _tail.Path, elapsedMs, SlowSyncLimitMs);
         }
     }
 
@@ -239,8 +239,8 @@ public sealed class Wal : IDisposable
             return;
         }
 
-        EndTail(); // First, or a crash could keep the new segment's chain and lose the end of this one.
-        _records.Begin(_crc);
+        TruncateAndSyncTail(); // Do this first, or a crash could keep the new segment and lose the end of this one, breaking the CRC chain.
+        _records.Reset(_crc);
         _records.AddCrc();
         _records.AddMetadata(_metadata);
         if (!_state.IsEmpty)
@@ -254,7 +254,7 @@ public sealed class Wal : IDisposable
         }
         catch (DiskFailedException failure) when (!_segments.IsUncertain)
         {
-            Log.SegmentNotBegun(_logger, failure.Message);
+            DiskLog.SegmentNotBegun(_logger, failure.Message);
             _cutOffset = _offset + RetryCutAfterBytes;
             return;
         }
@@ -266,15 +266,15 @@ public sealed class Wal : IDisposable
 
         _tail = _segments.Newest.File;
         _offset = _records.Frames.Length;
-        _readyEnd = _offset;
+        _preallocatedEnd = _offset;
         _cutOffset = _options.SegmentBytes;
         _crc = _records.Crc;
-        Log.BeganSegment(_logger, _tail.Path);
+        DiskLog.BeganSegment(_logger, _tail.Path);
     }
 
-    private void EndTail()
+    private void TruncateAndSyncTail()
     {
-        Try(() =>
+        RunOrFail(() =>
         {
             if (_tail.Length > _offset)
             {
@@ -283,10 +283,10 @@ public sealed class Wal : IDisposable
 
             _tail.Sync();
         });
-        _readyEnd = _offset;
+        _preallocatedEnd = _offset;
     }
 
-    private void Try(Action action)
+    private void RunOrFail(Action action)
     {
         try
         {

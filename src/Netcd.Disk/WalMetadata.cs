@@ -2,5 +2,5 @@ using Netcd.Raft;
 
 namespace Netcd.Disk;
 
-/// <summary>The member and the cluster of a log: the record at the head of every segment.</summary>
+/// <summary>The member and cluster IDs of a WAL, recorded at the start of every segment.</summary>
 public sealed record WalMetadata(MemberId Member, ClusterId Cluster);

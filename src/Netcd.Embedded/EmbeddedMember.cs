@@ -9,11 +9,11 @@ using Netcd.Server.Startup;
 
 namespace Netcd.Embedded;
 
-/// <summary>A member of a cluster that runs in this process, with ports of its own. Thread-safe.</summary>
-/// <remarks>It needs no other program, takes no signals and never ends the process. A process can hold several.</remarks>
+/// <summary>A cluster member that runs in this process and listens on its own ports. Thread-safe.</summary>
+/// <remarks>It needs no other program, handles no signals and never exits the process. A process can host several members.</remarks>
 public sealed class EmbeddedMember : IAsyncDisposable
 {
-    private static readonly TimeSpan HealthTimeMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(1);
 
     private readonly MemberHost _host;
     private readonly ListenPorts _ports;
@@ -28,57 +28,57 @@ public sealed class EmbeddedMember : IAsyncDisposable
     {
         (_host, _ports, _meters, Endpoints) = (host, ports, meters, endpoints);
 
-        // On the pool: a caller that blocks while it waits would block these tasks, too, if they went on in its context.
+        // Run these on the thread pool. In the caller's synchronization context, a caller that blocks on them would deadlock.
         _stopped = new Lazy<Task>(() => Task.Run(StopOnceAsync));
         _disposed = new Lazy<Task>(() => Task.Run(DisposeOnceAsync));
         var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
         _serving = ServeAsync(new PortServer(ports, PortLimits.Default, refusals, loggers));
     }
 
-    /// <summary>Its ID in the cluster, as hexadecimal digits.</summary>
+    /// <summary>The member ID in hexadecimal.</summary>
     public string Id => _host.Member.Id.ToString();
 
-    /// <summary>Where clients in this process reach it.</summary>
+    /// <summary>The URLs at which clients in this process can reach the member.</summary>
     public IReadOnlyList<Uri> Endpoints { get; }
 
     /// <summary>
-    /// Ends when clients are served and the cluster knows this member, which takes a majority of the members. Faulted if the
-    /// member ends before. Clients need not wait for it: their requests do.
+    /// Completes when the member serves clients and has published itself to the cluster, which requires a quorum. Faults if the member
+    /// stops before that. Clients need not await it, because their requests wait.
     /// </summary>
     public Task Ready => _ready.Task;
 
     /// <summary>
-    /// Ends when the member has ended: it was stopped, or removed from the cluster. Faulted if it had to, because its disk
-    /// failed, for example.
+    /// Completes when the member has stopped or was removed from the cluster. Faults if it stopped because of an error, such as a disk
+    /// failure.
     /// </summary>
     public Task Completion => _host.Member.Completion;
 
-    /// <summary>Whether it leads the cluster, as far as it knows.</summary>
+    /// <summary>Whether this member believes that it is the leader.</summary>
     public bool IsLeader => _host.Member.Progress.Leader == _host.Member.Id;
 
-    /// <summary>Starts a member. When the task ends it takes part in its cluster; see <see cref="Ready"/>.</summary>
-    /// <param name="options">How it runs.</param>
-    /// <param name="loggers">Where it logs to; null for nowhere.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
-    /// <exception cref="ArgumentException">The options do not fit together; the message has all that is wrong.</exception>
-    /// <exception cref="IOException">A port or the data directory cannot be used; the message says which and why.</exception>
-    /// <exception cref="InvalidOperationException">The options do not fit the data directory or the running cluster.</exception>
+    /// <summary>Starts a member. When the task completes, the member takes part in its cluster; see <see cref="Ready"/>.</summary>
+    /// <param name="options">The member's configuration.</param>
+    /// <param name="loggers">The logger factory; null to disable logging.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all problems.</exception>
+    /// <exception cref="IOException">A port or the data directory is unusable. The message says which and why.</exception>
+    /// <exception cref="InvalidOperationException">The options do not match the data directory or the running cluster.</exception>
     public static Task<EmbeddedMember> StartAsync(
         EmbeddedMemberOptions options, ILoggerFactory? loggers = null, CancellationToken cancellationToken = default) =>
         Task.Run(
             () => StartAsync(options, new HostDependencies(), loggers ?? NullLoggerFactory.Instance, cancellationToken), cancellationToken);
 
-    /// <summary>Whether the cluster has a leader, and this member takes writes and gets work done.</summary>
-    /// <param name="cancellationToken">Ends the question, which takes a second at most.</param>
+    /// <summary>Returns whether the cluster has a leader, and this member accepts writes and makes progress.</summary>
+    /// <param name="cancellationToken">Cancels the check, which takes at most a second.</param>
     public Task<bool> IsHealthyAsync(CancellationToken cancellationToken = default) =>
-        _host.Member.IsHealthyAsync(HealthTimeMax, cancellationToken);
+        _host.Member.IsHealthyAsync(HealthTimeout, cancellationToken);
 
     /// <summary>
-    /// Stops it: clients are served no more, what was written is on disk, and a leader hands over to another member first.
+    /// Stops the member gracefully: stops serving clients, transfers leadership if it is the leader, and flushes its writes to disk.
     /// </summary>
     public Task StopAsync() => _stopped.Value;
 
-    /// <summary>Stops it, if that was not done, and frees everything.</summary>
+    /// <summary>Stops the member if it is still running, and releases all resources.</summary>
     public ValueTask DisposeAsync() => new(_disposed.Value);
 
     internal static async Task<EmbeddedMember> StartAsync(
@@ -118,7 +118,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
     {
         try
         {
-            ports.Open(kind, UrlList.Read(urls).Select(UrlList.ToHostUrl), option, tls);
+            ports.Open(kind, UrlList.Parse(urls).Select(UrlList.ToHostUrl), option, tls);
         }
         catch (ListenException failure)
         {

@@ -25,17 +25,17 @@ internal static class HostOptionsMapping
 
     private static MemberOptions ToMemberOptions(EmbeddedMemberOptions options)
     {
-        var cluster = UrlList.ReadCluster(options.InitialCluster);
-        var listenPeerUrls = UrlList.Read(options.ListenPeerUrls);
+        var cluster = UrlList.ParseCluster(options.InitialCluster);
+        var listenPeerUrls = UrlList.Parse(options.ListenPeerUrls);
         return new MemberOptions
         {
             Name = options.Name,
             DataDirectory = options.DataDirectory,
             AdvertiseClientUrls =
-                [.. UrlList.Read(options.AdvertiseClientUrls.Length > 0 ? options.AdvertiseClientUrls : options.ListenClientUrls)],
+                [.. UrlList.Parse(options.AdvertiseClientUrls.Length > 0 ? options.AdvertiseClientUrls : options.ListenClientUrls)],
             InitialCluster = cluster.Count > 0
-                ? [.. cluster.Select(member => new FoundingMember(member.Key, [.. member.Order(StringComparer.Ordinal)]))]
-                : [new FoundingMember(options.Name, [.. listenPeerUrls])],
+                ? [.. cluster.Select(member => new InitialMember(member.Key, [.. member.Order(StringComparer.Ordinal)]))]
+                : [new InitialMember(options.Name, [.. listenPeerUrls])],
             InitialClusterToken = options.InitialClusterToken,
             ListenPeerUrls = [.. listenPeerUrls],
             JoinsExisting = options.JoinsExisting,

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Configuration;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Reads JSON into settings, as the source for files of JSON does.</summary>
+/// <summary>Flattens JSON into configuration settings, as the JSON file provider does.</summary>
 internal static class JsonSettings
 {
     private static readonly JsonDocumentOptions Options = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
-    /// <exception cref="JsonException">The text is not JSON.</exception>
+    /// <exception cref="JsonException">The text is not valid JSON.</exception>
     public static Dictionary<string, string?> Read(string path, string json)
     {
         using var document = JsonDocument.Parse(json, Options);
@@ -51,6 +51,8 @@ internal static class JsonSettings
         }
     }
 
-    /// <summary>The watched key itself has no name: what is in it stands at the top.</summary>
+    /// <summary>
+    /// Joins a configuration path and a name. The watched key itself has an empty path, so its content is at the top level.
+    /// </summary>
     private static string Join(string path, string name) => path.Length == 0 ? name : ConfigurationPath.Combine(path, name);
 }

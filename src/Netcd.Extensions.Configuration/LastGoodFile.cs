@@ -2,13 +2,13 @@ using System.Text.Json;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Keeps the last content of a directory in a file: one JSON object with keys and values. For one caller at a time.</summary>
+/// <summary>Caches the last known content of a directory in a file, as one JSON object of keys and values. Not thread-safe.</summary>
 internal sealed class LastGoodFile(string path, Action<Exception> report)
 {
-    /// <summary>What the file has; null if that is not known.</summary>
+    /// <summary>The content of the file; null if it is unknown.</summary>
     private IReadOnlyDictionary<string, string>? _content;
 
-    /// <summary>Null if there is none, or none that can be read.</summary>
+    /// <summary>Reads the file. Returns null if it is missing or unreadable.</summary>
     public IReadOnlyDictionary<string, string>? Read()
     {
         try
@@ -20,17 +20,20 @@ internal sealed class LastGoodFile(string path, Action<Exception> report)
             }
 
             using var json = JsonDocument.Parse(File.ReadAllBytes(path));
-            _content = json.RootElement.EnumerateObject().ToDictionary(key => key.Name, key => key.Value.GetString() ?? "", StringComparer.Ordinal);
+            _content = json.RootElement.EnumerateObject().ToDictionary(
+                key => key.Name, key => key.Value.GetString() ?? "", StringComparer.Ordinal);
             return _content;
         }
-        catch (Exception failure) when (IsOfTheFile(failure))
+        catch (Exception failure) when (IsFileError(failure))
         {
             report(new IOException($"{path} cannot be used: {failure.Message}", failure));
             return null;
         }
     }
 
-    /// <summary>Replaces the file if it has other values: as a whole, so that a crash leaves the old one or the new one.</summary>
+    /// <summary>
+    /// Replaces the file if the values have changed. The replacement is atomic, so a crash leaves either the old or the new file.
+    /// </summary>
     public void Write(IReadOnlyDictionary<string, string> values)
     {
         if (_content?.Count == values.Count && values.All(value => _content.TryGetValue(value.Key, out var old) && old == value.Value))
@@ -40,15 +43,15 @@ internal sealed class LastGoodFile(string path, Action<Exception> report)
 
         try
         {
-            var next = $"{path}.next";
-            File.Delete(next);
+            var temporary = $"{path}.next";
+            File.Delete(temporary);
             var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
             if (!OperatingSystem.IsWindows())
             {
-                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // There may be secrets among the settings.
+                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // The settings may contain secrets.
             }
 
-            using (var file = new FileStream(next, options))
+            using (var file = new FileStream(temporary, options))
             using (var json = new Utf8JsonWriter(file))
             {
                 json.WriteStartObject();
@@ -62,15 +65,16 @@ internal sealed class LastGoodFile(string path, Action<Exception> report)
                 file.Flush(flushToDisk: true);
             }
 
-            File.Move(next, path, overwrite: true);
+            File.Move(temporary, path, overwrite: true);
             _content = values;
         }
-        catch (Exception failure) when (IsOfTheFile(failure))
+        catch (Exception failure) when (IsFileError(failure))
         {
-            report(new IOException($"{path} cannot be written, so a start without a cluster would have older settings, or none: {failure.Message}", failure));
+            report(new IOException(
+                $"{path} cannot be written, so a start without a cluster would have older settings, or none: {failure.Message}", failure));
         }
     }
 
-    private static bool IsOfTheFile(Exception failure) =>
+    private static bool IsFileError(Exception failure) =>
         failure is IOException or UnauthorizedAccessException or ArgumentException or JsonException or InvalidOperationException;
 }

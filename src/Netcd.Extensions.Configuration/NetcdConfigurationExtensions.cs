@@ -2,19 +2,23 @@ using Microsoft.Extensions.Configuration;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Adds the keys of a cluster to a configuration.</summary>
+/// <summary>Extension methods that add a cluster's keys as a configuration source.</summary>
 public static class NetcdConfigurationExtensions
 {
-    /// <summary>Adds all keys below a directory, of the cluster that has a member on this machine.</summary>
-    /// <param name="builder">What they are added to.</param>
-    /// <param name="directory">Such as <c>/app/</c>: the key <c>/app/Mail/From</c> then is the setting <c>Mail:From</c>.</param>
+    /// <summary>Adds all keys below a directory, read from the member on this machine.</summary>
+    /// <param name="builder">The configuration builder.</param>
+    /// <param name="directory">
+    /// The directory, such as <c>/app/</c>. The key <c>/app/Mail/From</c> then maps to the setting <c>Mail:From</c>.
+    /// </param>
     public static IConfigurationBuilder AddNetcd(this IConfigurationBuilder builder, string directory) =>
         builder.AddNetcd(directory, static _ => { });
 
     /// <summary>Adds all keys below a directory.</summary>
-    /// <param name="builder">What they are added to.</param>
-    /// <param name="directory">Such as <c>/app/</c>: the key <c>/app/Mail/From</c> then is the setting <c>Mail:From</c>.</param>
-    /// <param name="configure">Says where the cluster is, and more.</param>
+    /// <param name="builder">The configuration builder.</param>
+    /// <param name="directory">
+    /// The directory, such as <c>/app/</c>. The key <c>/app/Mail/From</c> then maps to the setting <c>Mail:From</c>.
+    /// </param>
+    /// <param name="configure">Sets the cluster's endpoints and other options.</param>
     public static IConfigurationBuilder AddNetcd(
         this IConfigurationBuilder builder, string directory, Action<NetcdConfigurationOptions> configure)
     {

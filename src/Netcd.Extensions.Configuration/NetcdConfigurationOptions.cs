@@ -2,36 +2,36 @@ using Netcd.Client;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Where settings come from, and what happens if they do not.</summary>
+/// <summary>Options for loading configuration from a cluster and for handling failures.</summary>
 public sealed class NetcdConfigurationOptions
 {
-    /// <summary>How the cluster is reached. Default: a member on this machine.</summary>
+    /// <summary>The client's connection options. Default: a member on this machine.</summary>
     public NetcdClientOptions Client { get; set; } = new();
 
     /// <summary>
-    /// Whether the program starts without these settings if there is nothing to read: no member answers, the cluster refuses, or
-    /// there are no such keys. Default true. False makes that an error at the start; later failures never are one.
+    /// Whether the application may start without these settings when no member responds, the cluster rejects the request, or the keys
+    /// do not exist. Default true. If false, startup fails in these cases. Failures after startup never throw.
     /// </summary>
     public bool Optional { get; set; } = true;
 
-    /// <summary>Whether changes of keys become changes of settings while the program runs. Default true.</summary>
+    /// <summary>Whether to reload the settings when keys change. Default true.</summary>
     public bool ReloadOnChange { get; set; } = true;
 
-    /// <summary>How long the start waits for the first answer. Default 5 s.</summary>
+    /// <summary>How long startup waits for the first response. Default 5 s.</summary>
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>What the values of keys are. Default: text.</summary>
+    /// <summary>The format of the values. Default: text.</summary>
     public ValueFormat Format { get; set; }
 
     /// <summary>
-    /// A file that keeps the last content, so that the program starts with it if no member answers then. Only its owner may
-    /// read it. Null, the default: none.
+    /// The path of a file that caches the last good values, for use when no member responds at startup. Only its owner can read it.
+    /// Default null: no cache.
     /// </summary>
     public string? LastGoodFile { get; set; }
 
     /// <summary>
-    /// Told of each failure: no answer, a refusal, a value that is no JSON, a file that cannot be written. Called from any
-    /// thread; null if nobody wants to know.
+    /// Called on each failure: no response, a rejected request, invalid JSON, or a file that cannot be written. May be called from any
+    /// thread. Optional.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
 }

@@ -6,45 +6,45 @@ using Netcd.Client.Watching;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>The settings below one directory: read at the start, then followed.</summary>
+/// <summary>Loads the settings below one directory at startup, then watches for changes.</summary>
 internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDisposable
 {
     private readonly string _directory;
     private readonly NetcdConfigurationOptions _options;
     private readonly NetcdClient _client;
-    private readonly SettingsTree _settings;
+    private readonly SettingsConverter _settings;
     private readonly LastGoodFile? _lastGood;
-    private readonly CancellationTokenSource _ending = new();
-    private Task? _following;
+    private readonly CancellationTokenSource _stopping = new();
+    private Task? _watchTask;
 
     public NetcdConfigurationProvider(string directory, NetcdConfigurationOptions options)
     {
         _directory = $"/{directory.Trim('/')}";
         _options = options;
         _client = new NetcdClient(options.Client);
-        _settings = new SettingsTree(_directory, options.Format, Report);
-        _lastGood = options.LastGoodFile is { } path ? new LastGoodFile(path, Report) : null;
+        _settings = new SettingsConverter(_directory, options.Format, ReportError);
+        _lastGood = options.LastGoodFile is { } path ? new LastGoodFile(path, ReportError) : null;
     }
 
-    /// <summary>Waits for the settings; once they are followed, they are those of now.</summary>
+    /// <summary>Blocks until the settings are loaded. Does nothing once the watch runs, since that keeps them current.</summary>
     public override void Load()
     {
-        if (_following is not null)
+        if (_watchTask is not null)
         {
             return;
         }
 
-        // First: a key whose value is broken now has the settings of its last good one.
-        var last = _lastGood?.Read() is { } values ? _settings.Of(values) : null;
+        // Read the cache first, so that a key whose value is now invalid keeps its last good settings.
+        var cached = _lastGood?.Read() is { } values ? _settings.ToSettings(values) : null;
 
-        // On the pool, for the caller may have a context that it blocks by waiting here.
+        // Run on the thread pool: blocking here could deadlock the caller's synchronization context.
         var failure = Task.Run(ReadAsync).GetAwaiter().GetResult();
         if (failure is not null && failure is not NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound })
         {
-            Report(failure);
-            if (Data.Count == 0 && last is not null)
+            ReportError(failure);
+            if (Data.Count == 0 && cached is not null)
             {
-                Data = last;
+                Data = cached;
             }
         }
 
@@ -56,39 +56,39 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
 
         if (_options.ReloadOnChange)
         {
-            _following = Task.Run(() => FollowAsync(_ending.Token));
+            _watchTask = Task.Run(() => WatchAsync(_stopping.Token));
         }
     }
 
-    /// <summary>Does not wait for what follows the changes: this may be called while that tells of one.</summary>
+    /// <summary>Does not wait for the watch task, because a reload callback on that task may be the caller.</summary>
     public void Dispose()
     {
-        if (!_ending.IsCancellationRequested)
+        if (!_stopping.IsCancellationRequested)
         {
-            _ending.Cancel();
+            _stopping.Cancel();
             _client.Dispose();
         }
     }
 
     public override string ToString() => $"{nameof(NetcdConfigurationProvider)} for {_directory}";
 
-    /// <summary>Reads once; gives why there is nothing, or null.</summary>
+    /// <summary>Reads the directory once. Returns the failure, or null on success.</summary>
     private async Task<Exception?> ReadAsync()
     {
-        using var limit = new CancellationTokenSource(_options.LoadTimeout, _options.Client.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _ending.Token);
+        using var timeout = new CancellationTokenSource(_options.LoadTimeout, _options.Client.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
         try
         {
-            var whole = new ReadOptions { Recursive = true, Quorum = true };
-            var answer = await _client.Keys.GetAsync(_directory, whole, either.Token).ConfigureAwait(false);
-            Take(DirectoryContent.Empty.After(new KeyResync(answer.StoreIndex, answer.Node, Loss: null)));
+            var readOptions = new ReadOptions { Recursive = true, Quorum = true };
+            var response = await _client.Keys.GetAsync(_directory, readOptions, linked.Token).ConfigureAwait(false);
+            UpdateSettings(DirectoryContent.Empty.After(new KeyResync(response.StoreIndex, response.Node, Loss: null)));
             return null;
         }
         catch (NetcdException failure)
         {
             if (failure.ErrorCode == NetcdErrorCode.KeyNotFound)
             {
-                Take(DirectoryContent.Empty);
+                UpdateSettings(DirectoryContent.Empty);
             }
 
             return failure;
@@ -99,41 +99,41 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         }
     }
 
-    private async Task FollowAsync(CancellationToken ending)
+    private async Task WatchAsync(CancellationToken stopping)
     {
-        var watched = new WatchOptions { Recursive = true, Interrupted = Report };
-        while (!ending.IsCancellationRequested)
+        var watchOptions = new WatchOptions { Recursive = true, Interrupted = ReportError };
+        while (!stopping.IsCancellationRequested)
         {
             try
             {
                 var content = DirectoryContent.Empty;
-                await foreach (var change in _client.Keys.WatchAsync(_directory, watched, ending).ConfigureAwait(false))
+                await foreach (var change in _client.Keys.WatchAsync(_directory, watchOptions, stopping).ConfigureAwait(false))
                 {
                     content = content.After(change);
-                    if (Take(content))
+                    if (UpdateSettings(content))
                     {
-                        Tell();
+                        NotifyReload();
                     }
                 }
             }
-            catch (NetcdException refusal)
+            catch (NetcdException error)
             {
-                Report(refusal); // The user may lack a right, which can be granted.
-                await Task.Delay(_options.Client.LongestBackOff, _options.Client.Time, ending)
+                ReportError(error); // The user may lack a permission, which can still be granted.
+                await Task.Delay(_options.Client.LongestBackOff, _options.Client.Time, stopping)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException && ending.IsCancellationRequested)
+            catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException && stopping.IsCancellationRequested)
             {
                 return;
             }
         }
     }
 
-    /// <summary>Whether it changed anything.</summary>
-    private bool Take(DirectoryContent content)
+    /// <summary>Replaces the settings with the directory's content. Returns whether they changed.</summary>
+    private bool UpdateSettings(DirectoryContent content)
     {
         var values = content.Keys.ToDictionary(key => key.Key, key => key.Value.Value ?? "", StringComparer.Ordinal);
-        var settings = _settings.Of(values);
+        var settings = _settings.ToSettings(values);
         _lastGood?.Write(_settings.GoodValues);
         if (settings.Count == Data.Count && settings.All(one => Data.TryGetValue(one.Key, out var old) && old == one.Value))
         {
@@ -144,24 +144,24 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         return true;
     }
 
-    /// <summary>Runs code of the program, which may fail; the next change is to be told all the same.</summary>
-    private void Tell()
+    /// <summary>Runs the application's reload callbacks. An exception in one must not stop later reloads.</summary>
+    private void NotifyReload()
     {
         try
         {
             OnReload();
         }
-#pragma warning disable CA1031 // Whatever it is, the program's own report has it.
+#pragma warning disable CA1031 // Any exception goes to the application's error callback.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            Report(failure);
+            ReportError(failure);
         }
     }
 
-    private void Report(Exception failure)
+    private void ReportError(Exception failure)
     {
-        if (_ending.IsCancellationRequested)
+        if (_stopping.IsCancellationRequested)
         {
             return;
         }
@@ -170,7 +170,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         {
             _options.OnError?.Invoke(failure);
         }
-#pragma warning disable CA1031 // Nobody is left to tell, and changes are to be followed all the same.
+#pragma warning disable CA1031 // The error callback itself failed, and the watch must keep running.
         catch (Exception)
 #pragma warning restore CA1031
         {

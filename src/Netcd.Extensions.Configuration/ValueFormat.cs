@@ -1,6 +1,6 @@
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>What the values of keys are.</summary>
+/// <summary>The format of the keys' values.</summary>
 public enum ValueFormat
 {
     /// <summary>Text: each key is one setting.</summary>

@@ -5,23 +5,23 @@ using Netcd.Client.Elections;
 
 namespace Netcd.Extensions.Hosting;
 
-/// <summary>A background service that works in one process at a time, however many run it: in the elected leader.</summary>
+/// <summary>A background service that uses leader election to run in only one process at a time.</summary>
 /// <remarks>
-/// When the program stops, the leader ends its work first and then hands over, so that the next one begins at once. If it
-/// crashes or is cut off, the next one begins after <see cref="TimeToLive"/>.
+/// On shutdown, the leader stops its work and then resigns, so the next leader starts at once. If the leader crashes or is partitioned,
+/// the next one starts after <see cref="TimeToLive"/>.
 /// </remarks>
 public abstract class LeaderService : BackgroundService
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly NetcdClient _client;
     private readonly string _directory;
     private readonly ILogger _logger;
 
-    /// <summary>Takes part in an election from the start of the program on.</summary>
-    /// <param name="client">Of the cluster that keeps it.</param>
-    /// <param name="directory">A directory that belongs to the election alone, such as <c>/elections/reports</c>.</param>
-    /// <param name="logger">Is told of elections, and of work that failed.</param>
+    /// <summary>Creates a service that joins an election when the application starts.</summary>
+    /// <param name="client">A client of the cluster that stores the election.</param>
+    /// <param name="directory">A directory reserved for the election, such as <c>/elections/reports</c>.</param>
+    /// <param name="logger">Logs leadership changes and failures of the work.</param>
     protected LeaderService(NetcdClient client, string directory, ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(client);
@@ -30,19 +30,19 @@ public abstract class LeaderService : BackgroundService
         (_client, _directory, _logger) = (client, directory, logger);
     }
 
-    /// <summary>What others see of this process in the election. Default: the name of the machine and the number of the process.</summary>
+    /// <summary>The name that identifies this process in the election. Default: the machine name and process ID.</summary>
     protected virtual string Candidate => $"{Environment.MachineName}/{Environment.ProcessId}";
 
-    /// <summary>After which silence of this process another one leads, at least 1 s. Default 15 s.</summary>
+    /// <summary>How long this process may be unresponsive before another one becomes leader. At least 1 s. Default 15 s.</summary>
     protected virtual TimeSpan TimeToLive => Election.DefaultTimeToLive;
 
-    /// <summary>The work. When it ends or fails, another process has its turn, and this one stands for election again.</summary>
-    /// <param name="leadership">Tells whether this process still leads, and its term, which grows with each leader.</param>
-    /// <param name="stoppingToken">Cancelled when the program stops, and when another process may lead: then stop at once.</param>
+    /// <summary>Does the leader's work. When it returns or throws, this process resigns and then campaigns again.</summary>
+    /// <param name="leadership">Reports whether this process is still the leader, and its term, which increases with each leader.</param>
+    /// <param name="stoppingToken">Cancelled on shutdown, and when another process may have become leader. Stop at once when it is.</param>
     protected abstract Task ExecuteAsLeaderAsync(Leadership leadership, CancellationToken stoppingToken);
 
-    /// <summary>Stands for election, works, and does so again until the program stops.</summary>
-    /// <param name="stoppingToken">Cancelled when it does.</param>
+    /// <summary>Campaigns and runs the leader's work, in a loop until the application stops.</summary>
+    /// <param name="stoppingToken">Cancelled on shutdown.</param>
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var election = new Election(_client, _directory, TimeToLive);
@@ -57,39 +57,39 @@ public abstract class LeaderService : BackgroundService
             {
                 return;
             }
-            catch (NetcdException refusal)
+            catch (NetcdException error)
             {
-                Log.CannotStandForElection(_logger, _directory, refusal.Message);
+                HostingLog.CannotStandForElection(_logger, _directory, error.Message);
             }
 
-            // Others have their turn, and work that fails at once does not fill the log.
-            await Task.Delay(Pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // Gives other candidates a turn, and keeps work that fails at once from flooding the log.
+            await Task.Delay(RetryDelay, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task LeadAsync(Leadership leadership, CancellationToken stoppingToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.Lost);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.Lost);
         var tag = KeyValuePair.Create<string, object?>("netcd.election", _directory);
         NetcdTelemetry.Leaderships.Add(1, tag);
-        Log.Leads(_logger, _directory, leadership.Term);
+        HostingLog.Leads(_logger, _directory, leadership.Term);
         try
         {
-            await ExecuteAsLeaderAsync(leadership, either.Token).ConfigureAwait(false);
+            await ExecuteAsLeaderAsync(leadership, linked.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        catch (OperationCanceledException) when (linked.IsCancellationRequested)
         {
         }
-#pragma warning disable CA1031 // Work of any kind can fail in any way, and another process may do better.
+#pragma warning disable CA1031 // The work can throw anything, and may succeed in another process.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            Log.WorkFailed(_logger, _directory, failure);
+            HostingLog.WorkFailed(_logger, _directory, failure);
         }
         finally
         {
             NetcdTelemetry.Leaderships.Add(-1, tag);
-            Log.LeadsNoMore(_logger, _directory, leadership.IsLeader ? "hands over" : "was not heard of in time, or was replaced");
+            HostingLog.LeadsNoMore(_logger, _directory, leadership.IsLeader ? "resigned" : "timed out or was replaced");
         }
     }
 }

@@ -4,48 +4,48 @@ using Netcd.Client;
 
 namespace Netcd.Extensions.Hosting;
 
-/// <summary>Adds checks of clusters and of members to the health checks of a program.</summary>
+/// <summary>Extension methods that add health checks for clusters and embedded members.</summary>
 public static class NetcdHealthChecks
 {
-    /// <summary>Checks that a cluster serves the program: a member answers and has a leader.</summary>
-    /// <param name="builder">What it is added to.</param>
-    /// <param name="serviceKey">The key of the client; null for the one without.</param>
-    /// <param name="name">The name of the check. Default <c>netcd</c>, with the key behind it if there is one.</param>
-    /// <param name="tags">For those who ask for some checks only.</param>
+    /// <summary>Adds a check that the cluster is usable: a member responds and has a leader.</summary>
+    /// <param name="builder">The health checks builder.</param>
+    /// <param name="serviceKey">The client's service key, or null for the unkeyed client.</param>
+    /// <param name="name">The name of the check. Default <c>netcd</c>, followed by the service key if there is one.</param>
+    /// <param name="tags">Tags for filtering health checks.</param>
     public static IHealthChecksBuilder AddNetcdClient(
         this IHealthChecksBuilder builder, object? serviceKey = null, string? name = null, IEnumerable<string>? tags = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(new HealthCheckRegistration(
-            name ?? NameOf("netcd", serviceKey),
-            provider => new ClusterCheck(Find<NetcdClient>(provider, serviceKey)),
+            name ?? DefaultName("netcd", serviceKey),
+            provider => new ClusterHealthCheck(Resolve<NetcdClient>(provider, serviceKey)),
             failureStatus: null,
             tags));
     }
 
-    /// <summary>Checks that the member in this process takes part in its cluster.</summary>
-    /// <param name="builder">What it is added to.</param>
-    /// <param name="serviceKey">The key of the member; null for the one without.</param>
-    /// <param name="name">The name of the check. Default <c>netcd-server</c>, with the key behind it if there is one.</param>
-    /// <param name="tags">For those who ask for some checks only.</param>
+    /// <summary>Adds a check that the member in this process is participating in its cluster.</summary>
+    /// <param name="builder">The health checks builder.</param>
+    /// <param name="serviceKey">The member's service key, or null for the unkeyed member.</param>
+    /// <param name="name">The name of the check. Default <c>netcd-server</c>, followed by the service key if there is one.</param>
+    /// <param name="tags">Tags for filtering health checks.</param>
     public static IHealthChecksBuilder AddNetcdServer(
         this IHealthChecksBuilder builder, string? serviceKey = null, string? name = null, IEnumerable<string>? tags = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(new HealthCheckRegistration(
-            name ?? NameOf("netcd-server", serviceKey),
-            provider => new MemberCheck(Find<NetcdServer>(provider, serviceKey)),
+            name ?? DefaultName("netcd-server", serviceKey),
+            provider => new MemberHealthCheck(Resolve<NetcdServer>(provider, serviceKey)),
             failureStatus: null,
             tags));
     }
 
-    private static string NameOf(string kind, object? serviceKey) => serviceKey is null ? kind : $"{kind}-{serviceKey}";
+    private static string DefaultName(string kind, object? serviceKey) => serviceKey is null ? kind : $"{kind}-{serviceKey}";
 
-    private static T Find<T>(IServiceProvider provider, object? serviceKey)
+    private static T Resolve<T>(IServiceProvider provider, object? serviceKey)
         where T : notnull =>
         serviceKey is null ? provider.GetRequiredService<T>() : provider.GetRequiredKeyedService<T>(serviceKey);
 
-    private sealed class ClusterCheck(NetcdClient client) : IHealthCheck
+    private sealed class ClusterHealthCheck(NetcdClient client) : IHealthCheck
     {
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)
         {
@@ -53,7 +53,8 @@ public static class NetcdHealthChecks
             {
                 return await client.Statistics.IsHealthyAsync(cancellationToken).ConfigureAwait(false)
                     ? HealthCheckResult.Healthy()
-                    : new HealthCheckResult(context.Registration.FailureStatus, "The members answer, but have no leader or take no writes.");
+                    : new HealthCheckResult(
+                        context.Registration.FailureStatus, "The members respond, but have no leader or accept no writes.");
             }
             catch (NetcdException failure)
             {
@@ -62,18 +63,19 @@ public static class NetcdHealthChecks
         }
     }
 
-    private sealed class MemberCheck(NetcdServer server) : IHealthCheck
+    private sealed class MemberHealthCheck(NetcdServer server) : IHealthCheck
     {
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)
         {
-            if (server.Member.Completion is { IsCompleted: true } end)
+            if (server.Member.Completion is { IsCompleted: true } completion)
             {
-                return new HealthCheckResult(context.Registration.FailureStatus, "The member has ended.", end.Exception?.InnerException);
+                return new HealthCheckResult(
+                    context.Registration.FailureStatus, "The member has stopped.", completion.Exception?.InnerException);
             }
 
             return await server.Member.IsHealthyAsync(cancellationToken).ConfigureAwait(false)
                 ? HealthCheckResult.Healthy()
-                : new HealthCheckResult(context.Registration.FailureStatus, "The member has no leader, or gets no work done.");
+                : new HealthCheckResult(context.Registration.FailureStatus, "The member has no leader, or is not making progress.");
         }
     }
 }

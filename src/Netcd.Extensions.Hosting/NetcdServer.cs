@@ -4,10 +4,11 @@ using Netcd.Embedded;
 
 namespace Netcd.Extensions.Hosting;
 
-/// <summary>A member that lives as long as the program: it starts before other services and stops after them.</summary>
+/// <summary>Hosts a member for the application's lifetime. It starts before other services and stops after them.</summary>
 /// <remarks>
-/// A cluster of one is ready when the others start. A larger one may need members that start later, so nobody waits for it;
-/// requests of clients do. If the member has to stop, the program goes on, and its health check says so.
+/// A single-member cluster is ready when the other services start. A larger cluster may need members that start later, so startup does
+/// not wait for it, but client requests do. If the member fails, the application keeps running and the member's health check reports
+/// the failure.
 /// </remarks>
 public sealed class NetcdServer : IHostedLifecycleService, IAsyncDisposable
 {
@@ -16,7 +17,7 @@ public sealed class NetcdServer : IHostedLifecycleService, IAsyncDisposable
     private readonly ILogger _logger;
     private volatile bool _isStopping;
     private EmbeddedMember? _member;
-    private Task _reporting = Task.CompletedTask;
+    private Task _exitLogging = Task.CompletedTask;
 
     internal NetcdServer(EmbeddedMemberOptions options, ILoggerFactory loggers)
     {
@@ -24,25 +25,25 @@ public sealed class NetcdServer : IHostedLifecycleService, IAsyncDisposable
         _logger = loggers.CreateLogger<NetcdServer>();
     }
 
-    /// <summary>The member.</summary>
-    /// <exception cref="InvalidOperationException">The program has not started yet.</exception>
+    /// <summary>The hosted member.</summary>
+    /// <exception cref="InvalidOperationException">The application has not started yet.</exception>
     public EmbeddedMember Member => _member
         ?? throw new InvalidOperationException($"The member {_options.Name} starts with the program, which has not started yet.");
 
     /// <summary>Starts the member.</summary>
-    /// <param name="cancellationToken">Ends the start.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         _member = await EmbeddedMember.StartAsync(_options, _loggers, cancellationToken).ConfigureAwait(false);
-        _reporting = ReportEndAsync(_member);
+        _exitLogging = LogExitAsync(_member);
         if (!_options.InitialCluster.Contains(',', StringComparison.Ordinal))
         {
             await Task.WhenAny(_member.Ready, Task.Delay(_options.ElectionTimeout * 2, cancellationToken)).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Hands over and stops the member.</summary>
-    /// <param name="cancellationToken">Ends the wait for that.</param>
+    /// <summary>Transfers leadership and stops the member.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the member to stop.</param>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         _isStopping = true;
@@ -52,16 +53,16 @@ public sealed class NetcdServer : IHostedLifecycleService, IAsyncDisposable
         }
     }
 
-    /// <summary>Frees everything.</summary>
+    /// <summary>Releases the member and its resources.</summary>
     public async ValueTask DisposeAsync()
     {
-        _isStopping = true; // A program whose start failed is never stopped.
+        _isStopping = true; // The host does not stop its services if startup fails.
         if (_member is not null)
         {
             await _member.DisposeAsync().ConfigureAwait(false);
         }
 
-        await _reporting.ConfigureAwait(false);
+        await _exitLogging.ConfigureAwait(false);
     }
 
     Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -72,16 +73,16 @@ public sealed class NetcdServer : IHostedLifecycleService, IAsyncDisposable
 
     Task IHostedService.StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private async Task ReportEndAsync(EmbeddedMember member)
+    private async Task LogExitAsync(EmbeddedMember member)
     {
         await member.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (member.Completion.Exception?.InnerException is { } failure)
         {
-            Log.MemberFailed(_logger, _options.Name, failure.Message);
+            HostingLog.MemberFailed(_logger, _options.Name, failure.Message);
         }
         else if (!_isStopping)
         {
-            Log.MemberRemoved(_logger, _options.Name);
+            HostingLog.MemberRemoved(_logger, _options.Name);
         }
     }
 }

@@ -8,15 +8,15 @@ using Netcd.Embedded;
 
 namespace Netcd.Extensions.Hosting;
 
-/// <summary>Adds members of clusters to a program.</summary>
+/// <summary>Extension methods that host cluster members in an application.</summary>
 public static class NetcdServerServices
 {
     /// <summary>
-    /// Adds a member, as <see cref="NetcdServer"/>, with ports of its own; and a <see cref="NetcdClient"/> that asks it, unless the
-    /// program adds another.
+    /// Adds a member with its own ports as <see cref="NetcdServer"/>. Also adds a <see cref="NetcdClient"/> connected to it, unless the
+    /// application registers another.
     /// </summary>
-    /// <param name="services">What it is added to.</param>
-    /// <param name="configure">Says where it keeps its data, and more. What is wrong with it is an error at the start.</param>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Sets the data directory and other options. They are validated at startup.</param>
     public static IServiceCollection AddNetcdServer(this IServiceCollection services, Action<EmbeddedMemberOptions> configure)
     {
         AddOptions(services, Options.DefaultName, configure);
@@ -26,10 +26,10 @@ public static class NetcdServerServices
         return services;
     }
 
-    /// <summary>Adds one of several members, each with a client of its own. Both are asked for by the key.</summary>
-    /// <param name="services">What it is added to.</param>
-    /// <param name="serviceKey">Tells it from others, as the name of its options does.</param>
-    /// <param name="configure">Says where it keeps its data, and more. What is wrong with it is an error at the start.</param>
+    /// <summary>Adds one of several members and a client for it, both as keyed services.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="serviceKey">The service key, which is also the name of the member's options.</param>
+    /// <param name="configure">Sets the data directory and other options. They are validated at startup.</param>
     public static IServiceCollection AddKeyedNetcdServer(
         this IServiceCollection services, string serviceKey, Action<EmbeddedMemberOptions> configure)
     {
@@ -45,19 +45,19 @@ public static class NetcdServerServices
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<EmbeddedMemberOptions>, Check>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<EmbeddedMemberOptions>, OptionsValidator>());
         services.AddOptions<EmbeddedMemberOptions>(name).Configure(configure).ValidateOnStart();
     }
 
-    private static EmbeddedMemberOptions OptionsOf(IServiceProvider provider, string name) =>
+    private static EmbeddedMemberOptions GetOptions(IServiceProvider provider, string name) =>
         provider.GetRequiredService<IOptionsMonitor<EmbeddedMemberOptions>>().Get(name);
 
     private static NetcdServer Create(IServiceProvider provider, string name) =>
-        new(OptionsOf(provider, name), provider.GetRequiredService<ILoggerFactory>());
+        new(GetOptions(provider, name), provider.GetRequiredService<ILoggerFactory>());
 
     private static NetcdClient CreateClient(IServiceProvider provider, string name)
     {
-        var options = OptionsOf(provider, name);
+        var options = GetOptions(provider, name);
         return NetcdClientServices.Create(new NetcdClientOptions
         {
             Endpoints = options.Endpoints(),
@@ -67,7 +67,7 @@ public static class NetcdServerServices
         });
     }
 
-    private sealed class Check : IValidateOptions<EmbeddedMemberOptions>
+    private sealed class OptionsValidator : IValidateOptions<EmbeddedMemberOptions>
     {
         public ValidateOptionsResult Validate(string? name, EmbeddedMemberOptions options) =>
             options.Problems() is { Count: > 0 } problems ? ValidateOptionsResult.Fail(problems) : ValidateOptionsResult.Success;

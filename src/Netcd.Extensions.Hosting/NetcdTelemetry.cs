@@ -3,19 +3,19 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Extensions.Hosting;
 
-/// <summary>What is measured and traced, by the names with which OpenTelemetry and others listen to it.</summary>
+/// <summary>The meter and activity source names to subscribe to with OpenTelemetry or another listener.</summary>
 public static class NetcdTelemetry
 {
     /// <summary>
-    /// The meter of clients: <c>netcd.client.request.duration</c> in seconds, and <c>netcd.client.leaderships</c>, how many
-    /// <see cref="LeaderService"/>s of this process lead.
+    /// The client meter. It has <c>netcd.client.request.duration</c> in seconds, and <c>netcd.client.leaderships</c>, the number of
+    /// <see cref="LeaderService"/>s in this process that are leaders.
     /// </summary>
     public const string ClientMeterName = "Netcd.Client";
 
-    /// <summary>The meter of members in this process: what <c>/metrics</c> shows, by the same names.</summary>
+    /// <summary>The meter of members in this process. It has the metrics of <c>/metrics</c>, under the same names.</summary>
     public const string ServerMeterName = "netcd";
 
-    /// <summary>The source of one activity for each request of a client, but for watches, which wait for hours.</summary>
+    /// <summary>The activity source. It has one activity for each client request, except watches, which can run for hours.</summary>
     public const string ActivitySourceName = "Netcd.Client";
 
     private static readonly Meter Meter = new(ClientMeterName);

@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace Netcd.GoText;
 
-/// <summary>Lengths of time in Go's form: <c>1h2m3.5s</c>, <c>850.123ms</c>, <c>0s</c>.</summary>
+/// <summary>Formats and parses durations in Go's syntax: <c>1h2m3.5s</c>, <c>850.123ms</c>, <c>0s</c>.</summary>
 public static class GoDuration
 {
     private const ulong NsPerSecond = 1_000_000_000;
 
     private static readonly SearchValues<char> NumberCharacters = SearchValues.Create("0123456789.");
 
-    /// <summary>Writes it as Go's <c>Duration.String</c> does.</summary>
+    /// <summary>Formats a duration as Go's <c>Duration.String</c> does.</summary>
     public static string Format(long durationNs)
     {
         if (durationNs == 0)
@@ -23,14 +23,14 @@ public static class GoDuration
         var sign = durationNs < 0 ? "-" : "";
         return sign + ns switch
         {
-            < 1_000 => Fixed(ns, digits: 0) + "ns",
-            < 1_000_000 => Fixed(ns, digits: 3) + "µs",
-            < NsPerSecond => Fixed(ns, digits: 6) + "ms",
+            < 1_000 => FixedPoint(ns, digits: 0) + "ns",
+            < 1_000_000 => FixedPoint(ns, digits: 3) + "µs",
+            < NsPerSecond => FixedPoint(ns, digits: 6) + "ms",
             _ => FormatSeconds(ns),
         };
     }
 
-    /// <summary>Reads what Go's <c>ParseDuration</c> reads: <c>5s</c>, <c>1m30s</c>, <c>1.5h</c>.</summary>
+    /// <summary>Parses the syntax of Go's <c>ParseDuration</c>: <c>5s</c>, <c>1m30s</c>, <c>1.5h</c>.</summary>
     public static bool TryParse(string text, out TimeSpan value)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -46,7 +46,8 @@ public static class GoDuration
         while (!rest.IsEmpty)
         {
             var digits = rest.IndexOfAnyExcept(NumberCharacters);
-            if (digits < 1 || !double.TryParse(rest[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
+            if (digits < 1
+                || !double.TryParse(rest[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
             {
                 return false;
             }
@@ -54,7 +55,7 @@ public static class GoDuration
             rest = rest[digits..];
             var end = rest.IndexOfAny(NumberCharacters);
             var unit = end < 0 ? rest : rest[..end];
-            if (SecondsOf(unit) is not { } seconds)
+            if (SecondsPerUnit(unit) is not { } seconds)
             {
                 return false;
             }
@@ -75,7 +76,7 @@ public static class GoDuration
     private static string FormatSeconds(ulong ns)
     {
         var minutes = ns / (60 * NsPerSecond);
-        var seconds = Fixed(ns % (60 * NsPerSecond), digits: 9) + "s";
+        var seconds = FixedPoint(ns % (60 * NsPerSecond), digits: 9) + "s";
         return minutes switch
         {
             0 => seconds,
@@ -85,7 +86,7 @@ public static class GoDuration
     }
 
     /// <summary>The value divided by 10^digits, without trailing zeros in the fraction.</summary>
-    private static string Fixed(ulong value, int digits)
+    private static string FixedPoint(ulong value, int digits)
     {
         var scale = 1UL;
         for (var i = 0; i < digits; i++)
@@ -98,7 +99,7 @@ public static class GoDuration
         return digits == 0 || fraction.Length == 0 ? whole : whole + "." + fraction;
     }
 
-    private static double? SecondsOf(ReadOnlySpan<char> unit) => unit switch
+    private static double? SecondsPerUnit(ReadOnlySpan<char> unit) => unit switch
     {
         "ns" => 1e-9,
         "us" or "µs" or "μs" => 1e-6,

@@ -1,11 +1,10 @@
 namespace Netcd.GoText;
 
-/// <summary>Compares the names of fields in JSON as Go's decoder does.</summary>
+/// <summary>Compares JSON field names as Go's decoder does.</summary>
 public static class GoFieldName
 {
     /// <summary>
-    /// The form in which names that count as one are equal: in any case, and with the two characters besides ASCII that have an
-    /// ASCII letter for their other case, the long s and the sign for kelvin.
+    /// Case-folds a name. Covers ASCII and the two non-ASCII characters that fold to an ASCII letter: the long s and the Kelvin sign.
     /// </summary>
     public static string Fold(string name) => string.Create(name.Length, name, static (folded, given) =>
     {

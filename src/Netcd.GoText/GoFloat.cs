@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Netcd.GoText;
 
-/// <summary>Writes floating point numbers as Go's JSON encoder and its metrics text do.</summary>
+/// <summary>Formats floating-point numbers as Go does in JSON and in Prometheus metrics.</summary>
 public static class GoFloat
 {
-    /// <summary>The shortest digits that read back equal; an exponent only below 1e-6 and from 1e21 on (JSON form).</summary>
+    /// <summary>Formats for JSON, with the shortest digits that round-trip. Uses an exponent only below 1e-6 and from 1e21 up.</summary>
     public static string FormatJson(double value)
     {
         if (value == 0)
@@ -14,14 +14,14 @@ public static class GoFloat
         }
 
         var magnitude = Math.Abs(value);
-        var (digits, exponent) = Shortest(magnitude);
+        var (digits, exponent) = ShortestDigits(magnitude);
         var text = magnitude is < 1e-6 or >= 1e21
-            ? Scientific(digits, exponent, exponentDigitsMin: 1)
-            : Plain(digits, exponent);
+            ? FormatScientific(digits, exponent, exponentDigitsMin: 1)
+            : FormatDecimal(digits, exponent);
         return value < 0 ? "-" + text : text;
     }
 
-    /// <summary>Go's 'g' form with the shortest digits, as metrics are written: an exponent below 1e-4 and from 1e6 on.</summary>
+    /// <summary>Formats for metrics, in Go's shortest 'g' format. Uses an exponent below 1e-4 and from 1e6 up.</summary>
     public static string FormatMetric(double value)
     {
         if (double.IsNaN(value))
@@ -39,18 +39,18 @@ public static class GoFloat
             return "0";
         }
 
-        var (digits, exponent) = Shortest(Math.Abs(value));
+        var (digits, exponent) = ShortestDigits(Math.Abs(value));
 
         var text = exponent is < -4 or >= 6
-            ? Scientific(digits, exponent, exponentDigitsMin: 2)
-            : Plain(digits, exponent);
+            ? FormatScientific(digits, exponent, exponentDigitsMin: 2)
+            : FormatDecimal(digits, exponent);
         return value < 0 ? "-" + text : text;
     }
 
     /// <summary>Significant digits d1d2d3... and the exponent of d1, so that the value is d1.d2d3... x 10^exponent.</summary>
-    private static (string Digits, int Exponent) Shortest(double magnitude)
+    private static (string Digits, int Exponent) ShortestDigits(double magnitude)
     {
-        // "E16" alone is not the shortest form; "R" is, but with its own choice of notation, so it is taken apart.
+        // "E16" does not give the shortest digits. "R" does, but picks its own notation, so parse its output.
         var text = magnitude.ToString("R", CultureInfo.InvariantCulture);
         var mark = text.IndexOf('E', StringComparison.Ordinal);
         var exponent = mark < 0 ? 0 : int.Parse(text.AsSpan(mark + 1), CultureInfo.InvariantCulture);
@@ -64,7 +64,7 @@ public static class GoFloat
         return (digits, exponent);
     }
 
-    private static string Plain(string digits, int exponent)
+    private static string FormatDecimal(string digits, int exponent)
     {
         if (exponent < 0)
         {
@@ -76,7 +76,7 @@ public static class GoFloat
             : digits[..(exponent + 1)] + "." + digits[(exponent + 1)..];
     }
 
-    private static string Scientific(string digits, int exponent, int exponentDigitsMin)
+    private static string FormatScientific(string digits, int exponent, int exponentDigitsMin)
     {
         var mantissa = digits.Length == 1 ? digits : digits[..1] + "." + digits[1..];
         var places = Math.Abs(exponent).ToString(CultureInfo.InvariantCulture).PadLeft(exponentDigitsMin, '0');

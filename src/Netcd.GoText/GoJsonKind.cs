@@ -1,6 +1,6 @@
 namespace Netcd.GoText;
 
-/// <summary>What a JSON value is; Go's decoder names it so in its errors.</summary>
+/// <summary>The type of a JSON value, as Go's decoder names it in errors.</summary>
 public enum GoJsonKind
 {
     Null,

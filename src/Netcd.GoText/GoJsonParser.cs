@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Netcd.GoText;
 
-/// <summary>Parses the small JSON bodies of administrative requests; what is wrong is said in the words of Go's decoder.</summary>
+/// <summary>Parses the small JSON bodies of administrative requests. Error messages match Go's decoder.</summary>
 public ref struct GoJsonParser
 {
     /// <summary>Deep enough for any sane body, shallow enough for a thread-pool stack.</summary>
@@ -23,13 +23,13 @@ public ref struct GoJsonParser
         _text = body.Span;
     }
 
-    /// <summary>Parses a body that is one value and nothing else, as <c>json.Unmarshal</c>.</summary>
-    /// <remarks>The texts of the value lie in the body until they are asked for.</remarks>
+    /// <summary>Parses a body that holds exactly one value, like <c>json.Unmarshal</c>.</summary>
+    /// <remarks>String values are slices of the body and are decoded on demand.</remarks>
     public static GoJsonValue ParseWhole(ReadOnlyMemory<byte> body)
     {
         var parser = new GoJsonParser(body);
         var value = parser.ParseValue();
-        parser.SkipSpace();
+        parser.SkipWhitespace();
         return parser._position == body.Length ? value : throw parser.Unexpected("after top-level value");
     }
 
@@ -44,7 +44,7 @@ public ref struct GoJsonParser
             throw new GoJsonSyntaxException($"the JSON text has more than {ValuesMax} values") { ExceedsLimit = true };
         }
 
-        SkipSpace();
+        SkipWhitespace();
         switch (Peek())
         {
             case (byte)'{':
@@ -86,8 +86,8 @@ public ref struct GoJsonParser
     private GoJsonValue ParseArray()
     {
         var items = new List<GoJsonValue>();
-        SkipSpace();
-        if (TryTake((byte)']'))
+        SkipWhitespace();
+        if (TryConsume((byte)']'))
         {
             return new GoJsonValue(GoJsonKind.Array);
         }
@@ -95,48 +95,48 @@ public ref struct GoJsonParser
         while (true)
         {
             items.Add(ParseValue());
-            SkipSpace();
-            if (TryTake((byte)']'))
+            SkipWhitespace();
+            if (TryConsume((byte)']'))
             {
                 return new GoJsonValue(GoJsonKind.Array) { Items = items };
             }
 
-            Take((byte)',', "after array element");
+            Expect((byte)',', "after array element");
         }
     }
 
     private GoJsonValue ParseObject()
     {
         var members = new List<KeyValuePair<string, GoJsonValue>>();
-        SkipSpace();
-        if (TryTake((byte)'}'))
+        SkipWhitespace();
+        if (TryConsume((byte)'}'))
         {
             return new GoJsonValue(GoJsonKind.Object);
         }
 
         while (true)
         {
-            SkipSpace();
+            SkipWhitespace();
             if (Peek() != '"')
             {
                 throw Unexpected("looking for beginning of object key string");
             }
 
             var name = GoJsonString.Decode(ParseString().Span);
-            SkipSpace();
-            Take((byte)':', "after object key");
+            SkipWhitespace();
+            Expect((byte)':', "after object key");
             members.Add(new(name, ParseValue()));
-            SkipSpace();
-            if (TryTake((byte)'}'))
+            SkipWhitespace();
+            if (TryConsume((byte)'}'))
             {
                 return new GoJsonValue(GoJsonKind.Object) { Members = members };
             }
 
-            Take((byte)',', "after object key:value pair");
+            Expect((byte)',', "after object key:value pair");
         }
     }
 
-    /// <summary>Checks a string and tells where it stands, without the quotes.</summary>
+    /// <summary>Validates a string and returns its slice of the body, without the quotes.</summary>
     private ReadOnlyMemory<byte> ParseString()
     {
         var start = ++_position;
@@ -181,7 +181,7 @@ public ref struct GoJsonParser
     {
         foreach (var expected in literal)
         {
-            if (!TryTake(expected))
+            if (!TryConsume(expected))
             {
                 throw Unexpected($"in literal {Encoding.ASCII.GetString(literal)} (expecting '{(char)expected}')");
             }
@@ -192,25 +192,25 @@ public ref struct GoJsonParser
 
     private void ParseNumber()
     {
-        TryTake((byte)'-');
-        if (!TryTake((byte)'0'))
+        TryConsume((byte)'-');
+        if (!TryConsume((byte)'0'))
         {
-            TakeDigits("in numeric literal");
+            ExpectDigits("in numeric literal");
         }
 
-        if (TryTake((byte)'.'))
+        if (TryConsume((byte)'.'))
         {
-            TakeDigits("after decimal point in numeric literal");
+            ExpectDigits("after decimal point in numeric literal");
         }
 
-        if (TryTake((byte)'e') || TryTake((byte)'E'))
+        if (TryConsume((byte)'e') || TryConsume((byte)'E'))
         {
-            _ = TryTake((byte)'+') || TryTake((byte)'-');
-            TakeDigits("in exponent of numeric literal");
+            _ = TryConsume((byte)'+') || TryConsume((byte)'-');
+            ExpectDigits("in exponent of numeric literal");
         }
     }
 
-    private void TakeDigits(string context)
+    private void ExpectDigits(string context)
     {
         if (!char.IsAsciiDigit((char)Peek()))
         {
@@ -223,7 +223,7 @@ public ref struct GoJsonParser
         }
     }
 
-    private void SkipSpace()
+    private void SkipWhitespace()
     {
         while (_position < _text.Length && _text[_position] is (byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n')
         {
@@ -235,16 +235,16 @@ public ref struct GoJsonParser
         ? _text[_position]
         : throw new GoJsonSyntaxException("unexpected end of JSON input");
 
-    private bool TryTake(byte expected)
+    private bool TryConsume(byte expected)
     {
         var found = _position < _text.Length && _text[_position] == expected;
         _position += found ? 1 : 0;
         return found;
     }
 
-    private void Take(byte expected, string context)
+    private void Expect(byte expected, string context)
     {
-        if (!TryTake(expected))
+        if (!TryConsume(expected))
         {
             throw Unexpected(context);
         }
@@ -253,7 +253,7 @@ public ref struct GoJsonParser
     private readonly GoJsonSyntaxException Unexpected(string context) =>
         new($"invalid character {Quote(Peek())} {context}");
 
-    /// <summary>One byte in quotes as Go prints it: bytes from 0x80 on as the character of that number.</summary>
+    /// <summary>Quotes one byte as Go does. A byte of 0x80 or above is treated as the code point with that value.</summary>
     private static string Quote(byte character) => character switch
     {
         (byte)'\'' => "'\\''",

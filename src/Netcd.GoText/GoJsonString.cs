@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Netcd.GoText;
 
-/// <summary>Decodes strings of JSON whose syntax was checked already. What is no UTF-8 becomes U+FFFD.</summary>
+/// <summary>Decodes JSON strings whose syntax is already validated. Invalid UTF-8 becomes U+FFFD.</summary>
 public static class GoJsonString
 {
     public static string Decode(ReadOnlySpan<byte> raw)
@@ -14,10 +14,10 @@ public static class GoJsonString
         return new string(text, 0, Decode(raw, text));
     }
 
-    /// <summary>The string in UTF-8, to be wiped by the caller; leaves no other copy behind.</summary>
+    /// <summary>Returns the string as UTF-8, which the caller must zero. Leaves no other copy in memory.</summary>
     public static byte[] DecodeSecret(ReadOnlySpan<byte> raw)
     {
-        // Pinned: when the collector moves an array, it leaves the old copy in memory.
+        // Pinned, because the GC leaves the old copy in memory when it moves an array.
         var text = GC.AllocateUninitializedArray<char>(raw.Length, pinned: true);
         try
         {
@@ -32,7 +32,7 @@ public static class GoJsonString
         }
     }
 
-    /// <summary>Never more characters than bytes.</summary>
+    /// <summary>Writes at most one character per input byte.</summary>
     private static int Decode(ReadOnlySpan<byte> raw, Span<char> text)
     {
         var length = 0;

@@ -6,47 +6,48 @@ using System.Text;
 namespace Netcd.GoText;
 
 /// <summary>
-/// Writes JSON text to the byte as Go's encoding/json does. It collects into the output's own memory: call
-/// <see cref="Flush"/> at the end. It writes in pieces, so that no value needs to fit into memory twice.
+/// Writes JSON byte for byte as Go's encoding/json does. It writes directly into the output's buffer, so call <see cref="Flush"/> at
+/// the end. Large values are written in chunks and are never held in memory twice.
 /// </summary>
 public ref struct GoJsonWriter(IBufferWriter<byte> output)
 {
-    private const int PieceBytes = 256;
+    private const int ChunkBytes = 256;
     private const int NumberBytesMax = 20;
     private const int EscapeBytesMax = 6;
 
-    // ASCII without quotes, backslash, control characters and what HTML would read.
-    private static readonly SearchValues<byte> Plain = SearchValues.Create(
+    // Bytes that need no escaping: ASCII except quotes, backslash, control characters and HTML metacharacters.
+    private static readonly SearchValues<byte> SafeBytes = SearchValues.Create(
         " !#$%'()*+,-./0123456789:;=?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{|}~\u007f"u8);
 
-    private Span<byte> _free;
+    private Span<byte> _buffer;
     private int _used;
-    private long _handedOver;
+    private long _committed;
 
-    /// <summary>How many bytes were written, whether or not the output has them already.</summary>
-    public readonly long BytesWritten => _handedOver + _used;
+    /// <summary>The number of bytes written, including those not yet committed to the output.</summary>
+    public readonly long BytesWritten => _committed + _used;
 
-    /// <summary>Copies text that is JSON already.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)] // A literal becomes a few stores. The native compiler has no profile to tell it so.
+    /// <summary>Copies text that is already JSON.</summary>
+    // Inlined, a literal becomes a few stores. Native AOT has no profile data to find that out.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Raw(scoped ReadOnlySpan<byte> text)
     {
-        if (text.TryCopyTo(_free[_used..]))
+        if (text.TryCopyTo(_buffer[_used..]))
         {
             _used += text.Length;
         }
         else
         {
-            RawInPieces(text);
+            RawInChunks(text);
         }
     }
 
-    /// <summary>A string in quotes. Each byte that is not valid UTF-8 becomes <c>\ufffd</c>.</summary>
+    /// <summary>Writes a quoted string. Each byte that is not valid UTF-8 becomes <c>\ufffd</c>.</summary>
     public void Text(scoped ReadOnlySpan<byte> text)
     {
-        var free = _free[_used..];
-        if (text.Length > free.Length - 2 || text.ContainsAnyExcept(Plain))
+        var free = _buffer[_used..];
+        if (text.Length > free.Length - 2 || text.ContainsAnyExcept(SafeBytes))
         {
-            CutText(text, long.MaxValue);
+            TruncatedText(text, long.MaxValue);
             return;
         }
 
@@ -56,15 +57,18 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
         _used += text.Length + 2;
     }
 
-    /// <summary>A string in quotes, cut to <paramref name="bytesMax"/> between them; no character or escape is split.</summary>
-    /// <returns>Whether something was left out.</returns>
-    public bool CutText(scoped ReadOnlySpan<byte> text, long bytesMax)
+    /// <summary>
+    /// Writes a quoted string, truncated to <paramref name="bytesMax"/> bytes between the quotes. Never splits a character or an
+    /// escape.
+    /// </summary>
+    /// <returns>Whether the string was truncated.</returns>
+    public bool TruncatedText(scoped ReadOnlySpan<byte> text, long bytesMax)
     {
         Raw("\""u8);
         var left = bytesMax;
         while (!text.IsEmpty && left > 0)
         {
-            var plain = text.IndexOfAnyExcept(Plain);
+            var plain = text.IndexOfAnyExcept(SafeBytes);
             if (plain != 0)
             {
                 plain = (int)Math.Min(plain < 0 ? text.Length : plain, left);
@@ -91,50 +95,50 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     public void Number(long value)
     {
         Reserve(NumberBytesMax);
-        Utf8Formatter.TryFormat(value, _free[_used..], out var written);
+        Utf8Formatter.TryFormat(value, _buffer[_used..], out var written);
         _used += written;
     }
 
     public void Number(ulong value)
     {
         Reserve(NumberBytesMax);
-        Utf8Formatter.TryFormat(value, _free[_used..], out var written);
+        Utf8Formatter.TryFormat(value, _buffer[_used..], out var written);
         _used += written;
     }
 
-    /// <summary>A time in quotes, RFC 3339 in UTC with as many fraction digits as are needed.</summary>
+    /// <summary>Writes a quoted RFC 3339 time in UTC, with as many fraction digits as needed.</summary>
     /// <param name="unixNs">Nanoseconds since the Unix epoch.</param>
     public void Time(long unixNs)
     {
         Reserve(GoTime.TextBytesMax + 2);
-        _free[_used++] = (byte)'"';
-        _used += GoTime.Format(unixNs, _free[_used..]);
-        _free[_used++] = (byte)'"';
+        _buffer[_used++] = (byte)'"';
+        _used += GoTime.Format(unixNs, _buffer[_used..]);
+        _buffer[_used++] = (byte)'"';
     }
 
-    /// <summary>Hands what was written to the output.</summary>
+    /// <summary>Commits the written bytes to the output.</summary>
     public void Flush()
     {
-        HandOver();
-        _free = default;
+        Commit();
+        _buffer = default;
     }
 
-    private void RawInPieces(scoped ReadOnlySpan<byte> text)
+    private void RawInChunks(scoped ReadOnlySpan<byte> text)
     {
-        while (text.Length > _free.Length - _used)
+        while (text.Length > _buffer.Length - _used)
         {
-            var fits = _free.Length - _used;
-            text[..fits].CopyTo(_free[_used..]);
+            var fits = _buffer.Length - _used;
+            text[..fits].CopyTo(_buffer[_used..]);
             _used += fits;
             text = text[fits..];
-            Reserve(PieceBytes);
+            Reserve(ChunkBytes);
         }
 
-        text.CopyTo(_free[_used..]);
+        text.CopyTo(_buffer[_used..]);
         _used += text.Length;
     }
 
-    // Both return how many bytes of the text they wrote.
+    // This and the next method return the number of input bytes consumed.
     private int Escape(byte special)
     {
         switch (special)
@@ -189,17 +193,17 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
 
     private void Reserve(int bytes)
     {
-        if (_free.Length - _used < bytes)
+        if (_buffer.Length - _used < bytes)
         {
-            HandOver();
-            _free = output.GetSpan(Math.Max(bytes, PieceBytes));
+            Commit();
+            _buffer = output.GetSpan(Math.Max(bytes, ChunkBytes));
         }
     }
 
-    private void HandOver()
+    private void Commit()
     {
         output.Advance(_used);
-        _handedOver += _used;
+        _committed += _used;
         _used = 0;
     }
 

@@ -1,9 +1,9 @@
 namespace Netcd.GoText;
 
-/// <summary>Reads numbers and booleans exactly as Go's <c>strconv</c> does: nothing trimmed, nothing guessed.</summary>
+/// <summary>Parses numbers and booleans as strictly as Go's <c>strconv</c> does, without trimming.</summary>
 public static class GoParsing
 {
-    /// <summary>Reads 0 to 18446744073709551615 in decimal digits only. No sign, space or separator; leading zeros count.</summary>
+    /// <summary>Parses 0 to 18446744073709551615 from decimal digits. Allows leading zeros, but no sign, space or separator.</summary>
     public static bool TryParseUint64(ReadOnlySpan<byte> text, out ulong value)
     {
         value = 0;
@@ -32,7 +32,7 @@ public static class GoParsing
         return true;
     }
 
-    /// <summary>Reads <c>1 t T TRUE true True</c> or <c>0 f F FALSE false False</c>.</summary>
+    /// <summary>Parses <c>1 t T TRUE true True</c> or <c>0 f F FALSE false False</c>.</summary>
     public static bool TryParseBool(ReadOnlySpan<byte> text, out bool value)
     {
         value = text is [(byte)'1' or (byte)'t' or (byte)'T']

@@ -1,6 +1,6 @@
 namespace Netcd.GoText;
 
-/// <summary>Paths cleaned as Go's ServeMux cleans them: rooted, no empty or dot segments, a last slash kept.</summary>
+/// <summary>Cleans paths as Go's ServeMux does: the result is rooted, has no empty or dot segments, and keeps a trailing slash.</summary>
 public static class GoPath
 {
     public static bool IsClean(ReadOnlySpan<byte> path)

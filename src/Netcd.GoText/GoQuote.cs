@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Netcd.GoText;
 
-/// <summary>Text in double quotes as Go's <c>%q</c> prints it: what is not printable UTF-8 becomes escapes.</summary>
+/// <summary>Quotes text as Go's <c>%q</c> does, escaping everything but printable UTF-8.</summary>
 public static class GoQuote
 {
     public static string Quote(ReadOnlySpan<byte> text)
@@ -18,7 +18,7 @@ public static class GoQuote
             }
             else
             {
-                bytes = 1; // Go escapes one byte and tries again behind it.
+                bytes = 1; // Go escapes one byte and resumes at the next.
                 output.Append(CultureInfo.InvariantCulture, $"\\x{text[0]:x2}");
             }
 
@@ -47,7 +47,7 @@ public static class GoQuote
         };
     }
 
-    /// <summary>Letters, marks, numbers, punctuation, symbols, and of the blanks only the ASCII one.</summary>
+    /// <summary>Whether the rune is a letter, mark, number, punctuation, symbol or the ASCII space.</summary>
     private static bool IsPrintable(Rune rune) => rune.Value == ' ' || Rune.GetUnicodeCategory(rune) is not (
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse or
         UnicodeCategory.OtherNotAssigned or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or

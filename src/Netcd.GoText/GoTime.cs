@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Netcd.GoText;
 
-/// <summary>Times as Go writes and reads them in JSON: RFC 3339 with up to nine fraction digits.</summary>
+/// <summary>Formats and parses times as Go does in JSON: RFC 3339 with up to nine fraction digits.</summary>
 public static class GoTime
 {
     public const int TextBytesMax = 30;
@@ -13,10 +13,10 @@ public static class GoTime
     private const int FractionDigitsMax = 9;
 
     // Times are at most 292 years from 1970 here, so years always have four digits.
-    private static ReadOnlySpan<byte> Example => "2006-01-02T15:04:05"u8;
+    private static ReadOnlySpan<byte> Layout => "2006-01-02T15:04:05"u8;
 
-    /// <summary>Go's zero time, by which etcd's snapshots say "never".</summary>
-    private static readonly long NeverSeconds =
+    /// <summary>Go's zero time, which means "never" in etcd's snapshots.</summary>
+    private static readonly long ZeroTimeSeconds =
         (DateTime.MinValue - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerSecond;
 
     /// <summary>Writes the time in UTC; returns the number of bytes.</summary>
@@ -29,18 +29,18 @@ public static class GoTime
         }
 
         var time = DateTime.UnixEpoch.AddTicks(seconds * TimeSpan.TicksPerSecond);
-        Example.CopyTo(output);
-        Digits(time.Year, output[..4]);
-        Digits(time.Month, output[5..7]);
-        Digits(time.Day, output[8..10]);
-        Digits(time.Hour, output[11..13]);
-        Digits(time.Minute, output[14..16]);
-        Digits(time.Second, output[17..19]);
-        var length = Example.Length;
+        Layout.CopyTo(output);
+        WriteDigits(time.Year, output[..4]);
+        WriteDigits(time.Month, output[5..7]);
+        WriteDigits(time.Day, output[8..10]);
+        WriteDigits(time.Hour, output[11..13]);
+        WriteDigits(time.Minute, output[14..16]);
+        WriteDigits(time.Second, output[17..19]);
+        var length = Layout.Length;
         if (fraction != 0)
         {
             output[length] = (byte)'.';
-            Digits(fraction, output.Slice(length + 1, FractionDigitsMax));
+            WriteDigits(fraction, output.Slice(length + 1, FractionDigitsMax));
             length += output.Slice(length, 1 + FractionDigitsMax).TrimEnd((byte)'0').Length;
         }
 
@@ -48,7 +48,7 @@ public static class GoTime
         return length + 1;
     }
 
-    /// <summary>The time on the clocks of <paramref name="zone"/>, with its offset.</summary>
+    /// <summary>Formats the local time in <paramref name="zone"/>, with its UTC offset.</summary>
     public static string Format(long unixNs, TimeZoneInfo zone)
     {
         var offset = zone.GetUtcOffset(DateTimeOffset.UnixEpoch.AddTicks(unixNs / TimeSpan.NanosecondsPerTick));
@@ -61,20 +61,21 @@ public static class GoTime
     }
 
     /// <summary>
-    /// Reads a time of any zone; 0 for Go's zero time. False when it is no time, or more than 292 years from 1970.
+    /// Parses a time with any UTC offset. Go's zero time becomes 0. Returns false if the text is invalid or the time is more than 292
+    /// years from 1970.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out long unixNs)
     {
         unixNs = 0;
         if (!TryParseLocal(text, out var local)
-            || !TryParseFraction(text[Example.Length..], out var fraction, out var zone)
+            || !TryParseFraction(text[Layout.Length..], out var fraction, out var zone)
             || !TryParseZone(zone, out var offsetSeconds))
         {
             return false;
         }
 
         var seconds = (local - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerSecond - offsetSeconds;
-        if (seconds == NeverSeconds && fraction == 0)
+        if (seconds == ZeroTimeSeconds && fraction == 0)
         {
             return true;
         }
@@ -87,11 +88,11 @@ public static class GoTime
     private static bool TryParseLocal(ReadOnlySpan<byte> text, out DateTime local)
     {
         local = default;
-        if (text.Length < Example.Length
+        if (text.Length < Layout.Length
             || text[4] != '-' || text[7] != '-' || text[10] != 'T' || text[13] != ':' || text[16] != ':'
-            || !TryDigits(text[..4], out var year) || !TryDigits(text[5..7], out var month)
-            || !TryDigits(text[8..10], out var day) || !TryDigits(text[11..13], out var hour)
-            || !TryDigits(text[14..16], out var minute) || !TryDigits(text[17..19], out var second)
+            || !TryParseDigits(text[..4], out var year) || !TryParseDigits(text[5..7], out var month)
+            || !TryParseDigits(text[8..10], out var day) || !TryParseDigits(text[11..13], out var hour)
+            || !TryParseDigits(text[14..16], out var minute) || !TryParseDigits(text[17..19], out var second)
             || year < 1 || month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth((int)year, (int)month)
             || hour > 23 || minute > 59 || second > 59)
         {
@@ -112,7 +113,7 @@ public static class GoTime
         }
 
         var digits = text[1..].IndexOfAnyExceptInRange((byte)'0', (byte)'9');
-        if (digits is < 1 or > FractionDigitsMax || !TryDigits(text.Slice(1, digits), out ns))
+        if (digits is < 1 or > FractionDigitsMax || !TryParseDigits(text.Slice(1, digits), out ns))
         {
             return false;
         }
@@ -135,7 +136,7 @@ public static class GoTime
         }
 
         if (text is not [(byte)'+' or (byte)'-', _, _, (byte)':', _, _]
-            || !TryDigits(text[1..3], out var hours) || !TryDigits(text[4..6], out var minutes))
+            || !TryParseDigits(text[1..3], out var hours) || !TryParseDigits(text[4..6], out var minutes))
         {
             return false;
         }
@@ -144,7 +145,7 @@ public static class GoTime
         return true;
     }
 
-    private static void Digits(long value, Span<byte> output)
+    private static void WriteDigits(long value, Span<byte> output)
     {
         for (var i = output.Length - 1; i >= 0; i--, value /= 10)
         {
@@ -152,7 +153,7 @@ public static class GoTime
         }
     }
 
-    private static bool TryDigits(ReadOnlySpan<byte> text, out long value)
+    private static bool TryParseDigits(ReadOnlySpan<byte> text, out long value)
     {
         value = 0;
         return text.IndexOfAnyExceptInRange((byte)'0', (byte)'9') < 0

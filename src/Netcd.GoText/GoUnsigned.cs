@@ -2,23 +2,23 @@ using System.Globalization;
 
 namespace Netcd.GoText;
 
-/// <summary>Unsigned numbers as Go's strconv.ParseUint reads them with base 0: "100", "0x64", "0o144", "0b11", "1_000".</summary>
+/// <summary>Parses unsigned integers as Go's strconv.ParseUint does with base 0: "100", "0x64", "0o144", "0b11", "1_000".</summary>
 public static class GoUnsigned
 {
-    public enum Outcome
+    public enum ParseStatus
     {
-        Read,
+        Ok,
         Malformed,
         TooLarge,
     }
 
-    public static Outcome Parse(string text, out ulong value)
+    public static ParseStatus Parse(string text, out ulong value)
     {
         value = 0;
         var (numberBase, digits) = SplitPrefix(text);
         if (digits.Length == 0 || !UnderscoresSeparateDigits(text))
         {
-            return Outcome.Malformed;
+            return ParseStatus.Malformed;
         }
 
         UInt128 sum = 0;
@@ -31,20 +31,20 @@ public static class GoUnsigned
 
             if (!char.IsAsciiHexDigit(character) || HexValue(character) >= numberBase)
             {
-                return Outcome.Malformed;
+                return ParseStatus.Malformed;
             }
 
-            // A number that is too large is still read to its end: Go prefers "parse error" if a later character is bad.
+            // Keep reading after an overflow: Go reports "parse error" instead if a later character is invalid.
             sum = UInt128.Min((sum * numberBase) + HexValue(character), (UInt128)ulong.MaxValue + 1);
         }
 
         if (sum > ulong.MaxValue)
         {
-            return Outcome.TooLarge;
+            return ParseStatus.TooLarge;
         }
 
         value = (ulong)sum;
-        return Outcome.Read;
+        return ParseStatus.Ok;
     }
 
     private static (uint Base, string Digits) SplitPrefix(string text)
@@ -63,7 +63,7 @@ public static class GoUnsigned
         };
     }
 
-    /// <summary>An underscore may stand only between two digits, or between the base prefix and a digit.</summary>
+    /// <summary>An underscore is allowed only between two digits, or between the base prefix and a digit.</summary>
     private static bool UnderscoresSeparateDigits(string text)
     {
         for (var i = text.IndexOf('_', StringComparison.Ordinal); i >= 0; i = text.IndexOf('_', i + 1))

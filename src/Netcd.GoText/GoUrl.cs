@@ -2,14 +2,14 @@ using System.Text;
 
 namespace Netcd.GoText;
 
-/// <summary>Judges URLs of members as etcd does with Go's URL parser, and says in the same words what is wrong.</summary>
+/// <summary>Validates member URLs as etcd does with Go's URL parser, with the same error messages.</summary>
 public static class GoUrl
 {
     /// <summary>Empty if the URL may be that of a member: a known scheme and <c>host:port</c>, or the path of a Unix socket.</summary>
-    public static string MemberUrlProblem(string url)
+    public static string ValidateMemberUrl(string url)
     {
         var rest = url.Split('#', count: 2)[0];
-        if (ControlIn(url))
+        if (HasControlCharacter(url))
         {
             return $"parse {Quote(url)}: net/url: invalid control character in URL";
         }
@@ -21,7 +21,7 @@ public static class GoUrl
 
         rest = rest.Split('?', count: 2)[0];
         var (authority, path) = SplitAuthority(scheme, rest);
-        if (ParseProblem(scheme, authority, path) is { } problem)
+        if (FindParseError(scheme, authority, path) is { } problem)
         {
             return $"parse {Quote(url)}: {problem}";
         }
@@ -44,8 +44,8 @@ public static class GoUrl
         return path.Length > 0 ? $"URL must not contain a path: {url}" : "";
     }
 
-    /// <summary>The URL of a member as Go writes it again, so that equal URLs have equal texts.</summary>
-    /// <param name="url">A URL without a <see cref="MemberUrlProblem"/>.</param>
+    /// <summary>Normalizes a member URL as Go does, so that equal URLs compare equal as strings.</summary>
+    /// <param name="url">A URL that passes <see cref="ValidateMemberUrl"/>.</param>
     public static string Canonical(string url)
     {
         if (HasSocketPath(url))
@@ -69,7 +69,7 @@ public static class GoUrl
     private static bool HasSocketPath(string url) =>
         url.Split("://", count: 2) is [var scheme, var rest] && scheme.ToLowerInvariant() is "unix" or "unixs" && rest.Contains('/');
 
-    /// <summary>False for a colon at the start. Without a scheme the whole text is the rest.</summary>
+    /// <summary>Returns false for a leading colon. If there is no scheme, the rest is the whole text.</summary>
     private static bool TrySplitScheme(string text, out string scheme, out string rest)
     {
         (scheme, rest) = ("", text);
@@ -103,7 +103,7 @@ public static class GoUrl
         return slash < 0 ? (rest[2..], "") : (rest[2..slash], rest[slash..]);
     }
 
-    private static string? ParseProblem(string scheme, string authority, string path)
+    private static string? FindParseError(string scheme, string authority, string path)
     {
         if (scheme.Length == 0 && path.Split('/')[0].Contains(':'))
         {
@@ -111,15 +111,15 @@ public static class GoUrl
         }
 
         var host = authority[(authority.LastIndexOf('@') + 1)..];
-        if (host.Length < authority.Length && BadEscape(authority[..^(host.Length + 1)]) is { } userEscape)
+        if (host.Length < authority.Length && FindBadEscape(authority[..^(host.Length + 1)]) is { } userEscape)
         {
             return userEscape;
         }
 
-        return HostProblem(host) ?? BadEscape(path);
+        return FindHostError(host) ?? FindBadEscape(path);
     }
 
-    private static string? HostProblem(string host)
+    private static string? FindHostError(string host)
     {
         var bracket = host.LastIndexOf(']');
         if (host.StartsWith('[') && bracket < 0)
@@ -143,10 +143,10 @@ public static class GoUrl
             }
         }
 
-        return BadEscape(host);
+        return FindBadEscape(host);
     }
 
-    private static string? BadEscape(string text)
+    private static string? FindBadEscape(string text)
     {
         for (var i = text.IndexOf('%'); i >= 0; i = text.IndexOf('%', i + 1))
         {
@@ -159,7 +159,7 @@ public static class GoUrl
         return null;
     }
 
-    /// <summary>As Go's <c>net.SplitHostPort</c> takes it: one colon, or any number inside brackets before it.</summary>
+    /// <summary>Whether Go's <c>net.SplitHostPort</c> accepts it: exactly one colon, not counting those in a bracketed host.</summary>
     private static bool IsHostAndPort(string host)
     {
         var colon = host.LastIndexOf(':');
@@ -173,7 +173,7 @@ public static class GoUrl
             : host.IndexOf(':') == colon && host.AsSpan().IndexOfAny('[', ']') < 0;
     }
 
-    private static bool ControlIn(string text) => text.AsSpan().ContainsAnyInRange('\0', '\x1f') || text.Contains('\x7f');
+    private static bool HasControlCharacter(string text) => text.AsSpan().ContainsAnyInRange('\0', '\x1f') || text.Contains('\x7f');
 
     private static string Quote(string text) => GoQuote.Quote(Encoding.UTF8.GetBytes(text));
 }

@@ -29,8 +29,8 @@ public sealed class MemberHost : IAsyncDisposable
         var apiLogger = loggers.CreateLogger<ClientApi>();
         _v3Api = member.V3.IsServed && options.V3 is { } v3
             ? new V3Api(
-                member, v3 with { CertificatesName = options.Api.ClientCertAuth }, options.Api.WriteAudit,
-                new RefusedLogins(member.Clock, apiLogger).Tell)
+                member, v3 with { ClientCertAuth = options.Api.ClientCertAuth }, options.Api.WriteAudit,
+                new FailedLoginLogger(member.Clock, apiLogger).LogFailure)
             : null;
         _clientApi = new ClientApi(member, meters, options.Api with { V3 = options.ServesJsonGateway ? _v3Api?.Gateway : null }, apiLogger);
         _peerApi = new PeerApi(member, raft);
@@ -93,8 +93,8 @@ public sealed class MemberHost : IAsyncDisposable
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
-        await Task.WhenAny(Member.Published, Member.LeftAlone, end);
-        if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.LeftAlone.IsCompleted))
+        await Task.WhenAny(Member.Published, Member.StartedWithoutQuorum, end);
+        if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
         {
             await using var clientListeners = await server.ServeClientsAsync(clients, _v3Api?.Grpc);
             await ReportReadyAsync(onReady, end);

@@ -9,10 +9,10 @@ internal static partial class MemberHostLog
     [LoggerMessage(EventId = 5024, Level = LogLevel.Warning,
         Message = "rejected connection from \"{From}\" (error \"{Reason}\", ServerName \"{ServerName}\"){Advice}{Held}")]
     public static partial void ConnectionRejected(
-        ILogger logger, string from, string reason, string serverName, string advice, HeldLines held);
+        ILogger logger, string from, string reason, string serverName, string advice, SuppressedLines held);
 
     [LoggerMessage(EventId = 5026, Level = LogLevel.Warning,
-        Message = "serving client requests although nobody leads: plain reads from what this member holds, /health, "
+        Message = "serving client requests without a leader: plain reads from what this member holds, /health, "
             + "/netcd/members and statistics; writes and quorum reads fail until there is a leader. Start the other members "
             + "or, if a majority of them is lost for good, see \"Half the cluster is gone\" in docs/operations.md")]
     public static partial void ServesWithoutLeader(ILogger logger);

@@ -6,19 +6,19 @@ using Netcd.Http.Responses;
 
 namespace Netcd.Http;
 
-/// <summary>Speaks HTTP/1.1 and 1.0 on each connection of Kestrel, with the manners of Go's net/http.</summary>
+/// <summary>Serves HTTP/1.1 and 1.0 on Kestrel connections, with the behavior of Go's net/http.</summary>
 /// <remarks>
-/// Host it with <c>listenOptions.Run(handler.OnConnectedAsync)</c>. When Kestrel stops, idle connections close at once
-/// and <see cref="HttpExchange.Aborted"/> fires for requests that wait.
+/// Host it with <c>listenOptions.Run(handler.OnConnectedAsync)</c>. When Kestrel stops, idle connections close at once and
+/// <see cref="HttpExchange.Aborted"/> is cancelled for waiting requests.
 /// </remarks>
 public sealed class HttpConnectionHandler(
     IHttpHandler handler,
     TimeProvider timeProvider,
     ILogger<HttpConnectionHandler> logger,
-    IRefusedConnections? refusals = null) : ConnectionHandler
+    IRejectedConnectionListener? rejections = null) : ConnectionHandler
 {
-    private readonly HttpServer _server = new(
-        handler, new DateHeader(timeProvider), timeProvider, logger, refusals, BodyMemory.OfProcess);
+    private readonly HttpServerContext _server = new(
+        handler, new DateHeader(timeProvider), timeProvider, logger, rejections, BodyMemoryLimiter.Shared);
 
     public override Task OnConnectedAsync(ConnectionContext connection)
     {

@@ -8,10 +8,10 @@ using Netcd.Http.Responses;
 
 namespace Netcd.Http;
 
-/// <summary>One request and its response. Its connection uses it again for the next request.</summary>
+/// <summary>One request and its response. The connection reuses the instance for its next request.</summary>
 /// <remarks>
-/// For the handler alone, and only until it returns; not thread-safe. Request parts are raw bytes and are valid until
-/// then too, also over an await.
+/// Only the handler may use it, and only until it returns. Not thread-safe. The parts of the request are raw bytes that stay valid for
+/// the same time, even across an await.
 /// </remarks>
 public sealed class HttpExchange
 {
@@ -37,19 +37,19 @@ public sealed class HttpExchange
     /// <summary>The request target as sent: a path with its query, a whole URL, or <c>*</c>.</summary>
     public ReadOnlySpan<byte> Target => _head.Line.Target.Of(_head.Text);
 
-    /// <summary>The percent-decoded path: raw bytes, not cleaned; empty for a target without a path.</summary>
+    /// <summary>The percent-decoded path as raw bytes, not cleaned. Empty if the target has no path.</summary>
     public ReadOnlySpan<byte> Path => _head.Path.Of(_head.Text);
 
     /// <summary>The path as sent.</summary>
     public ReadOnlySpan<byte> RawPath => _head.Line.Url.Path.Of(Target);
 
-    /// <summary>What follows the question mark, as sent; empty if there is none.</summary>
+    /// <summary>The query string as sent, without the question mark. Empty if there is none.</summary>
     public ReadOnlySpan<byte> RawQuery => _head.Line.Url.Query.Of(Target);
 
     /// <summary>The y of HTTP/1.y.</summary>
     public int MinorVersion => _head.Line.Minor;
 
-    /// <summary>The host of the target or else of the header, as sent.</summary>
+    /// <summary>The host from the target, or else from the Host header, as sent.</summary>
     public ReadOnlySpan<byte> Host =>
         _head.Line.Url.Host.Length > 0 ? _head.Line.Url.Host.Of(Target) : Header("Host"u8);
 
@@ -63,69 +63,71 @@ public sealed class HttpExchange
     /// <summary>Whether the request came over TLS.</summary>
     public bool IsTls => _connection.Tls is not null;
 
-    /// <summary>The common name of the client's certificate, which was verified; null if there is none.</summary>
+    /// <summary>The common name of the client's verified certificate, or null if there is none.</summary>
     public string? ClientCommonName => _connection.Tls?.CommonName;
 
-    /// <summary>That name and those of the authorities above it, in this order, some of them empty; none without a certificate.</summary>
+    /// <summary>
+    /// The common names of the client's certificate and then of its CAs, in chain order. Some may be empty. No names without a
+    /// certificate.
+    /// </summary>
     public ImmutableArray<string> ClientCommonNames => _connection.Tls?.CommonNames ?? [];
 
-    /// <summary>What the handler wants to find again with this request; null when it begins.</summary>
+    /// <summary>Per-request state for the handler. Null at the start of each request.</summary>
     public object? Tag { get; set; }
 
-    /// <summary>Fires when the client is gone, also if it only ended its sending, and when the server stops.</summary>
-    /// <remarks>For requests that wait long; as in Go, a client that half-closes counts as gone.</remarks>
+    /// <summary>Cancelled when the client disconnects or half-closes, and when the server stops.</summary>
+    /// <remarks>For long-running requests. As in Go, a client that half-closes counts as disconnected.</remarks>
     public CancellationToken Aborted => _connection.Aborted;
 
-    /// <summary>Nobody reads the response any more, as a flush has found out: there is no use in writing the rest.</summary>
-    public bool IsUnread => _response.IsAborted;
+    /// <summary>Whether a flush found that the client no longer reads the response, so the handler can stop writing.</summary>
+    public bool IsResponseAborted => _response.IsAborted;
 
-    /// <summary>Default 200. Fixed by the first flush, and at 503 if memory had no room for the request body.</summary>
+    /// <summary>
+    /// Default 200. Cannot change after the first flush. Forced to 503 if there was not enough memory for the request body.
+    /// </summary>
     public int StatusCode
     {
         get => _response.StatusCode;
-        set => _response.StatusCode = _requestBody.HadNoRoom ? 503 : value;
+        set => _response.StatusCode = _requestBody.WasOutOfMemory ? 503 : value;
     }
 
-    /// <summary>The response body. Handed out memory is lost with the next flush.</summary>
+    /// <summary>The response body. Memory obtained from it is invalid after the next flush.</summary>
     /// <remarks>
-    /// A body of up to 2048 bytes that is never flushed is sent with its Content-Length, any other one in chunks.
-    /// What is written is held until the next flush, so flush a large body every 64 KB or so.
+    /// A body of up to 2048 bytes that is never flushed is sent with a Content-Length; any other is chunked. Writes are buffered until
+    /// the next flush, so flush a large body about every 64 KB.
     /// </remarks>
     public IBufferWriter<byte> Body => _response.Body;
 
     /// <summary>The first value of a request header, empty if it is absent.</summary>
     public ReadOnlySpan<byte> Header(ReadOnlySpan<byte> name) => _head.Value(name);
 
-    /// <summary>How many header fields the request has: for a handler that passes them on.</summary>
+    /// <summary>The number of request header fields, for a handler that forwards them.</summary>
     public int HeaderCount => _head.Fields.Length;
 
-    /// <summary>The name of a header field as sent, by its place in the request.</summary>
-    public ReadOnlySpan<byte> HeaderNameAt(int place) => _head.Fields[place].Name.Of(_head.Text);
+    /// <summary>The name of the header field at an index, as sent.</summary>
+    public ReadOnlySpan<byte> HeaderNameAt(int index) => _head.Fields[index].Name.Of(_head.Text);
 
-    /// <summary>The value of a header field as sent, by its place in the request.</summary>
-    public ReadOnlySpan<byte> HeaderValueAt(int place) => _head.Fields[place].Value.Of(_head.Text);
+    /// <summary>The value of the header field at an index, as sent.</summary>
+    public ReadOnlySpan<byte> HeaderValueAt(int index) => _head.Fields[index].Value.Of(_head.Text);
 
-    /// <summary>Whether there is a request body, or more of it.</summary>
+    /// <summary>Whether any of the request body is still unread.</summary>
     public bool HasUnreadBody => !_requestBody.IsDone;
 
-    /// <summary>Call it before the body is read if that has a password in it: it is wiped when the handler has returned.</summary>
-    public void KeepBodySecret() => _requestBody.KeepSecret();
+    /// <summary>Zeroes the body after the handler returns. Call it before reading a body that contains a password.</summary>
+    public void MarkBodySecret() => _requestBody.MarkSecret();
 
     /// <summary>Reads the request body. Call it at most once.</summary>
-    /// <param name="bytesMax">It stops one byte after this; the connection then closes in the end.</param>
+    /// <param name="bytesMax">The size limit. Reading stops one byte past it, and the connection then closes after the response.</param>
     public ValueTask<RequestBody> ReadBodyAsync(int bytesMax) => _requestBody.ReadAsync(bytesMax);
 
-    /// <summary>
-    /// Reads a request body that the handler has no use for, to learn whether it comes whole: one that was cut off may not
-    /// change anything.
-    /// </summary>
-    /// <param name="bytesMax">It stops one byte after this; the connection then closes in the end.</param>
-    public ValueTask<RequestBody> DropBodyAsync(int bytesMax) => _requestBody.DropAsync(bytesMax);
+    /// <summary>Reads and discards the request body to check that it is complete. A truncated request must have no effect.</summary>
+    /// <param name="bytesMax">The size limit. Reading stops one byte past it, and the connection then closes after the response.</param>
+    public ValueTask<RequestBody> DiscardBodyAsync(int bytesMax) => _requestBody.DiscardAsync(bytesMax);
 
-    /// <summary>Reads the next part of the request body as it comes, for a body that is too big to be held.</summary>
-    /// <returns>How many bytes; 0 at the end of the body.</returns>
-    /// <exception cref="IOException">The body is broken or ends early; the text is Go's.</exception>
-    /// <exception cref="OperationCanceledException">The body did not come in time; <see cref="AbandonBody"/> then.</exception>
+    /// <summary>Streams the next part of a request body that is too large to buffer.</summary>
+    /// <returns>The number of bytes read, or 0 at the end of the body.</returns>
+    /// <exception cref="IOException">The body is malformed or truncated. The message is Go's.</exception>
+    /// <exception cref="OperationCanceledException">The body did not arrive in time. Call <see cref="AbandonBody"/> then.</exception>
     public ValueTask<int> ReadBodyPartAsync(Memory<byte> buffer, CancellationToken cancellationToken) =>
         _requestBody.ReadPartAsync(buffer, cancellationToken);
 
@@ -133,26 +135,26 @@ public sealed class HttpExchange
     public void AbandonBody() => _requestBody.Abandon();
 
     /// <summary>Adds a response header.</summary>
-    /// <param name="name">In canonical case, such as <c>X-Etcd-Index</c>.</param>
-    /// <param name="value">Line breaks in it become blanks.</param>
+    /// <param name="name">The name in canonical case, such as <c>X-Etcd-Index</c>.</param>
+    /// <param name="value">The value. Line breaks become spaces.</param>
     public void AddHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _response.AddHeader(name, value);
 
-    /// <summary>Adds a header that follows the body, which is sent in chunks then. Clients of HTTP/1.0 do not get it.</summary>
-    /// <param name="name">In canonical case; a header tells it before.</param>
-    /// <param name="value">Line breaks in it become blanks.</param>
+    /// <summary>Adds a trailer, which makes the body chunked. HTTP/1.0 clients do not get it.</summary>
+    /// <param name="name">The name in canonical case. A header announces it before the body.</param>
+    /// <param name="value">The value. Line breaks become spaces.</param>
     public void AddTrailer(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _response.AddTrailer(name, value);
 
     /// <summary>
-    /// Adds the Content-Type that Go finds by itself when a handler writes text without naming a type. It comes after
-    /// the other headers, next to Content-Length.
+    /// Adds the Content-Type that Go sniffs when a handler writes text without setting one. It is written after the other headers, next
+    /// to Content-Length.
     /// </summary>
     public void AddSniffedTextType() => _response.AddSniffedText();
 
     /// <summary>Writes to <see cref="Body"/>.</summary>
     public void Write(ReadOnlySpan<byte> bytes) => _response.Body.Write(bytes);
 
-    /// <summary>Sends the headers, if not out yet, and what was written since the last flush as one chunk.</summary>
-    /// <remarks>Waits for a slow client. Does nothing once it is gone: see <see cref="Aborted"/>.</remarks>
+    /// <summary>Sends the headers, unless already sent, and then the bytes written since the last flush as one chunk.</summary>
+    /// <remarks>Waits for a slow client. Does nothing after the client disconnects: see <see cref="Aborted"/>.</remarks>
     public ValueTask FlushAsync()
     {
         if (!_response.HasStarted && !_requestBody.IsDone)
@@ -166,41 +168,41 @@ public sealed class HttpExchange
             return AwaitFlushAsync(flush);
         }
 
-        Note(flush.Result);
+        OnFlushed(flush.Result);
         return ValueTask.CompletedTask;
     }
 
     /// <summary>
-    /// Answers with 101 and the headers that were added, and gives the connection to the handler, for another protocol. The
-    /// connection ends when the handler returns.
+    /// Responds with 101 and the added headers, and returns the connection's stream for another protocol. The connection closes when
+    /// the handler returns.
     /// </summary>
     public async ValueTask<Stream> SwitchProtocolAsync()
     {
         StatusCode = 101;
         await FlushAsync();
-        Abort(); // Of the response, which is over.
+        Abort(); // The HTTP response is finished, so write no more of it.
         return _connection.OpenStream();
     }
 
-    /// <summary>Ends the connection after this exchange without the end of the response.</summary>
+    /// <summary>Leaves the response incomplete and closes the connection after this exchange.</summary>
     public void Abort() => _response.Abort();
 
-    /// <summary>Cuts the connection at once, also under a flush that waits for a slow client. Thread-safe.</summary>
+    /// <summary>Aborts the connection at once, even while a flush waits for a slow client. Thread-safe.</summary>
     public void Disconnect() => _connection.Disconnect();
 
     internal void Start()
     {
-        var facts = _head.Facts;
+        var facts = _head.Summary;
         Tag = null;
-        Method = MethodOf(MethodText);
+        Method = ParseMethod(MethodText);
         _requestBody.Start(facts);
         _response.Start(_head.Line.Minor, Method, facts, _connection.IsClosing);
     }
 
-    /// <summary>Some requests never reach the handler in Go either.</summary>
-    internal bool TryAnswerItself()
+    /// <summary>Responds to the requests that never reach a handler in Go either.</summary>
+    internal bool TryRespondDirectly()
     {
-        if (_head.Facts.ExpectsOther)
+        if (_head.Summary.ExpectsOther)
         {
             StatusCode = 417;
             AddHeader("Connection"u8, "close"u8);
@@ -216,20 +218,20 @@ public sealed class HttpExchange
         return false;
     }
 
-    /// <summary>Sends what is left of the response.</summary>
-    internal ValueTask<ExchangeEnd> FinishAsync()
+    /// <summary>Sends the rest of the response.</summary>
+    internal ValueTask<ConnectionDisposition> FinishAsync()
     {
         if (!_requestBody.IsDone || _connection.IsClosing || _connection.IsAborted)
         {
-            return FinishSlowlyAsync();
+            return FinishSlowPathAsync();
         }
 
         var finished = _response.FinishAsync();
         return finished.IsCompletedSuccessfully
-            ? new ValueTask<ExchangeEnd>(EndOf(finished.Result))
+            ? new ValueTask<ConnectionDisposition>(GetDisposition(finished.Result))
             : AwaitAsync(finished);
 
-        async ValueTask<ExchangeEnd> AwaitAsync(ValueTask<bool> pending) => EndOf(await pending);
+        async ValueTask<ConnectionDisposition> AwaitAsync(ValueTask<bool> pending) => GetDisposition(await pending);
     }
 
     internal void Release()
@@ -238,7 +240,7 @@ public sealed class HttpExchange
         _response.Release();
     }
 
-    private static RequestMethod MethodOf(ReadOnlySpan<byte> text) => text.Length switch
+    private static RequestMethod ParseMethod(ReadOnlySpan<byte> text) => text.Length switch
     {
         3 when text.SequenceEqual("GET"u8) => RequestMethod.Get,
         3 when text.SequenceEqual("PUT"u8) => RequestMethod.Put,
@@ -256,24 +258,24 @@ public sealed class HttpExchange
         await AwaitFlushAsync(_response.FlushAsync());
     }
 
-    private async ValueTask AwaitFlushAsync(ValueTask<bool> flush) => Note(await flush);
+    private async ValueTask AwaitFlushAsync(ValueTask<bool> flush) => OnFlushed(await flush);
 
-    private void Note(bool isHeard)
+    private void OnFlushed(bool isConnected)
     {
-        if (!isHeard)
+        if (!isConnected)
         {
-            _connection.ClientIsGone();
+            _connection.OnClientDisconnected();
         }
     }
 
-    private async ValueTask<ExchangeEnd> FinishSlowlyAsync()
+    private async ValueTask<ConnectionDisposition> FinishSlowPathAsync()
     {
         if (_connection.IsClosing)
         {
-            _response.CloseAfter();
+            _response.CloseAfterResponse();
         }
 
-        // etcd drops the connections of its watchers when it stops: the client sees that the end is missing.
+        // etcd drops its watchers' connections when it stops, so the client sees an incomplete response.
         if (_connection.IsClosing && _connection.IsAborted && _response.HasStarted)
         {
             _response.Abort();
@@ -284,10 +286,12 @@ public sealed class HttpExchange
             await SkipBodyAsync(isFinished: true);
         }
 
-        return EndOf(await _response.FinishAsync());
+        return GetDisposition(await _response.FinishAsync());
     }
 
-    /// <summary>Before the headers leave, Go reads what is left of the request: some clients only write.</summary>
+    /// <summary>
+    /// Drains the request body before sending the headers, as Go does. Some clients read nothing until they finish writing.
+    /// </summary>
     private async ValueTask SkipBodyAsync(bool isFinished)
     {
         if (_requestBody.IsDone || _response.DecideClose(isFinished))
@@ -297,11 +301,11 @@ public sealed class HttpExchange
 
         if (_requestBody.Expected100 || !await _requestBody.SkipAsync())
         {
-            _response.CloseAfter();
+            _response.CloseAfterResponse();
         }
     }
 
-    private ExchangeEnd EndOf(bool keepAlive) =>
-        keepAlive && _requestBody.IsDone ? ExchangeEnd.KeepAlive :
-        _requestBody.IsTooLongToSkip ? ExchangeEnd.CloseUnread : ExchangeEnd.Close;
+    private ConnectionDisposition GetDisposition(bool keepAlive) =>
+        keepAlive && _requestBody.IsDone ? ConnectionDisposition.KeepAlive :
+        _requestBody.IsTooLongToSkip ? ConnectionDisposition.CloseUnread : ConnectionDisposition.Close;
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Http;
 
-/// <summary>How the reading of a request body ended.</summary>
+/// <summary>The result of reading a request body.</summary>
 public enum BodyStatus
 {
     Complete,
@@ -8,8 +8,8 @@ public enum BodyStatus
     Failed,
 }
 
-/// <summary>A request body as far as it could be read.</summary>
+/// <summary>A request body, as far as it could be read.</summary>
 /// <param name="Status">Whether all of it was read.</param>
-/// <param name="Bytes">The body; at most one byte more than the limit. Valid until the handler returns.</param>
-/// <param name="Error">Go's text for what was wrong with it, null when nothing was.</param>
+/// <param name="Bytes">The body, at most one byte over the limit. Valid until the handler returns.</param>
+/// <param name="Error">Go's error message, or null if there was no error.</param>
 public readonly record struct RequestBody(BodyStatus Status, ReadOnlyMemory<byte> Bytes, string? Error);

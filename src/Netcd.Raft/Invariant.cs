@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Netcd.Raft;
 
-/// <summary>Checks that stay on in Release: a member that contradicts itself must stop, not answer.</summary>
+/// <summary>Assertions that stay on in Release builds. A member with inconsistent state must stop rather than respond.</summary>
 public static class Invariant
 {
     /// <summary>Throws <see cref="InvariantViolatedException"/> unless <paramref name="condition"/> holds.</summary>

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Netcd.Raft;
 
-/// <summary>A cluster member's permanent ID, shown in lower-case hexadecimal. Zero means "nobody".</summary>
+/// <summary>A cluster member's permanent ID, shown in lower-case hexadecimal. Zero means no member.</summary>
 public readonly record struct MemberId(ulong Value) : IComparable<MemberId>
 {
-    /// <summary>Nobody: no leader known, no vote given.</summary>
+    /// <summary>No member: no known leader, or no vote cast.</summary>
     public static readonly MemberId None;
 
     public int CompareTo(MemberId other) => Value.CompareTo(other.Value);

@@ -8,40 +8,38 @@ using Netcd.Raft.Roles;
 namespace Netcd.Raft;
 
 /// <summary>
-/// One member's part in consensus, as a pure state machine: ticks, messages and proposals go in, <see cref="Ready"/>
-/// comes out.
+/// One member's Raft node, as a pure state machine: ticks, messages and proposals go in, and <see cref="Ready"/> comes out.
 /// </summary>
 /// <remarks>
-/// The caller's duties: call from one thread; carry out each <see cref="Ready"/> in its order and then
-/// <see cref="Advance"/> it before taking the next; call <see cref="ApplyConfChange"/> for each committed
-/// configuration change.
+/// The caller must call from one thread; process each <see cref="Ready"/> in the documented order and <see cref="Advance"/> it before
+/// taking the next; and call <see cref="ApplyConfChange"/> for each committed configuration change.
 /// </remarks>
 public sealed class RaftNode
 {
-    private readonly MemberState _member;
-    private readonly RoleCycle _roles;
-    private readonly Voting _voting;
-    private readonly Following _following;
-    private readonly Forwarding _forwarding;
+    private readonly RaftNodeState _member;
+    private readonly RoleTransitions _roles;
+    private readonly VoteHandler _voting;
+    private readonly FollowerHandler _follower;
+    private readonly LeaderForwarder _forwarder;
     private HardState _savedState;
 
-    public RaftNode(RaftConfig config, RaftState state)
+    public RaftNode(RaftConfig config, PersistedRaftState state)
     {
-        _member = new MemberState(config, state);
-        _roles = new RoleCycle(_member);
-        _voting = new Voting(_member);
-        _following = new Following(_member);
-        _forwarding = new Forwarding(_member);
+        _member = new RaftNodeState(config, state);
+        _roles = new RoleTransitions(_member);
+        _voting = new VoteHandler(_member);
+        _follower = new FollowerHandler(_member);
+        _forwarder = new LeaderForwarder(_member);
         _savedState = state.HardState;
     }
 
-    public Role Role => _member.Role;
+    public RaftRole Role => _member.Role;
 
-    /// <summary>The leader of the present term; <see cref="MemberId.None"/> while none is known.</summary>
+    /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>
     public MemberId Leader => _member.Leader;
 
-    /// <summary>Whether this leader hands over to another member and takes no proposals meanwhile.</summary>
-    public bool IsHandingOver => _roles.Leadership is { IsHandingOver: true };
+    /// <summary>Whether this leader is transferring leadership. It accepts no proposals meanwhile.</summary>
+    public bool IsTransferringLeadership => _roles.Leadership is { IsTransferring: true };
 
     public Configuration Configuration => _member.Configuration;
 
@@ -50,46 +48,48 @@ public sealed class RaftNode
     public ulong CommitIndex => _member.Log.Committed;
 
     /// <summary>
-    /// What the state machine holds. Below <see cref="Compacted"/> from the arrival of a snapshot until it is restored.
+    /// The highest applied index. It is below <see cref="Compacted"/> from the arrival of a snapshot until that is restored.
     /// </summary>
     public ulong AppliedIndex => _member.Log.Applied;
 
     public EntryId Last => _member.Log.Last;
 
-    /// <summary>The entry just before the first one held.</summary>
+    /// <summary>The entry just before the first one in memory.</summary>
     public EntryId Compacted => _member.Log.Compacted;
 
     public HardState HardState => _member.HardState;
 
-    /// <summary>Whether there is work besides a commit index that only needs to be saved some time.</summary>
+    /// <summary>Whether a Ready has work to do. A changed commit index alone does not count, since it can be saved later.</summary>
     public bool HasReady =>
         _member.Log.HasUnstable
         || _member.Log.HasApplicable
         || MustSaveState
         || !_member.Outbox.IsEmpty
         || !_member.ReadStates.IsEmpty
-        || _forwarding.HasProposals
-        || _roles.Leadership is { HasDue: true };
+        || _forwarder.HasProposals
+        || _roles.Leadership is { HasMessagesDue: true };
 
     private bool MustSaveState =>
         _member.Term != _savedState.Term || _member.Vote != _savedState.Vote || _member.Snapshot is not null;
 
-    /// <summary>The term of a compacted or held entry.</summary>
+    /// <summary>The term of an entry in memory or of the last compacted one.</summary>
     public ulong TermAt(ulong index) => _member.Log.TermAt(index);
 
-    /// <summary>Counts one tick of the clock: a leader's heartbeats are due, others come closer to an election.</summary>
+    /// <summary>
+    /// Advances the logical clock by one tick: a leader's heartbeats become due, and other members move closer to an election.
+    /// </summary>
     public void Tick() => _roles.Tick();
 
-    /// <summary>Starts an election now. Nothing happens at a leader or outside of the configuration.</summary>
+    /// <summary>Starts an election now. Does nothing on a leader or on a member outside the configuration.</summary>
     public void Campaign() => _roles.Campaign();
 
-    /// <summary>Takes in what another member sent. Kinds that never travel or that nobody knows are passed over.</summary>
+    /// <summary>Processes a message from another member. Ignores local and unknown types.</summary>
     /// <exception cref="InvariantViolatedException">The leader's log and this one contradict each other.</exception>
     public void Step(Message message)
     {
         if (message.From == _member.Id || (message.Type.IsResponse() && !Configuration.Contains(message.From)))
         {
-            return; // Lost its way, or of a member that is removed.
+            return; // Misrouted, or from a removed member.
         }
 
         if (message.Term > long.MaxValue || message.Snapshot?.Id.Index > long.MaxValue)
@@ -97,45 +97,44 @@ public sealed class RaftNode
             return; // No cluster counts that far. Counting on from there would overflow, at every start.
         }
 
-        switch (TermRules.Judge(_member, message))
+        switch (TermRules.Decide(_member, message))
         {
-            case TermVerdict.RaiseTerm:
+            case TermAction.RaiseTerm:
                 _roles.BecomeFollower(message.Term, message.Type.IsFromLeader() ? message.From : MemberId.None);
                 Process(message);
                 break;
-            case TermVerdict.Process:
+            case TermAction.Process:
                 Process(message);
                 break;
-            case TermVerdict.TellLeader:
+            case TermAction.NotifyStaleLeader:
                 _member.Outbox.SendAfterSync(_member.NewMessage(MessageType.AppendResponse, message.From));
                 break;
-            case TermVerdict.RefuseVote:
-                _voting.Refuse(message);
+            case TermAction.RejectVote:
+                _voting.Reject(message);
                 break;
-            case TermVerdict.Ignore:
+            case TermAction.Ignore:
                 break;
             default:
-                throw new InvariantViolatedException("a message's term was judged in no way");
+                throw new InvariantViolatedException("unknown term verdict");
         }
     }
 
     /// <summary>
-    /// Appends a command to the log, or passes it on to the leader. False if nothing was done with it because no leader
-    /// is known or the leader takes none at present: it may be proposed again later.
+    /// Appends a command to the log, or forwards it to the leader. Returns false if no leader is known or the leader currently accepts
+    /// no proposals. The command was then dropped and can be proposed again.
     /// </summary>
     public bool Propose(ReadOnlyMemory<byte> data) => Propose(EntryType.Normal, data);
 
     /// <summary>
-    /// Proposes a configuration change like a command. Only one may be under way (thesis §4.1): the leader appends an
-    /// empty entry in the place of another.
+    /// Proposes a configuration change. Only one may be pending (thesis §4.1): the leader replaces a second one with an empty entry.
     /// </summary>
     public bool ProposeConfChange(ReadOnlyMemory<byte> data) => Propose(EntryType.ConfChange, data);
 
     /// <summary>
-    /// Asks for an index at which a read is linearizable (thesis §6.4); the answer comes as a <see cref="ReadState"/>.
-    /// None comes if no leader is known or it loses its leadership. Only members of the 3.4 dialect answer it.
+    /// Requests a read index for a linearizable read (thesis §6.4). The result arrives as a <see cref="ReadState"/>, or not at all if
+    /// no leader is known or the leader steps down. Only members of the 3.4 dialect support it.
     /// </summary>
-    /// <param name="context">What the answer is to be called; not empty.</param>
+    /// <param name="context">Identifies the request in its result. Must not be empty.</param>
     public void ReadIndex(ReadOnlyMemory<byte> context)
     {
         if (_roles.Leadership is { } leadership)
@@ -144,13 +143,13 @@ public sealed class RaftNode
         }
         else
         {
-            _forwarding.ReadIndex(context);
+            _forwarder.ReadIndex(context);
         }
     }
 
     /// <summary>
-    /// Has the leader hand over to a voter (thesis §3.10). Nothing happens if <paramref name="target"/> is none. In the 2.3
-    /// dialect nothing happens either unless this is the leader and the target <see cref="MayTakeOver"/>.
+    /// Transfers leadership to a voter (thesis §3.10). Does nothing if <paramref name="target"/> is not a voter. In the 2.3 dialect,
+    /// this must also be the leader, and the target must satisfy <see cref="CanTransferTo"/>.
     /// </summary>
     public void TransferLeadership(MemberId target)
     {
@@ -160,37 +159,37 @@ public sealed class RaftNode
         }
         else if (_member.Config.Dialect == Dialect.Etcd34)
         {
-            _forwarding.TransferTo(target);
+            _forwarder.TransferTo(target);
         }
     }
 
     /// <summary>
-    /// Whether this leader could hand over to <paramref name="member"/>: a voter and, in the 2.3 dialect, not an etcd, which
-    /// would not know what it is told. A netcd gives itself away by answering heartbeats with the context that they had.
+    /// Whether this leader could transfer leadership to <paramref name="member"/>. It must be a voter, and in the 2.3 dialect a netcd,
+    /// because etcd 2.3 does not understand the request. A netcd is recognized by echoing the heartbeat context.
     /// </summary>
-    public bool MayTakeOver(MemberId member) => _roles.Leadership is { } leadership && leadership.MayTransferTo(member);
+    public bool CanTransferTo(MemberId member) => _roles.Leadership is { } leadership && leadership.CanTransferTo(member);
 
-    /// <summary>Tells that a message to <paramref name="member"/> was lost.</summary>
+    /// <summary>Reports that a message to <paramref name="member"/> was lost.</summary>
     public void ReportUnreachable(MemberId member) => _roles.Leadership?.ReportUnreachable(member);
 
     /// <summary>
-    /// Tells that the leader's process seems to be gone. If it stays silent for an election time-out, the followers
-    /// campaign in turn at once instead of after a time that chance decides on.
+    /// Reports that the leader's process seems to have exited. If it stays silent for an election timeout, the followers campaign at
+    /// once in a fixed order, instead of after a randomized timeout.
     /// </summary>
     public void ReportLeaderGone()
     {
-        if (Role == Role.Follower && Leader != MemberId.None)
+        if (Role == RaftRole.Follower && Leader != MemberId.None)
         {
-            // The others may have heard it a tick later than this one, and would not vote before their own time-out.
-            _member.Timer.Set(_member.Config.ElectionTicks + 2 + _member.TicksToLetOthersGo());
+            // The others may have heard from the leader one tick later, and do not vote before their own timeout.
+            _member.Timer.OverrideTimeout(_member.Config.ElectionTicks + 2 + _member.CampaignDelayTicks());
         }
     }
 
-    /// <summary>Tells what became of a snapshot that was sent.</summary>
+    /// <summary>Reports the result of sending a snapshot.</summary>
     public void ReportSnapshot(MemberId member, bool isReceived) =>
         _roles.Leadership?.ReportSnapshot(member, isReceived);
 
-    /// <summary>How far the other members have come, ascending by ID; empty unless this member leads.</summary>
+    /// <summary>Returns the progress of the other members, sorted by ID. Empty unless this member is the leader.</summary>
     public IReadOnlyList<MemberProgress> Progress() =>
     [
         .. (_roles.Leadership?.Followers ?? []).Select(static follower => new MemberProgress(
@@ -203,8 +202,8 @@ public sealed class RaftNode
     ];
 
     /// <summary>
-    /// Puts a committed configuration change into effect; to be called when its entry is applied. Null if the entry was
-    /// refused then: the next change may come all the same.
+    /// Applies a committed configuration change. Call it when the entry is applied. Pass null if the change was rejected, so that the
+    /// next one can still be proposed.
     /// </summary>
     public void ApplyConfChange(ConfChange? change)
     {
@@ -218,7 +217,7 @@ public sealed class RaftNode
     public Ready TakeReady()
     {
         _roles.Leadership?.Send();
-        _forwarding.SendProposals();
+        _forwarder.SendProposals();
         var (beforeSync, afterSync) = _member.Outbox.Take(isStateUnsaved: MustSaveState);
         return new Ready
         {
@@ -233,13 +232,13 @@ public sealed class RaftNode
         };
     }
 
-    /// <summary>Tells that <paramref name="ready"/> is carried out: saved durably, sent and applied.</summary>
+    /// <summary>Reports that <paramref name="ready"/> was processed: persisted, sent and applied.</summary>
     public void Advance(Ready ready)
     {
         _savedState = ready.HardState;
         _member.Snapshot = ReferenceEquals(_member.Snapshot, ready.Snapshot) ? null : _member.Snapshot;
-        _member.Outbox.Sent(ready.SendAfterSync.Count);
-        _member.ReadStates.Taken(ready.ReadStates.Count);
+        _member.Outbox.MarkSent(ready.SendAfterSync.Count);
+        _member.ReadStates.RemoveFirst(ready.ReadStates.Count);
         if (ready.Entries.Count > 0)
         {
             _member.Log.StableTo(ready.Entries[^1].Id);
@@ -258,13 +257,13 @@ public sealed class RaftNode
         _roles.Leadership?.TryCommit();
     }
 
-    /// <summary>The data of all entries held.</summary>
+    /// <summary>The total data size of the entries in memory.</summary>
     public long LogBytes => _member.Log.Bytes;
 
-    /// <summary>The first index up to which the applied entries can be forgotten if at most so many bytes are to be held.</summary>
-    public ulong IndexBefore(long bytesMax) => _member.Log.IndexBefore(bytesMax);
+    /// <summary>Returns the lowest compaction index that leaves at most the given bytes in memory. Never past the applied index.</summary>
+    public ulong CompactionIndexFor(long bytesMax) => _member.Log.CompactionIndexFor(bytesMax);
 
-    /// <summary>Forgets the entries up to <paramref name="index"/>, which must be applied.</summary>
+    /// <summary>Discards the entries up to <paramref name="index"/>, which must be applied.</summary>
     public void CompactTo(ulong index) => _member.Log.CompactTo(index);
 
     private void Process(Message message)
@@ -278,17 +277,17 @@ public sealed class RaftNode
                 }
 
                 break;
-            case MessageType.Append when _roles.Follow(message.From):
-                _following.Append(message);
+            case MessageType.Append when _roles.TryFollow(message.From):
+                _follower.HandleAppend(message);
                 break;
-            case MessageType.Heartbeat when _roles.Follow(message.From):
-                _following.Heartbeat(message);
+            case MessageType.Heartbeat when _roles.TryFollow(message.From):
+                _follower.HandleHeartbeat(message);
                 break;
-            case MessageType.Snapshot when _roles.Follow(message.From):
-                _following.Install(message);
+            case MessageType.Snapshot when _roles.TryFollow(message.From):
+                _follower.InstallSnapshot(message);
                 break;
             case MessageType.Vote or MessageType.PreVote:
-                _voting.Answer(message);
+                _voting.HandleRequest(message);
                 break;
             case MessageType.VoteResponse or MessageType.PreVoteResponse:
                 _roles.CountVote(message);
@@ -302,14 +301,14 @@ public sealed class RaftNode
             case MessageType.ReadIndex when message.Entries is [var request]:
                 _roles.Leadership?.ReadIndex(message.From, request.Data);
                 break;
-            case MessageType.ReadIndexResponse when message.Entries is [var answered]:
-                _member.ReadStates.Add(new ReadState(message.Previous.Index, answered.Data));
+            case MessageType.ReadIndexResponse when message.Entries is [var echoed]:
+                _member.ReadStates.Add(new ReadState(message.Previous.Index, echoed.Data));
                 break;
             case MessageType.TransferLeader:
                 _roles.Leadership?.TransferTo(message.From);
                 break;
             case MessageType.TimeoutNow:
-                _roles.TakeOver();
+                _roles.HandleTimeoutNow();
                 break;
             default:
                 break; // Local, or from a future version.
@@ -328,7 +327,7 @@ public sealed class RaftNode
             return false;
         }
 
-        _forwarding.Propose(type, data);
+        _forwarder.Propose(type, data);
         return true;
     }
 }

@@ -17,26 +17,26 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server;
 
-/// <summary>One running member of a cluster: it takes proposals, keeps them durably and serves reads from its store.</summary>
+/// <summary>One running member of a cluster. It accepts proposals, persists them and serves reads from its store.</summary>
 /// <remarks>All public members are thread-safe.</remarks>
 public sealed class Member : IAsyncDisposable
 {
-    private readonly SharedParts _parts;
+    private readonly SharedComponents _parts;
     private readonly MemberDriver _driver;
-    private readonly SnapshotTaker _snapshots;
+    private readonly Snapshotter _snapshots;
     private readonly ClusterStatusReader _status;
     private readonly DriverLoop _loop;
-    private readonly Lazy<PasswordCheck> _passwords;
+    private readonly Lazy<PasswordAuthenticator> _passwords;
     private readonly Func<long> _measureData;
     private int _stopping;
 
-    private Member(SharedParts parts, StartPoint start, Func<long> measureData)
+    private Member(SharedComponents parts, StartupState start, Func<long> measureData)
     {
         (_parts, _measureData) = (parts, measureData);
-        parts.State.Keys.RememberEvents(parts.Options.WatchHistory);
+        parts.State.Keys.SetHistorySize(parts.Options.WatchHistory);
         AuthRecords = new AuthRecords(Store);
-        _passwords = new(() => new PasswordCheck(AuthRecords, Clock));
-        V3 = new V3Part(parts);
+        _passwords = new(() => new PasswordAuthenticator(AuthRecords, Clock));
+        V3 = new V3Components(parts);
         Statistics = new MemberStatistics(
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
@@ -48,9 +48,9 @@ public sealed class Member : IAsyncDisposable
             parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Time, parts.Logger);
         Changes = changes;
 
-        var driver = new DriverParts(parts, start, changes, V3);
+        var driver = new DriverComponents(parts, start, changes, V3);
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
-        _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnEnded, OnFailed);
+        _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
         driver.Recover();
         V3.Quota.Start(logsLoweredDefault: V3.IsServed);
         if (V3.IsServed)
@@ -65,27 +65,27 @@ public sealed class Member : IAsyncDisposable
 
     public ClusterId ClusterId => _parts.Membership.ClusterId;
 
-    /// <summary>The keys, to read and to watch. They are written by what the log says, and by nothing else.</summary>
-    public KeyReader Store => _parts.State.Keys;
+    /// <summary>The v2 keys, for reading and watching. Only applied log entries change them.</summary>
+    public V2StoreReader Store => _parts.State.Keys;
 
-    /// <summary>The keys, leases and counts of the v3 API.</summary>
-    public V3Part V3 { get; }
+    /// <summary>The v3 keys, leases and counters.</summary>
+    public V3Components V3 { get; }
 
-    /// <summary>Users and roles, which the store holds.</summary>
+    /// <summary>The users and roles in the store.</summary>
     public AuthRecords AuthRecords { get; }
 
-    /// <summary>Verifies passwords. Made at the first log-in, because loading OpenSSL takes time and memory.</summary>
-    public PasswordCheck Passwords => _passwords.Value;
+    /// <summary>Verifies passwords. Created on the first login, because loading OpenSSL takes time and memory.</summary>
+    public PasswordAuthenticator Passwords => _passwords.Value;
 
     public RaftProgress Progress => _parts.Progress;
 
-    /// <summary>The way into the log.</summary>
+    /// <summary>Proposes commands to the log.</summary>
     public Proposer Proposals => _parts.Proposals;
 
-    /// <summary>The way to add, remove and move members.</summary>
+    /// <summary>Adds, removes and updates members.</summary>
     public IMembershipChanges Changes { get; }
 
-    /// <summary>The membership at the last applied change.</summary>
+    /// <summary>The membership as of the last applied change.</summary>
     public ClusterView Cluster => _parts.Membership.Current;
 
     public Dialect Dialect => Version.Dialect;
@@ -93,43 +93,43 @@ public sealed class Member : IAsyncDisposable
     /// <summary>The etcd release that this member announces, and its capabilities.</summary>
     public AnnouncedVersion Version => _parts.Version;
 
-    /// <summary>The clock that gives keys their moment of expiry, and by which they expire.</summary>
+    /// <summary>The clock that sets the expiration times of keys and expires them.</summary>
     public TimeProvider Clock => _parts.Clock;
 
     /// <summary>How long a leader may be silent before another is elected.</summary>
     public TimeSpan ElectionTimeout => _parts.Options.ElectionTimeout;
 
-    /// <summary>How long a request waits for its answer.</summary>
+    /// <summary>How long a request waits for its result.</summary>
     public TimeSpan RequestTimeout => _parts.Options.RequestTimeout;
 
-    /// <summary>Ends when the member has published its name and client URLs, which takes a leader.</summary>
-    /// <remarks>Faulted if the member ends before. Clients are served from then on, peers before.</remarks>
+    /// <summary>Completes when the member has published its name and client URLs, which requires a leader.</summary>
+    /// <remarks>Faulted if the member stops first. Clients are served from then on; peers are served earlier.</remarks>
     public Task Published { get; private set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Ends if publishing fails because there is no leader, at a member that has published itself in an earlier run. Clients
-    /// are then served anyway: they can still read its keys and the status of the cluster.
+    /// Completes if publishing fails for lack of a leader, on a member that has published in an earlier run. Clients are then served
+    /// anyway, so they can still read its keys and the cluster status.
     /// </summary>
-    public Task LeftAlone { get; private set; } = Task.CompletedTask;
+    public Task StartedWithoutQuorum { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Ends when the member has ended; faulted if it had to, with the reason for the operator.</summary>
-    public Task<MemberEnd> Completion => _parts.Life.Completion;
+    /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
+    public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
 
-    /// <summary>Whether writes are refused, because the disk is full.</summary>
-    public bool RefusesWrites => _parts.Log.IsDiskFull;
+    /// <summary>Whether writes are rejected because the disk is full.</summary>
+    public bool RejectsWrites => _parts.Log.IsDiskFull;
 
-    /// <summary>Whether this member has no vote yet.</summary>
+    /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
 
-    /// <summary>What this member counts.</summary>
+    /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
 
     /// <summary>
-    /// Opens or creates the data directory and starts the member. When the task ends, it takes part in consensus, so
-    /// that its peer port has to be served; see <see cref="Published"/>.
+    /// Opens or creates the data directory and starts the member. Once the task completes, the member participates in Raft, so its peer
+    /// port must be served. See <see cref="Published"/>.
     /// </summary>
-    /// <exception cref="MemberStartException">The configuration does not fit the directory or the cluster.</exception>
-    /// <exception cref="IOException">The directory cannot be used; the message says which file, why and what to do.</exception>
+    /// <exception cref="MemberStartException">The configuration does not match the directory or the cluster.</exception>
+    /// <exception cref="IOException">The directory cannot be used. The message names the file, the cause and the remedy.</exception>
     public static async Task<Member> StartAsync(
         MemberOptions options,
         IFileSystem files,
@@ -152,13 +152,13 @@ public sealed class Member : IAsyncDisposable
                 StorageLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
             }
 
-            var start = await new StartPoints(options, directory, inquiry, logger).FindAsync(cancellationToken);
+            var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).HasV3Api)
             {
-                Log.V3OffByDialect(logger);
+                MemberLog.V3OffByDialect(logger);
             }
 
-            var parts = new SharedParts(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
+            var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, MeasureData);
             instruments?.Observe(member);
             member.Run();
@@ -189,20 +189,20 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Whether another member is reachable.</summary>
     public bool IsActive(MemberId other) => _parts.Peers.ActiveSince(other) is not null;
 
-    /// <summary>How all members are doing, as far as this one knows; a leader knows most.</summary>
+    /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
 
-    /// <summary>The leader's status of the cluster, as JSON; null if this member leads, or if no leader answers.</summary>
-    public Task<byte[]?> AskLeaderForStatusAsync(CancellationToken cancellationToken) =>
-        _status.AskLeaderAsync(Progress.Leader, cancellationToken);
+    /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
+    public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
+        _status.FetchFromLeaderAsync(Progress.Leader, cancellationToken);
 
     /// <summary>
-    /// Whether there is a leader, writes are taken and this member gets work done within <paramref name="timeout"/>. A learner
-    /// is not healthy yet: a script that replaces members one by one must not go on to the next.
+    /// Whether there is a leader, writes are accepted, and this member makes progress within <paramref name="timeout"/>. A learner is
+    /// not healthy yet, so that a script that replaces members one by one waits for its promotion.
     /// </summary>
     public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RefusesWrites)
+        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites)
         {
             return false;
         }
@@ -215,7 +215,7 @@ public sealed class Member : IAsyncDisposable
                     .WaitAsync(timeout, _parts.Clock, cancellationToken) is null;
             }
 
-            await _parts.Life.TurnAsync().WaitAsync(timeout, _parts.Clock, cancellationToken);
+            await _parts.Lifetime.DrainInboxAsync().WaitAsync(timeout, _parts.Clock, cancellationToken);
             return true;
         }
         catch (TimeoutException)
@@ -225,16 +225,16 @@ public sealed class Member : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops cleanly: what was proposed is finished as far as it can be, the log is closed so that any etcd may open it.
-    /// A leader has another member take over first; in the 2.3 dialect a netcd, since an etcd could not.
+    /// Stops gracefully: finishes pending proposals where possible, and closes the log so that any etcd can open it. A leader first
+    /// transfers leadership; in the 2.3 dialect only to a netcd, since etcd 2.3 does not support that.
     /// </summary>
     public async Task StopAsync()
     {
         var isFirst = Interlocked.Exchange(ref _stopping, 1) == 0;
-        if (isFirst && !Completion.IsFaulted) // Otherwise the last line of the log is the reason.
+        if (isFirst && !Completion.IsFaulted) // After a failure, the reason should stay the last log line.
         {
-            await Handover().RunAsync(
-                _driver.HandOverToFirst,
+            await CreateHandover().RunAsync(
+                _driver.TransferLeadershipToFirst,
                 _parts.Peers.ActiveSince,
                 _parts.Options.RequestTimeout,
                 _parts.Options.ElectionTimeout,
@@ -246,42 +246,44 @@ public sealed class Member : IAsyncDisposable
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Has another voter lead instead of this member. False if it does not come to that within an election and a half.</summary>
-    public Task<bool> HandOverToAsync(MemberId successor) => Handover().RunAsync(
-        successor, _driver.HandOverToFirst, _parts.Peers.ActiveSince, 1.5 * _parts.Options.ElectionTimeout, _parts.Options.HeartbeatInterval);
+    /// <summary>Transfers leadership to another voter. Returns false if that does not succeed within 1.5 election timeouts.</summary>
+    public Task<bool> TransferLeadershipAsync(MemberId successor) => CreateHandover().RunAsync(
+        successor, _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, 1.5 * _parts.Options.ElectionTimeout,
+        _parts.Options.HeartbeatInterval);
 
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
         await _parts.Peers.DisposeAsync();
         _parts.Pending.Dispose();
-        _parts.Life.Dispose();
+        _parts.Lifetime.Dispose();
     }
 
     /// <summary>Whether a snapshot is being written now.</summary>
     internal bool IsSavingSnapshot => _snapshots.IsSaving;
 
-    /// <summary>Ends when the driver has got to what is in its inbox now, or has ended.</summary>
-    internal Task TurnAsync() => _parts.Life.TurnAsync();
+    /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
+    internal Task DrainInboxAsync() => _parts.Lifetime.DrainInboxAsync();
 
-    private LeadershipHandover Handover() =>
-        new(_parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Life, _parts.Clock, _parts.Logger);
+    private LeadershipHandover CreateHandover() =>
+        new(_parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock, _parts.Logger);
 
     private void Run()
     {
         var own = Version.Server.ToString();
-        var version = Cluster.Version is { } known ? MembershipNews.Shown(known) : "to_be_decided";
-        Log.ServerStarts(_parts.Logger, own, version);
+        var version = Cluster.Version is { } known ? MembershipLogger.FormatVersion(known) : "to_be_decided";
+        MemberLog.ServerStarts(_parts.Logger, own, version);
         _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
         _parts.Options.Threads.Start(_loop);
-        var publisher = new Publisher(
-            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Life, _parts.Options, _parts.Clock, _parts.Logger);
-        LeftAlone = publisher.LeftAlone;
+        var publisher = new AttributePublisher(
+            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
+        StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         Published = publisher.RunAsync();
-        Observe(Published);
-        Observe(WarnIfV3IsOpenAsync());
-        Observe(new ClusterVersionMonitor(
-            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Life, _parts.Inquiry, _parts.Clock, _parts.Logger).RunAsync());
+        ObserveException(Published);
+        ObserveException(WarnIfV3IsOpenAsync());
+        ObserveException(new ClusterVersionMonitor(
+            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
+            _parts.Logger).RunAsync());
     }
 
     private async Task WarnIfV3IsOpenAsync()
@@ -293,36 +295,36 @@ public sealed class Member : IAsyncDisposable
 
         if (V3.IsServed && AuthRecords.IsEnabledIn(Store))
         {
-            Log.V3IsOpen(_parts.Logger);
+            MemberLog.V3IsOpen(_parts.Logger);
         }
     }
 
-    /// <summary>The result of a task may be asked for; it need not be.</summary>
-    private static void Observe(Task task) => task.ContinueWith(
-        static ended => ended.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+    /// <summary>Marks a task's exception as observed, since awaiting the task is optional.</summary>
+    private static void ObserveException(Task task) => task.ContinueWith(
+        static completed => completed.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
-    private void OnEnded(MemberEnd end)
+    private void OnStopped(MemberStopReason end)
     {
         _parts.Directory.CloseCleanly();
         Release();
-        _parts.Life.End(end);
+        _parts.Lifetime.Complete(end);
     }
 
     private void OnFailed(Exception failure)
     {
         var reason = failure is OutOfMemoryException ? _parts.Options.Memory.DescribeShortage(_measureData()) : failure.Message;
-        Log.Failed(_parts.Logger, reason);
+        MemberLog.Failed(_parts.Logger, reason);
         Release();
-        _parts.Life.End(failure);
+        _parts.Lifetime.Complete(failure);
     }
 
-    /// <summary>Before the completion: what follows that may dispose of everything.</summary>
+    /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>
     private void Release()
     {
         _parts.Ticker.Dispose();
         _parts.Pending.Stop();
-        _parts.Life.BeginEnd();
+        _parts.Lifetime.BeginStop();
         _parts.Directory.Dispose();
     }
 }

@@ -8,78 +8,85 @@ using Netcd.Server.Storage;
 
 namespace Netcd.Server;
 
-/// <summary>How one member runs: its identity, its data directory and its pace. Immutable.</summary>
-/// <remarks>The values are taken as they are; what a user gives is checked before.</remarks>
+/// <summary>The settings of one member: its identity, data directory and timing. Immutable.</summary>
+/// <remarks>The values are not validated here. User input is validated earlier.</remarks>
 public sealed record MemberOptions
 {
-    /// <summary>Name for people (<c>--name</c>); unique in the cluster, free to change at a restart.</summary>
+    /// <summary>The human-readable name (<c>--name</c>). Unique in the cluster; may change on a restart.</summary>
     public required string Name { get; init; }
 
     /// <summary>The build that the member reports. Default: that of this assembly.</summary>
     public BuildInfo Build { get; init; } = BuildInfo.Of(typeof(MemberOptions).Assembly);
 
-    /// <summary>Where everything is kept (<c>--data-dir</c>).</summary>
+    /// <summary>The data directory (<c>--data-dir</c>).</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Where the log is kept instead of the data directory (<c>--wal-dir</c>); null for inside of it.</summary>
+    /// <summary>A separate directory for the WAL (<c>--wal-dir</c>), or null to keep it in the data directory.</summary>
     public string? WalDirectory { get; init; }
 
-    /// <summary>The URLs that clients are told (<c>--advertise-client-urls</c>), sorted.</summary>
+    /// <summary>The URLs advertised to clients (<c>--advertise-client-urls</c>), sorted.</summary>
     public ImmutableArray<string> AdvertiseClientUrls { get; init; } = ["http://localhost:2379"];
 
-    /// <summary>The founding members (<c>--initial-cluster</c>); only looked at when the directory is new.</summary>
-    public ImmutableArray<FoundingMember> InitialCluster { get; init; } =
-        [new FoundingMember("default", ["http://localhost:2380"])];
+    /// <summary>The initial members (<c>--initial-cluster</c>). Only used when the directory is new.</summary>
+    public ImmutableArray<InitialMember> InitialCluster { get; init; } =
+        [new InitialMember("default", ["http://localhost:2380"])];
 
-    /// <summary>Tells apart clusters founded with the same URLs (<c>--initial-cluster-token</c>).</summary>
+    /// <summary>Distinguishes clusters bootstrapped with the same URLs (<c>--initial-cluster-token</c>).</summary>
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 
     /// <summary>
-    /// The URLs that other members are told (<c>--initial-advertise-peer-urls</c>), sorted; null for those of this
-    /// member's entry in <see cref="InitialCluster"/>.
+    /// The URLs advertised to peers (<c>--initial-advertise-peer-urls</c>), sorted. Null to use this member's entry in
+    /// <see cref="InitialCluster"/>.
     /// </summary>
     public ImmutableArray<string>? AdvertisePeerUrls { get; init; }
 
-    /// <summary>Where this member listens for others (<c>--listen-peer-urls</c>), from which it knows whether others mean it.</summary>
+    /// <summary>
+    /// The URLs on which this member listens for peers (<c>--listen-peer-urls</c>). Used to recognize whether a peer URL refers to this
+    /// member.
+    /// </summary>
     public ImmutableArray<string> ListenPeerUrls { get; init; } = [];
 
-    /// <summary>Whether a new directory joins a running cluster (<c>--initial-cluster-state existing</c>); else it founds one.</summary>
+    /// <summary>
+    /// Whether a new directory joins a running cluster (<c>--initial-cluster-state existing</c>) instead of bootstrapping one.
+    /// </summary>
     public bool JoinsExisting { get; init; }
 
-    /// <summary>Whether a directory of a cluster goes on as a cluster of one (<c>--force-new-cluster</c>).</summary>
+    /// <summary>Whether an existing member restarts as a single-member cluster (<c>--force-new-cluster</c>).</summary>
     public bool ForceNewCluster { get; init; }
 
-    /// <summary>Whether it does so although the others can elect a leader with this member (<c>--force-despite-quorum</c>).</summary>
+    /// <summary>
+    /// Whether to force a new cluster even though the others could elect a leader with this member (<c>--force-despite-quorum</c>).
+    /// </summary>
     public bool ForceDespiteQuorum { get; init; }
 
-    /// <summary>Whether changes of the membership that endanger the quorum are refused (<c>--strict-reconfig-check</c>).</summary>
+    /// <summary>Whether to reject membership changes that endanger the quorum (<c>--strict-reconfig-check</c>).</summary>
     public bool StrictReconfigCheck { get; init; } = true;
 
-    /// <summary>Whether a member asks whether it could win before it campaigns (<c>--pre-vote</c>; 3.4 dialect only).</summary>
+    /// <summary>Whether a member runs a pre-vote before it campaigns (<c>--pre-vote</c>; 3.4 dialect only).</summary>
     public bool PreVote { get; init; } = true;
 
-    /// <summary>Whether a starting member waits less for its first election (<c>--initial-election-tick-advance</c>).</summary>
+    /// <summary>Whether a starting member shortens its first election timeout (<c>--initial-election-tick-advance</c>).</summary>
     public bool AdvancesElectionTicks { get; init; } = true;
 
     /// <summary>Entries applied between two snapshots (<c>--snapshot-count</c>). At least 1, default 100000.</summary>
     public ulong SnapshotCount { get; init; } = 100_000;
 
-    /// <summary>Length of a tick (<c>--heartbeat-interval</c>). Default 100 ms.</summary>
+    /// <summary>The length of a tick (<c>--heartbeat-interval</c>). Default 100 ms.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Silence before an election (<c>--election-timeout</c>). Default 1 s.</summary>
+    /// <summary>How long a leader may be silent before an election starts (<c>--election-timeout</c>). Default 1 s.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Snapshot files to keep (<c>--max-snapshots</c>); 0 for all. Default 2.</summary>
     public int SnapshotsMax { get; init; } = 2;
 
-    /// <summary>Log segments to keep besides those in use (<c>--max-wals</c>); 0 for all. Default 5.</summary>
+    /// <summary>WAL segments to keep besides those in use (<c>--max-wals</c>); 0 for all. Default 5.</summary>
     public int WalsMax { get; init; } = 5;
 
-    /// <summary>Length from which a new segment of the log is begun. Default 64,000,000, as etcd.</summary>
+    /// <summary>The size at which a new WAL segment is started. Default 64,000,000, as in etcd.</summary>
     public long SegmentBytes { get; init; } = 64_000_000;
 
-    /// <summary>Which etcd must be able to take the directory over; null for what the directory already is.</summary>
+    /// <summary>The etcd version that must be able to open the directory. Null keeps the directory's current dialect.</summary>
     public Dialect? Dialect { get; init; }
 
     /// <summary>Whether v3 requests that this member cannot apply are skipped; without <see cref="ServesV3"/>, all of an etcd's.</summary>
@@ -88,7 +95,7 @@ public sealed record MemberOptions
     /// <summary>Whether clients can use the v3 API (<c>--enable-v3</c>). Its data is kept either way; the 2.3 dialect has none.</summary>
     public bool ServesV3 { get; init; }
 
-    /// <summary>Which old revisions of its keys are given up without being asked. Default: none.</summary>
+    /// <summary>The rule for automatic compaction of v3 revisions. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
 
     /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or what fits into memory, negative for none.</summary>
@@ -97,13 +104,13 @@ public sealed record MemberOptions
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>How many events are remembered; fewer than the 1000 of etcd count as these.</summary>
+    /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;
 
-    /// <summary>What the member's instruments belong to; null if nobody wants to know what they measure.</summary>
+    /// <summary>The meter that owns the member's instruments, or null to disable metrics.</summary>
     public Meter? Meter { get; init; }
 
-    /// <summary>Start of the sequence of election time-outs; random in production, fixed in a simulation.</summary>
+    /// <summary>The seed for the randomized election timeouts. Random in production, fixed in a simulation.</summary>
     public ulong Seed { get; init; }
 
     /// <summary>
@@ -112,17 +119,17 @@ public sealed record MemberOptions
     internal long LogBytesMax { get => Math.Min(field, Memory.LogBytesMax); init; } = 128_000_000;
 
     /// <summary>
-    /// Entries kept in memory before a snapshot, for followers that are a little behind: 5000, as etcd. A simulator
-    /// keeps fewer, so that a short run has followers which need a snapshot.
+    /// The entries before a snapshot that stay in memory for slightly lagging followers: 5000, as in etcd. A simulator keeps fewer, so
+    /// that even a short run has followers that need a snapshot.
     /// </summary>
-    internal ulong EntriesKept { get; init; } = 5000;
+    internal ulong SnapshotCatchUpEntries { get; init; } = 5000;
 
-    /// <summary>Where the member's work runs; only a simulator says otherwise.</summary>
-    internal IMemberThreads Threads { get; init; } = OwnThreads.Instance;
+    /// <summary>Schedules the member's work. Only a simulator replaces it.</summary>
+    internal IMemberThreads Threads { get; init; } = DedicatedThreads.Instance;
 
-    /// <summary>How long a request waits for its answer: what etcd grants (5 s and two elections).</summary>
+    /// <summary>How long a request waits for its result: 5 s plus two election timeouts, as in etcd.</summary>
     public TimeSpan RequestTimeout => TimeSpan.FromSeconds(5) + (2 * ElectionTimeout);
 
-    /// <summary>An election's length in ticks.</summary>
+    /// <summary>The election timeout in ticks.</summary>
     public int ElectionTicks => (int)(ElectionTimeout / HeartbeatInterval);
 }

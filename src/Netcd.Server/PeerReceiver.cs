@@ -8,22 +8,22 @@ using Netcd.Transport;
 
 namespace Netcd.Server;
 
-/// <summary>Takes what other members send, for the driver to deal with. Thread-safe.</summary>
+/// <summary>Receives messages from other members and queues them for the driver. Thread-safe.</summary>
 internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, DriverInbox inbox) : IPeerReceiver
 {
     private MemberDriver? _driver;
-    private IncomingSnapshots? _snapshots;
+    private SnapshotReceiver? _snapshots;
 
-    /// <summary>To be called before anything can arrive.</summary>
-    public void Connect(MemberDriver driver, IncomingSnapshots snapshots)
+    /// <summary>Call it before any message can arrive.</summary>
+    public void Connect(MemberDriver driver, SnapshotReceiver snapshots)
     {
         _driver = driver;
         _snapshots = snapshots;
     }
 
     /// <summary>
-    /// Passes over what is meant for somebody else: a member that was here before at the same URL, which others have yet to
-    /// learn is gone. What they believe that one to hold on its disk, this one does not (etcd takes it, and panics).
+    /// Drops messages addressed to a former member at the same URL, whose removal others have yet to learn of. They assume entries on
+    /// disk that this member lacks. etcd accepts such messages and panics.
     /// </summary>
     public bool TryReceive(Message message) =>
         (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(message);
@@ -44,7 +44,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
 
     public bool IsRemoved(MemberId member) => membership.Current.Removed.Contains(member);
 
-    public void ReportOwnRemoval() => inbox.Post(() => _driver?.EndAsRemoved());
+    public void ReportOwnRemoval() => inbox.Post(() => _driver?.StopAsRemoved());
 
     /// <summary>Finds a snapshot message without its data, and an empty configuration change, which the log cannot store.</summary>
     private static bool IsMalformed(Message message) => message.Type == MessageType.Snapshot

@@ -2,7 +2,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server;
 
-/// <summary>Makes the transport of a member, which owns it from then on.</summary>
-/// <param name="options">The member's identity towards the others.</param>
-/// <param name="receiver">Where what others send goes to.</param>
+/// <summary>Creates a member's transport, which the member then owns.</summary>
+/// <param name="options">The member's identity toward its peers.</param>
+/// <param name="receiver">Receives the peers' messages.</param>
 public delegate IPeerTransport PeerTransportFactory(TransportOptions options, IPeerReceiver receiver);

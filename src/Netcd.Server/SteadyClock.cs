@@ -1,23 +1,24 @@
 namespace Netcd.Server;
 
 /// <summary>
-/// A wall clock that takes no steps: it starts from the system's, runs with the monotonic one, and follows a system
-/// clock that was set by running one percent faster or slower until both agree. While a leader tells its time, it follows
-/// that instead.
+/// A wall clock that slews instead of stepping. It starts from the system clock and advances with the monotonic clock. After the system
+/// clock is set, it runs 1% faster or slower until both agree. While a leader sends its time, it follows that instead.
 /// </summary>
 /// <remarks>
-/// Keys get their moment of expiry from it and are removed by it, so setting the system clock expires nothing early.
-/// Thread-safe, without locks. Timers and timestamps are those of the underlying provider.
+/// Key expiry is computed and checked with this clock, so setting the system clock expires nothing early. Thread-safe and lock-free.
+/// Timers and timestamps come from the underlying provider.
 /// </remarks>
 public sealed class SteadyClock : TimeProvider
 {
-    /// <summary>A percent: a hundred times the drift of a poor clock, and too little for anybody's TTL to notice.</summary>
+    /// <summary>A slew rate of 1%: a hundred times the drift of a poor clock, yet too small to matter for a TTL.</summary>
     private const long TicksPerCorrectedTick = 100;
 
     private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A thread that was held up between reading both clocks has nothing to compare; the next call has.</summary>
-    private static readonly TimeSpan ReadingTimeMax = TimeSpan.FromMilliseconds(1);
+    /// <summary>
+    /// The longest allowed gap between reading the two clocks. A thread that was delayed longer leaves the comparison to the next call.
+    /// </summary>
+    private static readonly TimeSpan MaxReadGap = TimeSpan.FromMilliseconds(1);
 
     private readonly TimeProvider _system;
     private Anchor _anchor;
@@ -31,8 +32,8 @@ public sealed class SteadyClock : TimeProvider
         _anchor = new Anchor(system.GetTimestamp(), system.GetUtcNow().UtcTicks, BehindTicks: 0);
     }
 
-    /// <summary>By how much it was set ahead, or back, at once; in ns. Any thread.</summary>
-    /// <remarks>A moment that it told before lies so much later, or earlier, by what it tells now.</remarks>
+    /// <summary>The sum of all forward and backward steps, in nanoseconds. Any thread.</summary>
+    /// <remarks>To compare an earlier reading with the current time, shift it by the change in this value.</remarks>
     public long SteppedNs => Volatile.Read(ref _steppedNs);
 
     public override long TimestampFrequency => _system.TimestampFrequency;
@@ -52,26 +53,25 @@ public sealed class SteadyClock : TimeProvider
     }
 
     /// <summary>
-    /// Takes over the leader's time, so that all members reckon with one clock and a new leader goes on with that of the
-    /// last. One thread only.
+    /// Synchronizes with the leader's clock, so that all members share one time and a new leader continues from the previous leader's.
+    /// One thread only.
     /// </summary>
-    /// <param name="told">What the leader's clock said a moment ago.</param>
+    /// <param name="leaderTime">A recent reading of the leader's clock.</param>
     /// <remarks>
-    /// However late it comes, it is never later than that clock: what is ahead of this one is taken over at once, and what is
-    /// behind it only in small steps, for it may just have been long on its way. The first time it is taken over whatever it
-    /// is.
+    /// The reading is a lower bound of the leader's time. If it is ahead, this clock steps to it. If it is behind, this clock only
+    /// slews, because the message may have been delayed. The first reading is always adopted.
     /// </remarks>
-    public void Follow(DateTimeOffset told)
+    public void Follow(DateTimeOffset leaderTime)
     {
         var timestamp = _system.GetTimestamp();
         var anchor = Volatile.Read(ref _anchor);
         var now = anchor.At(_system.GetElapsedTime(anchor.Timestamp, timestamp));
-        var behind = told.UtcTicks - now;
-        var isTakenOver = behind > 0 || !_hasFollowed;
+        var behind = leaderTime.UtcTicks - now;
+        var shouldStep = behind > 0 || !_hasFollowed;
         _hasFollowed = true;
-        if (isTakenOver)
+        if (shouldStep)
         {
-            Set(timestamp, told, now);
+            StepTo(timestamp, leaderTime, now);
         }
         else
         {
@@ -79,12 +79,12 @@ public sealed class SteadyClock : TimeProvider
         }
     }
 
-    /// <summary>Goes ahead to a time that the leader's clock is known to have passed. One thread only.</summary>
+    /// <summary>Steps forward to a time that the leader's clock is known to have passed. One thread only.</summary>
     public void AdvanceTo(DateTimeOffset passed)
     {
         if (GetUtcNow() is var now && passed > now)
         {
-            Set(_system.GetTimestamp(), passed, now.UtcTicks);
+            StepTo(_system.GetTimestamp(), passed, now.UtcTicks);
         }
     }
 
@@ -93,7 +93,7 @@ public sealed class SteadyClock : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         _system.CreateTimer(callback, state, dueTime, period);
 
-    private void Set(long timestamp, DateTimeOffset to, long now)
+    private void StepTo(long timestamp, DateTimeOffset to, long now)
     {
         Volatile.Write(ref _anchor, new Anchor(timestamp, to.UtcTicks, BehindTicks: 0));
         Volatile.Write(ref _steppedNs, _steppedNs + ((to.UtcTicks - now) * TimeSpan.NanosecondsPerTick));
@@ -102,19 +102,19 @@ public sealed class SteadyClock : TimeProvider
     private void Compare(Anchor anchor, long timestamp, long now)
     {
         var behind = _system.GetUtcNow().UtcTicks - now;
-        if (_system.GetElapsedTime(timestamp) < ReadingTimeMax)
+        if (_system.GetElapsedTime(timestamp) < MaxReadGap)
         {
-            // The first thread sets the anchor; the others would have set nearly the same.
+            // The first thread wins. The others would have set nearly the same anchor.
             Interlocked.CompareExchange(ref _anchor, new Anchor(timestamp, now, behind), anchor);
         }
     }
 
-    /// <summary>A moment at which this clock was compared with the system's.</summary>
+    /// <summary>The point at which this clock was last compared with the system clock.</summary>
     private sealed record Anchor(long Timestamp, long UtcTicks, long BehindTicks)
     {
         public long At(TimeSpan elapsed)
         {
-            // However long nobody asks, the correction never goes past what was to be corrected.
+            // Clamp, so that the correction never overshoots, however long the clock goes unread.
             var correctionMax = Math.Max(elapsed.Ticks, 0) / TicksPerCorrectedTick;
             return UtcTicks + elapsed.Ticks + Math.Clamp(BehindTicks, -correctionMax, correctionMax);
         }

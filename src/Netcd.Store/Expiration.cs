@@ -1,8 +1,8 @@
 namespace Netcd.Store;
 
-/// <summary>When a written node expires, and whether the write only renews that time.</summary>
+/// <summary>When a written node expires, and whether the write only refreshes its TTL.</summary>
 /// <param name="ExpirationNs">Nanoseconds since the Unix epoch; 0 means permanent.</param>
-/// <param name="Refresh">Keep the value and tell no watcher.</param>
+/// <param name="Refresh">Keep the value and do not notify watchers.</param>
 public readonly record struct Expiration(long ExpirationNs, bool Refresh)
 {
     /// <summary>The node is permanent.</summary>

@@ -3,12 +3,12 @@ using System.Text;
 namespace Netcd.Store;
 
 /// <summary>
-/// A normalised absolute key: <c>/</c> or <c>/a/b</c>, without trailing slash, double slash or dot segments. Raw bytes,
+/// A normalized absolute key: <c>/</c> or <c>/a/b</c>, without a trailing slash, double slashes or dot segments. Stored as raw bytes,
 /// because a key need not be valid UTF-8.
 /// </summary>
 public readonly struct KeyPath : IEquatable<KeyPath>
 {
-    /// <summary>The key <c>/</c>; also what <c>default(KeyPath)</c> means.</summary>
+    /// <summary>The key <c>/</c>. Equal to <c>default(KeyPath)</c>.</summary>
     public static readonly KeyPath Root;
 
     private readonly byte[]? _bytes; // Null for the root.
@@ -20,7 +20,7 @@ public readonly struct KeyPath : IEquatable<KeyPath>
     public bool IsRoot => _bytes is null;
 
     /// <summary>The path without its last segment; the root is its own parent.</summary>
-    public KeyPath Parent => FromNormalised(Span[..Math.Max(Span.LastIndexOf((byte)'/'), 0)]);
+    public KeyPath Parent => FromNormalized(Span[..Math.Max(Span.LastIndexOf((byte)'/'), 0)]);
 
     /// <summary>The last segment; empty for the root.</summary>
     public ReadOnlySpan<byte> Name => Span[(Span.LastIndexOf((byte)'/') + 1)..];
@@ -28,15 +28,15 @@ public readonly struct KeyPath : IEquatable<KeyPath>
     /// <summary>Number of segments; 0 for the root.</summary>
     public int Depth => IsRoot ? 0 : Span.Count((byte)'/');
 
-    /// <summary>Normalises as Go's <c>path.Clean("/" + text)</c> does.</summary>
+    /// <summary>Normalizes like Go's <c>path.Clean("/" + text)</c>.</summary>
     public static KeyPath Parse(ReadOnlySpan<byte> text) => Clean(start: [], text);
 
     /// <inheritdoc cref="Parse(ReadOnlySpan{byte})"/>
     public static KeyPath Parse(string text) => Parse(Encoding.UTF8.GetBytes(text));
 
     /// <summary>
-    /// The key at <paramref name="relative"/> below this one. Dot segments are resolved within
-    /// <paramref name="relative"/>, so the result never leaves this subtree.
+    /// Appends <paramref name="relative"/> to this key. Dot segments are resolved within <paramref name="relative"/>, so the result
+    /// never leaves this subtree.
     /// </summary>
     public KeyPath Append(ReadOnlySpan<byte> relative) => Clean(start: IsRoot ? [] : Span, relative);
 
@@ -64,13 +64,13 @@ public readonly struct KeyPath : IEquatable<KeyPath>
 
     public static bool operator !=(KeyPath left, KeyPath right) => !left.Equals(right);
 
-    /// <summary>Copies a path that is known to be normal already; empty and <c>/</c> are the root.</summary>
-    internal static KeyPath FromNormalised(ReadOnlySpan<byte> path) =>
+    /// <summary>Copies a path that is already normalized. An empty path and <c>/</c> are the root.</summary>
+    internal static KeyPath FromNormalized(ReadOnlySpan<byte> path) =>
         path.Length <= 1 ? Root : new KeyPath(path.ToArray());
 
     private static KeyPath Clean(ReadOnlySpan<byte> start, ReadOnlySpan<byte> text)
     {
-        // Exactly the size of the result when the text is normal, so that the usual case copies once.
+        // The exact size of the result if the text is already normalized, so the common case copies only once.
         var buffer = new byte[start.Length + text.Length + (text.StartsWith((byte)'/') ? 0 : 1)];
         start.CopyTo(buffer);
         var length = start.Length;

@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace Netcd.Store;
 
-/// <summary>The running counters. Any thread.</summary>
+/// <summary>The v2 store's live operation counters. Thread-safe.</summary>
 internal sealed class StoreCounters
 {
     public const int Count = (int)StoreCounter.ExpireCount + 1;
 
     private readonly ulong[] _counts;
 
-    /// <param name="counts">Where to go on from, in the order of <see cref="StoreCounter"/>.</param>
+    /// <param name="counts">The initial values, in the order of <see cref="StoreCounter"/>.</param>
     public StoreCounters(ReadOnlySpan<ulong> counts) => _counts = counts.ToArray();
 
     public void Increment(StoreCounter counter) => Interlocked.Increment(ref _counts[(int)counter]);

@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 
 namespace Netcd.Store;
 
-/// <summary>What the store has done so far, at one moment. Each member counts for itself.</summary>
-/// <param name="Counts">In the order of <see cref="StoreCounter"/>.</param>
-/// <param name="Watchers">Watchers registered at that moment.</param>
+/// <summary>The v2 store's counters at one point in time. They are local to each member.</summary>
+/// <param name="Counts">The values, in the order of <see cref="StoreCounter"/>.</param>
+/// <param name="Watchers">The number of registered watchers.</param>
 public sealed record StoreStatistics(ImmutableArray<ulong> Counts, int Watchers)
 {
     public ulong this[StoreCounter counter] => Counts[(int)counter];
 }
 
-/// <summary>The store's counters in the order in which they are shown.</summary>
+/// <summary>The store's counters, in output order.</summary>
 public enum StoreCounter
 {
     GetsSuccess,

@@ -8,7 +8,7 @@ using Netcd.Testing.Time;
 
 namespace Netcd.Testing;
 
-/// <summary>A cluster of real members in the process of a test, on free ports of the loopback address.</summary>
+/// <summary>A cluster of real members that runs in the test process, on free loopback ports.</summary>
 /// <example>
 /// <code>
 /// await using var cluster = await NetcdTestCluster.StartAsync(3);
@@ -17,20 +17,20 @@ namespace Netcd.Testing;
 /// </example>
 public sealed class NetcdTestCluster : IAsyncDisposable
 {
-    private const string ClockKey = "/_netcd/clock"; // Hidden: no listing and no watch of a directory above shows it.
+    private const string ClockKey = "/_netcd/clock"; // Hidden, so listings and watches of parent directories do not show it.
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("netcd-testing-");
-    private readonly MovableTime _time = new();
-    private readonly ClusterLinks _links = new();
+    private readonly OffsetTimeProvider _time = new();
+    private readonly NetworkPartition _partition = new();
     private readonly List<NetcdClient> _clients = [];
-    private readonly NetcdClient _own;
+    private readonly NetcdClient _internalClient;
 
     private NetcdTestCluster(int count, ILoggerFactory loggers)
     {
         Members =
         [
             .. Enumerable.Range(1, count).Select(number =>
-                new NetcdTestMember($"n{number}", Path.Combine(_directory.FullName, $"n{number}"), _time, _links, loggers)),
+                new NetcdTestMember($"n{number}", Path.Combine(_directory.FullName, $"n{number}"), _time, _partition, loggers)),
         ];
         foreach (var member in Members)
         {
@@ -38,25 +38,25 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         }
 
         Client = CreateClient();
-        _own = new NetcdClient(Endpoints);
+        _internalClient = new NetcdClient(Endpoints);
     }
 
-    /// <summary>The members, running or not.</summary>
+    /// <summary>All members, running or stopped.</summary>
     public IReadOnlyList<NetcdTestMember> Members { get; }
 
     /// <summary>The client URLs of all members.</summary>
     public IReadOnlyList<Uri> Endpoints => [.. Members.Select(member => member.Endpoint)];
 
-    /// <summary>A client of all members.</summary>
+    /// <summary>A client that uses all members.</summary>
     public NetcdClient Client { get; }
 
-    /// <summary>The clock of the members and of the clients made here. <see cref="AdvanceAsync"/> moves it.</summary>
+    /// <summary>The clock of the members and of the clients created here. <see cref="AdvanceAsync"/> advances it.</summary>
     public TimeProvider Time => _time;
 
-    /// <summary>Starts a cluster and waits until all members serve.</summary>
-    /// <param name="members">How many; a cluster goes on as long as more than half of them run and reach each other.</param>
-    /// <param name="loggers">Where they log to; null for nowhere.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Starts a cluster and waits until all members are ready.</summary>
+    /// <param name="members">The number of members. The cluster is available while a majority of them are running and connected.</param>
+    /// <param name="loggers">The members' logger factory; null for no logging.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public static async Task<NetcdTestCluster> StartAsync(
         int members = 1, ILoggerFactory? loggers = null, CancellationToken cancellationToken = default)
     {
@@ -74,11 +74,11 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>One more client of all members, by the clock of the cluster. It ends with the cluster.</summary>
+    /// <summary>Creates another client that uses all members and the cluster's clock. It is disposed with the cluster.</summary>
     public NetcdClient CreateClient() => CreateClient(static options => options);
 
-    /// <summary>One more client, with options of the test's own.</summary>
-    /// <param name="configure">Gets those with which it would be made otherwise.</param>
+    /// <summary>Creates another client with custom options.</summary>
+    /// <param name="configure">Receives the default options and returns the options to use.</param>
     public NetcdClient CreateClient(Func<NetcdClientOptions, NetcdClientOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
@@ -91,15 +91,15 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         return client;
     }
 
-    /// <summary>Waits until there is a leader, and gives it.</summary>
-    /// <param name="cancellationToken">Ends the wait; without a majority of the members it would take for ever.</param>
+    /// <summary>Waits until there is a leader and returns it.</summary>
+    /// <param name="cancellationToken">Cancels the wait, which never completes without a quorum.</param>
     public async Task<NetcdTestMember> FindLeaderAsync(CancellationToken cancellationToken = default)
     {
         while (true)
         {
             try
             {
-                var leader = await _own.Members.GetLeaderAsync(cancellationToken).ConfigureAwait(false);
+                var leader = await _internalClient.Members.GetLeaderAsync(cancellationToken).ConfigureAwait(false);
                 if (Members.FirstOrDefault(member => member.Name == leader.Name && member.IsLeader) is { } found)
                 {
                     return found;
@@ -107,26 +107,26 @@ public sealed class NetcdTestCluster : IAsyncDisposable
             }
             catch (ClusterUnavailableException)
             {
-                // The members are just electing a leader.
+                // An election is in progress.
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(10), cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Cuts members off from the others. All go on to run and to answer clients, as far as they can.</summary>
-    /// <param name="members">Those on one side; they reach each other.</param>
-    public void Partition(params IEnumerable<NetcdTestMember> members) => _links.Part(members.Select(member => member.Id));
+    /// <summary>Partitions members from the others. All members keep running and serve clients as far as they can.</summary>
+    /// <param name="members">The members on one side. They can still reach each other.</param>
+    public void Partition(params IEnumerable<NetcdTestMember> members) => _partition.Isolate(members.Select(member => member.Id));
 
-    /// <summary>Has all members reach each other again.</summary>
-    public void Heal() => _links.Mend();
+    /// <summary>Heals the partition, so that all members can reach each other again.</summary>
+    public void Heal() => _partition.Heal();
 
     /// <summary>
-    /// Lets time pass for the members and their clients, and waits until keys are gone whose time to live is over. A request that
-    /// is under way at that moment may time out.
+    /// Advances the clock of the members and their clients, and waits until the expired keys are deleted. A request in flight may time
+    /// out.
     /// </summary>
-    /// <param name="time">How far the clock moves ahead.</param>
-    /// <param name="cancellationToken">Ends the wait; without a majority of the members it would take for ever.</param>
+    /// <param name="time">How far to advance the clock.</param>
+    /// <param name="cancellationToken">Cancels the wait, which never completes without a quorum.</param>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
@@ -137,10 +137,12 @@ public sealed class NetcdTestCluster : IAsyncDisposable
             return;
         }
 
-        // Keys go in the order in which they are due, and this one is due last.
-        var last = await _own.Keys.SetAsync(ClockKey, "", new WriteOptions { TimeToLive = wholeSeconds }, cancellationToken).ConfigureAwait(false);
+        // Keys are deleted in expiration order, and this sentinel key expires last.
+        var sentinel = await _internalClient.Keys.SetAsync(ClockKey, "", new WriteOptions { TimeToLive = wholeSeconds }, cancellationToken)
+            .ConfigureAwait(false);
         _time.Advance(time);
-        var changes = _own.Keys.WatchAsync(ClockKey, new WatchOptions { AfterIndex = last.Node.ModifiedIndex }, cancellationToken);
+        var changes = _internalClient.Keys.WatchAsync(
+            ClockKey, new WatchOptions { AfterIndex = sentinel.Node.ModifiedIndex }, cancellationToken);
         await foreach (var change in changes.ConfigureAwait(false))
         {
             if (change is KeyResync { Node: null } or KeyChanged { Event.Action: KeyAction.Expire })
@@ -153,15 +155,15 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     /// <summary>Stops all members and removes their data.</summary>
     public async ValueTask DisposeAsync()
     {
-        _own.Dispose();
+        _internalClient.Dispose();
         lock (_clients)
         {
             _clients.ForEach(client => client.Dispose());
         }
 
-        _links.Mend();
+        _partition.Heal();
         await Task.WhenAll(Members.Select(member => member.DisposeAsync())).ConfigureAwait(false);
-        if (Directory.Exists(_directory.FullName)) // Not if it was done before.
+        if (Directory.Exists(_directory.FullName)) // Already deleted if this is a second dispose.
         {
             _directory.Delete(recursive: true);
         }

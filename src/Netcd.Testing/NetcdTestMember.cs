@@ -8,71 +8,71 @@ using Netcd.Testing.Ports;
 
 namespace Netcd.Testing;
 
-/// <summary>One member of a cluster in a test. It keeps its data and its ports when it is stopped and started again.</summary>
+/// <summary>A member of a test cluster. It keeps its data and ports across restarts.</summary>
 public sealed class NetcdTestMember
 {
-    private readonly HeldPort _clientPort = HeldPort.Take();
-    private readonly HeldPort _peerPort = HeldPort.Take();
+    private readonly ReservedPort _clientPort = ReservedPort.Reserve();
+    private readonly ReservedPort _peerPort = ReservedPort.Reserve();
     private readonly string _directory;
     private readonly TimeProvider _time;
-    private readonly ClusterLinks _links;
+    private readonly NetworkPartition _partition;
     private readonly ILoggerFactory _loggers;
     private EmbeddedMember? _running;
 
-    internal NetcdTestMember(string name, string directory, TimeProvider time, ClusterLinks links, ILoggerFactory loggers)
+    internal NetcdTestMember(string name, string directory, TimeProvider time, NetworkPartition partition, ILoggerFactory loggers)
     {
-        (Name, _directory, _time, _links, _loggers) = (name, directory, time, links, loggers);
+        (Name, _directory, _time, _partition, _loggers) = (name, directory, time, partition, loggers);
         Endpoint = new Uri(_clientPort.Url);
     }
 
-    /// <summary>Its name in the cluster: <c>n1</c> for the first.</summary>
+    /// <summary>The member's name: <c>n1</c> for the first member.</summary>
     public string Name { get; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The member's client URL.</summary>
     public Uri Endpoint { get; }
 
-    /// <summary>Whether it runs.</summary>
+    /// <summary>Whether the member is running.</summary>
     public bool IsRunning => _running is not null;
 
-    /// <summary>Whether it leads, as far as it knows: one that is cut off from the others learns late that another does.</summary>
+    /// <summary>Whether the member considers itself the leader. A partitioned member learns of a new leader only after a delay.</summary>
     public bool IsLeader => _running is { IsLeader: true };
 
     internal string PeerUrl => _peerPort.Url;
 
-    /// <summary>What the others know it by; none before it has run.</summary>
+    /// <summary>The member ID; none before the first start.</summary>
     internal MemberId Id { get; private set; }
 
-    /// <summary>All members that founded the cluster.</summary>
+    /// <summary>The names and peer URLs of all initial members.</summary>
     internal string InitialCluster { get; set; } = "";
 
-    /// <summary>Stops it as a program does that ends in order: it hands over first if it leads.</summary>
+    /// <summary>Stops the member gracefully. A leader transfers leadership first.</summary>
     public async Task StopAsync()
     {
         if (_running is { } member)
         {
             _running = null;
             await member.DisposeAsync().ConfigureAwait(false);
-            _clientPort.Hold();
-            _peerPort.Hold();
+            _clientPort.Reclaim();
+            _peerPort.Reclaim();
         }
     }
 
-    /// <summary>Starts it on the data that it had, and waits until it serves.</summary>
-    /// <param name="cancellationToken">Ends the wait; without a majority of the members it would take for ever.</param>
+    /// <summary>Starts the member with its existing data and waits until it is ready.</summary>
+    /// <param name="cancellationToken">Cancels the wait, which never completes without a quorum.</param>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
-        await BeginAsync(cancellationToken).ConfigureAwait(false);
+        await LaunchAsync(cancellationToken).ConfigureAwait(false);
         await WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
     }
 
     internal Task WaitUntilReadyAsync(CancellationToken cancellationToken) =>
         (_running?.Ready ?? Task.CompletedTask).WaitAsync(cancellationToken);
 
-    internal async Task BeginAsync(CancellationToken cancellationToken)
+    internal async Task LaunchAsync(CancellationToken cancellationToken)
     {
         if (_running is not null)
         {
-            throw new InvalidOperationException($"{Name} runs already.");
+            throw new InvalidOperationException($"{Name} is already running.");
         }
 
         var options = new EmbeddedMemberOptions
@@ -88,9 +88,9 @@ public sealed class NetcdTestMember
         var dependencies = new HostDependencies
         {
             Time = _time,
-            Listen = place => ((IPEndPoint)place).Port == _clientPort.Number ? _clientPort.Listen() : _peerPort.Listen(),
-            WrapInquiry = inquiry => new FoundersInquiry(inquiry),
-            WrapTransport = (id, receiver, transport) => new CuttableTransport(Id = id, _links, receiver, transport),
+            Listen = endPoint => ((IPEndPoint)endPoint).Port == _clientPort.Number ? _clientPort.Listen() : _peerPort.Listen(),
+            WrapInquiry = inquiry => new SkipBootstrapCheckInquiry(inquiry),
+            WrapTransport = (id, receiver, transport) => new PartitionedTransport(Id = id, _partition, receiver, transport),
         };
         _running = await Task.Run(() => EmbeddedMember.StartAsync(options, dependencies, _loggers, cancellationToken), cancellationToken)
             .ConfigureAwait(false);

@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Transport;
 
-/// <summary>Versions as members write them.</summary>
+/// <summary>Parses the version strings that members report.</summary>
 public static class EtcdVersion
 {
     /// <summary>
-    /// Reads a version without what may follow its numbers: <c>3.5.0-rc.1</c> and <c>3.4.23+git</c> speak what 3.5.0 and
-    /// 3.4.23 speak.
+    /// Parses a version, ignoring any pre-release or build suffix: <c>3.5.0-rc.1</c> and <c>3.4.23+git</c> are treated as 3.5.0 and
+    /// 3.4.23.
     /// </summary>
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out Version? version)
     {

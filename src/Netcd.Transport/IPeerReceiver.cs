@@ -3,35 +3,35 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Transport;
 
-/// <summary>The member behind the peer port: takes what other members send. All members are thread-safe.</summary>
+/// <summary>The local member as the transport sees it: receives what peers send. All methods are thread-safe.</summary>
 public interface IPeerReceiver
 {
-    /// <summary>Takes a message in; never waits. False if it was dropped because too much is waiting.</summary>
+    /// <summary>Enqueues a message without blocking. Returns false if it was dropped because the queue is full.</summary>
     bool TryReceive(Message message);
 
-    /// <summary>Takes a snapshot in: returns when it is on this disk and consensus has been told, or throws.</summary>
-    /// <param name="data">The store's JSON, read forward only and not to its end if this throws.</param>
-    /// <param name="readMessage">Gives the message once <paramref name="data"/> is read to its end.</param>
+    /// <summary>Receives a snapshot. Completes when it is on disk and has been passed to Raft.</summary>
+    /// <param name="data">The v2 store's JSON, forward-only. May be left partly unread if this method throws.</param>
+    /// <param name="readMessage">Returns the message once <paramref name="data"/> has been read to the end.</param>
     /// <param name="readBackend">
-    /// Reads the next part of the <c>db</c> behind it, after the message; gives how many bytes, 0 at the end. It may be left unread.
+    /// Reads the next chunk of the <c>db</c> file that follows the message and returns its length, or 0 at the end. Need not be called.
     /// </param>
-    /// <param name="cancellationToken">The sender is gone, or this member stops.</param>
-    /// <exception cref="IOException">It could not be kept; the text goes to the sender.</exception>
+    /// <param name="cancellationToken">Canceled when the sender disconnects or this member stops.</param>
+    /// <exception cref="IOException">The snapshot could not be saved. The exception's message is returned to the sender.</exception>
     Task ReceiveSnapshotAsync(
         Stream data,
         Func<Message> readMessage,
         Func<Memory<byte>, ValueTask<int>> readBackend,
         CancellationToken cancellationToken);
 
-    /// <summary>Tells that a message to <paramref name="member"/> was lost.</summary>
+    /// <summary>Reports that a message to <paramref name="member"/> was lost.</summary>
     void ReportUnreachable(MemberId member);
 
-    /// <summary>Tells what became of a snapshot that was sent.</summary>
+    /// <summary>Reports whether a snapshot was delivered.</summary>
     void ReportSnapshot(MemberId member, bool isReceived);
 
-    /// <summary>Whether the ID was in the cluster once and can never come back.</summary>
+    /// <summary>Whether the member was removed from the cluster. A removed ID is never reused.</summary>
     bool IsRemoved(MemberId member);
 
-    /// <summary>Tells that another member says that this one was removed (answer 410 or 403): it has to stop.</summary>
+    /// <summary>Reports that a peer says this member was removed (status 410 or 403). The member must stop.</summary>
     void ReportOwnRemoval();
 }

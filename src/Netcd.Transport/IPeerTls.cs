@@ -2,14 +2,14 @@ using System.Net.Security;
 
 namespace Netcd.Transport;
 
-/// <summary>Decides how other members are dialed over TLS. Thread-safe.</summary>
+/// <summary>Provides the TLS settings for dialing peers. Thread-safe.</summary>
 public interface IPeerTls
 {
-    /// <summary>Begins a handshake with the member at <paramref name="host"/>, with the certificates of this moment.</summary>
+    /// <summary>Prepares a handshake with the peer at <paramref name="host"/>, using the current certificates.</summary>
     PeerHandshake Begin(string host);
 }
 
-/// <summary>One handshake. Immutable.</summary>
-/// <param name="Options">What to do it with.</param>
-/// <param name="Refusal">Why <paramref name="Options"/> has refused the member's certificate; null if it has not.</param>
-public sealed record PeerHandshake(SslClientAuthenticationOptions Options, Func<string?> Refusal);
+/// <summary>The settings of one TLS handshake. Immutable.</summary>
+/// <param name="Options">The client authentication options.</param>
+/// <param name="RejectionReason">Returns why <paramref name="Options"/> rejected the peer's certificate, or null if it did not.</param>
+public sealed record PeerHandshake(SslClientAuthenticationOptions Options, Func<string?> RejectionReason);

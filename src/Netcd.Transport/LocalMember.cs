@@ -4,7 +4,7 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Transport;
 
-/// <summary>This member, as all that talks to the others needs it. Immutable.</summary>
+/// <summary>The local member's settings and services, shared by all parts of the transport. Immutable.</summary>
 internal sealed record LocalMember
 {
     public required TransportOptions Options { get; init; }

@@ -8,35 +8,35 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport;
 
-/// <summary>The members that this one talks to. Thread-safe.</summary>
+/// <summary>The peers that this member is connected to. Thread-safe.</summary>
 internal sealed class PeerSet(LocalMember local, MessageIntake intake)
 {
-    /// <summary>So many strangers are answered; more than the members that a cluster can have are no members.</summary>
+    /// <summary>The limit on unknown senders that get replies. No real cluster has more members.</summary>
     private const int RemotesMax = 64;
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<MemberId, Peer> _peers = new();
-    private readonly ConcurrentDictionary<MemberId, Remote> _remotes = new();
+    private readonly ConcurrentDictionary<MemberId, RemotePeer> _remotes = new();
     private readonly List<Task> _stopping = [];
     private bool _isStopped;
 
     public Peer? Find(MemberId member) => _peers.GetValueOrDefault(member);
 
-    public Remote? FindRemote(MemberId member) => _remotes.GetValueOrDefault(member);
+    public RemotePeer? FindRemote(MemberId member) => _remotes.GetValueOrDefault(member);
 
     public void Add(MemberId member, IReadOnlyList<string> peerUrls)
     {
         lock (_gate)
         {
             if (_isStopped || member == local.Options.Id || _peers.ContainsKey(member)
-                || !TryContact(member, peerUrls, out var contact))
+                || !TryCreateContext(member, peerUrls, out var contact))
             {
                 return;
             }
 
-            local.Statistics.Follower(member); // Shown from now on.
+            local.Statistics.Follower(member); // List it in the statistics from now on.
             _peers[member] = new Peer(contact, intake);
-            Log.PeerAdded(local.Logger, member);
+            TransportLog.PeerAdded(local.Logger, member);
         }
     }
 
@@ -47,15 +47,15 @@ internal sealed class PeerSet(LocalMember local, MessageIntake intake)
             return;
         }
 
-        var shown = string.Join(',', peerUrls);
+        var urlList = string.Join(',', peerUrls);
         try
         {
             peer.Update(peerUrls);
-            Log.PeerUpdated(local.Logger, member, shown);
+            TransportLog.PeerUpdated(local.Logger, member, urlList);
         }
         catch (UriFormatException)
         {
-            Log.BadUrls(local.Logger, member, shown);
+            TransportLog.BadUrls(local.Logger, member, urlList);
         }
     }
 
@@ -67,14 +67,14 @@ internal sealed class PeerSet(LocalMember local, MessageIntake intake)
             {
                 _stopping.RemoveAll(task => task.IsCompleted);
                 _stopping.Add(peer.DisposeAsync().AsTask());
-                local.Statistics.Forget(member);
-                Log.PeerRemoved(local.Logger, member);
+                local.Statistics.Remove(member);
+                TransportLog.PeerRemoved(local.Logger, member);
             }
         }
     }
 
-    /// <summary>Answers the sender of this request from now on, even if it is no member as far as this one knows.</summary>
-    public void AddRemoteOf(HttpExchange exchange)
+    /// <summary>Registers the request's sender as a remote, so that it gets replies even if it is not a known member.</summary>
+    public void AddSenderAsRemote(HttpExchange exchange)
     {
         if (HexId.TryParse(exchange.Header("X-Server-From"u8), out var from))
         {
@@ -82,7 +82,7 @@ internal sealed class PeerSet(LocalMember local, MessageIntake intake)
         }
     }
 
-    /// <summary>Answers a member from now on, at the URLs that its request gives.</summary>
+    /// <summary>Registers a remote at the peer URLs given in its request.</summary>
     public void AddRemote(MemberId from, HttpExchange exchange)
     {
         var urls = exchange.Header("X-PeerURLs"u8);
@@ -95,9 +95,9 @@ internal sealed class PeerSet(LocalMember local, MessageIntake intake)
         lock (_gate)
         {
             if (!_isStopped && _remotes.Count < RemotesMax && !_remotes.ContainsKey(from)
-                && TryContact(from, Encoding.ASCII.GetString(urls).Split(','), out var contact))
+                && TryCreateContext(from, Encoding.ASCII.GetString(urls).Split(','), out var contact))
             {
-                _remotes[from] = new Remote(contact);
+                _remotes[from] = new RemotePeer(contact);
             }
         }
     }
@@ -121,17 +121,17 @@ internal sealed class PeerSet(LocalMember local, MessageIntake intake)
         await Task.WhenAll(stopping);
     }
 
-    private bool TryContact(
-        MemberId member, IReadOnlyList<string> peerUrls, [NotNullWhen(true)] out PeerContact? contact)
+    private bool TryCreateContext(
+        MemberId member, IReadOnlyList<string> peerUrls, [NotNullWhen(true)] out PeerContext? contact)
     {
         try
         {
-            contact = new PeerContact(member, new PeerUrls(peerUrls), local);
+            contact = new PeerContext(member, new UrlPicker(peerUrls), local);
             return true;
         }
         catch (UriFormatException)
         {
-            Log.BadUrls(local.Logger, member, Admission.Shown(string.Join(',', peerUrls)));
+            TransportLog.BadUrls(local.Logger, member, PeerAdmission.Sanitize(string.Join(',', peerUrls)));
             contact = null;
             return false;
         }

@@ -8,13 +8,13 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Transport;
 
-/// <summary>Talks to the other members over HTTP, as etcd does. Thread-safe.</summary>
+/// <summary>The peer transport over HTTP, compatible with etcd's rafthttp. Thread-safe.</summary>
 public sealed class PeerTransport : IPeerTransport
 {
     private readonly PeerHttp _http;
     private readonly PeerSet _peers;
 
-    /// <remarks>Without <paramref name="tls"/>, members whose URL says https are checked as the system checks servers.</remarks>
+    /// <remarks>Without <paramref name="tls"/>, https peers are validated against the system's trust store.</remarks>
     public PeerTransport(
         TransportOptions options,
         IPeerReceiver receiver,
@@ -39,7 +39,7 @@ public sealed class PeerTransport : IPeerTransport
         Endpoints = new PeerEndpoints(local, _peers, intake);
     }
 
-    /// <summary>What the peer port has to serve.</summary>
+    /// <summary>The endpoints to serve on the peer port.</summary>
     public PeerEndpoints Endpoints { get; }
 
     public PeerStatistics Statistics { get; }
@@ -59,7 +59,7 @@ public sealed class PeerTransport : IPeerTransport
             {
                 if (message.Type == MessageType.Append)
                 {
-                    Statistics.Sent.Note(MessageSize.BytesOf(message));
+                    Statistics.Sent.Record(MessageSize.BytesOf(message));
                 }
 
                 peer.Send(message);

@@ -32,15 +32,15 @@ public readonly record struct EntryEnvelope(EntryKind Kind, ReadOnlyMemory<byte>
             }
             else if (reader.Field == HeaderField)
             {
-                header = EntryHeader.Decode(data[reader.Place()]);
+                header = EntryHeader.Decode(data[reader.BytesRange()]);
             }
             else if (field == EntryKind.V2)
             {
-                return DecodeV2(data, data[reader.Place()], outerId); // The remaining fields of a bare request mean other things.
+                return DecodeV2(data, data[reader.BytesRange()], outerId); // The remaining fields of a bare request mean other things.
             }
             else if (field is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint || Enum.IsDefined(field))
             {
-                (kind, body) = (field, data[reader.Place()]);
+                (kind, body) = (field, data[reader.BytesRange()]);
             }
             else
             {
@@ -62,7 +62,7 @@ public readonly record struct EntryEnvelope(EntryKind Kind, ReadOnlyMemory<byte>
             writer.Bytes((int)kind, body);
         }
 
-        writer.BytesHead(HeaderField, header.EncodedBytes);
+        writer.BytesHeader(HeaderField, header.EncodedBytes);
         header.Encode(writer);
         if ((int)kind > HeaderField)
         {

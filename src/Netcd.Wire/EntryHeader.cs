@@ -27,7 +27,7 @@ public readonly record struct EntryHeader(ulong RequestId, ReadOnlyMemory<byte> 
                     header = header with { RequestId = reader.Varint() };
                     break;
                 case UserNameField:
-                    header = header with { UserName = data[reader.Place()] };
+                    header = header with { UserName = data[reader.BytesRange()] };
                     break;
                 case AuthRevisionField:
                     header = header with { AuthRevision = reader.Varint() };

@@ -1,7 +1,7 @@
 namespace Netcd.Wire;
 
-/// <summary>Reads protocol buffer fields one after another (proto2 wire format); unknown ones can be skipped.</summary>
-/// <remarks>Malformed input throws <see cref="WireFormatException"/>; nothing else can come out of bad bytes.</remarks>
+/// <summary>Reads protobuf fields in sequence (proto2 wire format). Unknown fields can be skipped.</summary>
+/// <remarks>Malformed input throws <see cref="WireFormatException"/> and no other exception.</remarks>
 public ref struct ProtoReader(ReadOnlySpan<byte> input)
 {
     private const int VarintWireType = 0;
@@ -16,13 +16,13 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
     private int _position;
     private int _wireType;
 
-    /// <summary>The number of the field that <see cref="Next"/> stopped at.</summary>
+    /// <summary>The number of the current field, set by <see cref="Next"/>.</summary>
     public int Field { get; private set; }
 
     /// <summary>The wire type of that field: 0 for a varint, 2 for a length-delimited field.</summary>
     public readonly int WireType => _wireType;
 
-    /// <summary>Moves to the next field. False at the end of the message.</summary>
+    /// <summary>Moves to the next field. Returns false at the end of the message.</summary>
     public bool Next()
     {
         if (_position == _input.Length)
@@ -49,14 +49,14 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
 
     public bool Bool() => Varint() != 0;
 
-    /// <summary>The bytes of a text, byte or message field; a view of the input.</summary>
+    /// <summary>Reads a string, bytes or message field as a slice of the input.</summary>
     public ReadOnlySpan<byte> Bytes()
     {
         Expect(BytesWireType);
         var length = ReadVarint();
         if (length > (ulong)(_input.Length - _position))
         {
-            throw new WireFormatException($"field {Field} of {length} bytes passes the end at byte {_input.Length}");
+            throw new WireFormatException($"field {Field} of {length} bytes extends past the end at byte {_input.Length}");
         }
 
         var bytes = _input.Slice(_position, (int)length);
@@ -64,8 +64,8 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         return bytes;
     }
 
-    /// <summary>Where the <see cref="Bytes"/> of a field are in the input.</summary>
-    public Range Place()
+    /// <summary>Like <see cref="Bytes"/>, but returns the field's range in the input.</summary>
+    public Range BytesRange()
     {
         var length = Bytes().Length;
         return (_position - length).._position;
@@ -123,7 +123,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
     {
         if (_input.Length - _position < count)
         {
-            throw new WireFormatException($"field {Field} passes the end at byte {_input.Length}");
+            throw new WireFormatException($"field {Field} extends past the end at byte {_input.Length}");
         }
 
         _position += count;
@@ -137,7 +137,9 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         }
     }
 
-    /// <summary>Reads the number at <paramref name="position"/> and moves behind it; false if none ends within 64 bits and the input.</summary>
+    /// <summary>
+    /// Reads the varint at <paramref name="position"/> and advances past it. Returns false if it is truncated or exceeds 64 bits.
+    /// </summary>
     public static bool TryReadVarint(ReadOnlySpan<byte> input, ref int position, out ulong value)
     {
         value = 0;
@@ -164,6 +166,6 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
 
         throw new WireFormatException(_position - start == ProtoWriter.VarintBytesMax
             ? $"number of more than 64 bits at byte {_position}"
-            : $"number passes the end at byte {_position}");
+            : $"truncated varint at byte {_position}");
     }
 }

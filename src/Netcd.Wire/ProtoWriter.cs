@@ -3,8 +3,8 @@ using System.Numerics;
 
 namespace Netcd.Wire;
 
-/// <summary>Writes protocol buffer fields in the order in which it is called (proto2 wire format).</summary>
-/// <remarks>etcd writes every non-nullable field, zero or not; so does every call here.</remarks>
+/// <summary>Writes protobuf fields in call order (proto2 wire format).</summary>
+/// <remarks>Zero values are written too, as etcd does for every non-nullable field.</remarks>
 public readonly ref struct ProtoWriter(IBufferWriter<byte> output)
 {
     public const int VarintBytesMax = 10;
@@ -32,8 +32,8 @@ public readonly ref struct ProtoWriter(IBufferWriter<byte> output)
         _output.Advance(written + value.Length);
     }
 
-    /// <summary>Begins a field of <paramref name="lengthBytes"/> bytes, which the caller writes next.</summary>
-    public void BytesHead(int field, long lengthBytes)
+    /// <summary>Writes the tag and length of a field of <paramref name="lengthBytes"/> bytes. The caller writes the content next.</summary>
+    public void BytesHeader(int field, long lengthBytes)
     {
         var span = _output.GetSpan(2 * VarintBytesMax);
         var written = PutVarint(span, ((ulong)field << 3) | 2);
@@ -41,10 +41,10 @@ public readonly ref struct ProtoWriter(IBufferWriter<byte> output)
         _output.Advance(written);
     }
 
-    /// <summary>How many bytes <see cref="PutVarint"/> puts for <paramref name="value"/>.</summary>
+    /// <summary>Returns the number of bytes that <see cref="PutVarint"/> writes for <paramref name="value"/>.</summary>
     public static int VarintBytes(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;
 
-    /// <summary>Puts one base-128 varint at the start of <paramref name="span"/> and returns its length in bytes.</summary>
+    /// <summary>Writes one base-128 varint at the start of <paramref name="span"/> and returns its length in bytes.</summary>
     public static int PutVarint(Span<byte> span, ulong value)
     {
         var length = 0;

@@ -1,4 +1,4 @@
 namespace Netcd.Wire;
 
-/// <summary>Bytes that should be a protocol buffer message are not one.</summary>
+/// <summary>The bytes are not a valid protobuf message.</summary>
 public sealed class WireFormatException(string message) : FormatException(message);

@@ -23,7 +23,7 @@ using Netcd.Tls;
 
 namespace Netcd;
 
-/// <summary>The composition root: one server from its first log line to its exit code.</summary>
+/// <summary>The composition root: runs one server from its first log line to its exit code.</summary>
 internal sealed class NetcdProcess : IDisposable
 {
     private const int Success = 0;
@@ -39,14 +39,14 @@ internal sealed class NetcdProcess : IDisposable
     private readonly TerminationSignal _signal;
     private readonly PosixSignalRegistration _hangUp;
     private readonly RejectedConnectionLog _refusals;
-    private readonly QuietTimers _time = new();
+    private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
     private AuditFile? _audit;
     private TelemetryExport? _telemetry;
 
-    /// <param name="settings">What was asked for.</param>
-    /// <param name="arguments">The words that asked for it.</param>
-    /// <param name="log">Where it logs to; closed with the server.</param>
+    /// <param name="settings">The server's settings.</param>
+    /// <param name="arguments">The command-line arguments.</param>
+    /// <param name="log">The log outputs, disposed with the server.</param>
     public NetcdProcess(NetcdSettings settings, IReadOnlyList<string> arguments, LogOutputs log)
     {
         _log = log;
@@ -62,15 +62,15 @@ internal sealed class NetcdProcess : IDisposable
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
-    /// <summary>Runs until a signal or a failure ends it. After a signal the process ends in here, by that signal.</summary>
+    /// <summary>Runs until a signal or a failure. After a signal it does not return, but terminates the process with that signal.</summary>
     public async Task<int> RunAsync(IEnumerable<StartupNote> notes)
     {
         StartupLog.WriteNotes(notes, _levels.SetPackages(_settings.LogPackageLevels), _loggers.CreateLogger("flags"));
-        var isNew = !MemberSettings.ExistsAlready(_settings);
+        var isNew = !MemberOptionsFactory.MemberExists(_settings);
         StartupLog.WriteVersions(isNew, _settings.DataDir, _logger);
         if (_settings.DataDirIsDefault)
         {
-            Log.DefaultDataDir(_logger, _settings.DataDir);
+            HostLog.DefaultDataDir(_logger, _settings.DataDir);
         }
 
         return await ListenAndServeAsync(isNew);
@@ -88,10 +88,10 @@ internal sealed class NetcdProcess : IDisposable
         _log.Dispose();
     }
 
-    /// <summary>What logrotate sends after it has moved the files away; also what a terminal says when it is closed.</summary>
+    /// <summary>Handles SIGHUP, which logrotate sends after rotating the files, and a terminal sends when it closes.</summary>
     private void ReopenLogs(PosixSignalContext signal)
     {
-        signal.Cancel = true; // Otherwise the runtime would end the process after this.
+        signal.Cancel = true; // Otherwise the runtime terminates the process after this handler.
         foreach (var reopen in (Action[])[_log.Reopen, () => _audit?.Reopen()])
         {
             try
@@ -100,7 +100,7 @@ internal sealed class NetcdProcess : IDisposable
             }
             catch (IOException failure)
             {
-                Log.NotReopened(_logger, failure.Message);
+                HostLog.NotReopened(_logger, failure.Message);
             }
         }
     }
@@ -109,7 +109,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         try
         {
-            SocketThreads.HandleRequestsWhereTheyArrive();
+            SocketThreads.EnableInlineCompletions();
             _telemetry = TelemetryExport.Start(_settings, _loggers.CreateLogger("embed"));
             var clientTls = OpenTls(_settings.ClientTls, _settings.UrlsWithClientTls);
             var peerTls = OpenTls(_settings.PeerTls, _settings.ListenPeerUrls);
@@ -122,35 +122,35 @@ internal sealed class NetcdProcess : IDisposable
             if (_settings.RunsAsProxy)
             {
                 var finding = FindClusterAsync();
-                return await _signal.ComesBeforeAsync(finding)
+                return await _signal.ArrivesBeforeAsync(finding)
                     ? EndBySignal()
                     : await ServeAsProxyAsync(await finding, ports, clientTls, peerTls);
             }
 
             StartupLog.WriteSettings(_settings, isNew, _serverLogger);
 
-            // Killing it while it starts is as safe as a crash, and nobody has been promised anything yet.
+            // Exiting during startup is as safe as a crash, and nothing has been acknowledged yet.
             var dialing = new PeerTls(peerTls, TimeProvider.System, _settings.PeerDomain(hostsAreKnown: !isNew));
             var starting = Task.Run(() => StartMemberAsync(dialing, new RejoinTls(clientTls, peerTls, TimeProvider.System)));
             try
             {
-                return await _signal.ComesBeforeAsync(starting)
+                return await _signal.ArrivesBeforeAsync(starting)
                     ? EndBySignal()
                     : await ServeAsync(await starting, ports);
             }
             catch (ClusterFullException full) when (_settings.Discovery.FallsBackToProxy)
             {
-                Log.FallsBackToProxy(_logger, full.Message);
+                HostLog.FallsBackToProxy(_logger, full.Message);
                 ports.Close(PortKind.Peer);
                 return await ServeAsProxyAsync(_settings with { InitialCluster = full.InitialCluster }, ports, clientTls, peerTls);
             }
         }
-        catch (Exception failure) when (failure is IOException or MemberStartException or EntryNotUnderstoodException)
+        catch (Exception failure) when (failure is IOException or MemberStartException or EntryNotApplicableException)
         {
-            Log.CannotStart(_logger, failure.Message);
+            HostLog.CannotStart(_logger, failure.Message);
             return Failure;
         }
-#pragma warning disable CA1031 // Whatever it is, nobody can tell it once the log is closed.
+#pragma warning disable CA1031 // Any exception must be logged here, before the log is closed.
         catch (Exception bug)
 #pragma warning restore CA1031
         {
@@ -159,24 +159,24 @@ internal sealed class NetcdProcess : IDisposable
         }
     }
 
-    /// <summary>The certificates of one kind of listener; makes one where --auto-tls asks for it.</summary>
-    private TlsFiles OpenTls(TlsSettings settings, IReadOnlyList<HostUrl> urls)
+    /// <summary>Loads the certificates of one kind of listener. Generates one if --auto-tls is set.</summary>
+    private TlsFileReloader OpenTls(TlsSettings settings, IReadOnlyList<HostUrl> urls)
     {
         var logger = _loggers.CreateLogger("embed");
-        if (settings.IsAuto && AutoCertificate.Ensure(settings, urls, TimeProvider.System.GetUtcNow()))
+        if (settings.UsesAutoTls && AutoCertificate.Ensure(settings, urls, TimeProvider.System.GetUtcNow()))
         {
-            Log.CertificateMade(logger, settings.AutoDirectory);
+            HostLog.CertificateMade(logger, settings.AutoTlsDirectory);
         }
 
-        if (settings.IsAuto || settings.HasCertificate)
+        if (settings.UsesAutoTls || settings.HasCertificate)
         {
-            Log.TlsSettings(logger, settings);
+            HostLog.TlsSettings(logger, settings);
         }
 
-        return new TlsFiles(settings, TimeProvider.System, logger);
+        return new TlsFileReloader(settings, TimeProvider.System, logger);
     }
 
-    private void Listen(ListenPorts ports, TlsFiles clientTls, TlsFiles peerTls)
+    private void Listen(ListenPorts ports, TlsFileReloader clientTls, TlsFileReloader peerTls)
     {
         ports.Open(PortKind.Peer, _settings.ListenPeerUrls, _settings.NameOf(EtcdFlags.ListenPeerUrls), peerTls);
         ports.Open(PortKind.Client, _settings.ListenClientUrls, _settings.NameOf(EtcdFlags.ListenClientUrls), clientTls);
@@ -188,24 +188,24 @@ internal sealed class NetcdProcess : IDisposable
     private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining)
     {
         var dependencies = new HostDependencies { Time = _time };
-        var options = MemberSettings.OptionsOf(_settings);
+        var options = MemberOptionsFactory.Create(_settings);
         if (_settings.Rejoin is [var running, ..])
         {
             var login = _settings.RejoinLoginFile.Length > 0
                 ? LoginFile.Read(_settings.NameOf(EtcdFlags.RejoinLoginFile), _settings.RejoinLoginFile)
                 : null;
             using var cluster = new RejoinClient(running, rejoining, login);
-            options = await new Rejoin(cluster, options, dependencies.Files, TimeProvider.System, _serverLogger)
+            options = await new MemberRejoiner(cluster, options, dependencies.Files, TimeProvider.System, _serverLogger)
                 .PrepareAsync(CancellationToken.None);
         }
 
-        if (!MemberSettings.ExistsAlready(_settings))
+        if (!MemberOptionsFactory.MemberExists(_settings))
         {
             options = await Finder().JoinAsync(options, CancellationToken.None);
         }
         else if (_settings.Discovery.Url.Length > 0)
         {
-            Log.DiscoveryIgnored(_logger, _settings.DataDir);
+            HostLog.DiscoveryIgnored(_logger, _settings.DataDir);
         }
 
         var hostOptions = new MemberHostOptions
@@ -223,14 +223,14 @@ internal sealed class NetcdProcess : IDisposable
     {
         await using var host = started;
         var member = host.Member;
-        StartupLog.WriteTakesPart(_settings, member.Id, _serverLogger);
+        StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
             _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
         var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _refusals, _loggers);
         var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);
-        if (await _signal.ComesBeforeAsync(serving))
+        if (await _signal.ArrivesBeforeAsync(serving))
         {
             await stop.CancelAsync();
         }
@@ -240,37 +240,39 @@ internal sealed class NetcdProcess : IDisposable
         return ExitCodeOf(member.Completion);
     }
 
-    private ClusterFinder Finder() => new(_settings.Discovery, _loggers.CreateLogger("discovery"));
+    private ClusterDiscovery Finder() => new(_settings.Discovery, _loggers.CreateLogger("discovery"));
 
-    /// <summary>The settings with the cluster that a new proxy stands before; a proxy that was here before remembers it.</summary>
+    /// <summary>
+    /// Returns the settings with the discovered cluster for a new proxy. A restarted proxy uses its cluster file instead.
+    /// </summary>
     private async Task<NetcdSettings> FindClusterAsync()
     {
-        if (!ClusterFile.IsIn(_settings.DataDir))
+        if (!ProxyClusterFile.ExistsIn(_settings.DataDir))
         {
             return _settings with { InitialCluster = await Finder().FindAsync(_settings.InitialCluster, CancellationToken.None) };
         }
 
         if (_settings.Discovery.Url.Length > 0)
         {
-            Log.DiscoveryIgnored(_logger, _settings.DataDir);
+            HostLog.DiscoveryIgnored(_logger, _settings.DataDir);
         }
 
         return _settings;
     }
 
-    private async Task<int> ServeAsProxyAsync(NetcdSettings settings, ListenPorts ports, TlsFiles clientTls, TlsFiles peerTls)
+    private async Task<int> ServeAsProxyAsync(NetcdSettings settings, ListenPorts ports, TlsFileReloader clientTls, TlsFileReloader peerTls)
     {
-        using var proxy = new Proxy(
+        using var proxy = new ProxyServer(
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
         var limits = PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy();
         var host = new ProxyHost(new PortServer(ports, limits, _refusals, _loggers), _signal);
         using var clients = ConsoleHandlers.Create(settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls);
-        await host.ServeAsync(proxy.Follower, clients.Handlers, proxy.Metrics, WriteReady);
+        await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
     }
 
-    private IHttpHandler ForAllowedHosts(IHttpHandler api) => _settings.HostWhitelist.Contains(HostWhitelist.Every)
+    private IHttpHandler ForAllowedHosts(IHttpHandler api) => _settings.HostWhitelist.Contains(HostWhitelist.Wildcard)
         ? api
         : new HostWhitelist(_settings.HostWhitelist, api, _refusals);
 
@@ -278,7 +280,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         if (AuthRecords.IsEnabledIn(member.Store))
         {
-            Log.AuthIsOn(_logger);
+            HostLog.AuthIsOn(_logger);
         }
 
         WriteReady();
@@ -286,22 +288,22 @@ internal sealed class NetcdProcess : IDisposable
 
     private void WriteReady()
     {
-        Log.Ready(_logger);
+        HostLog.Ready(_logger);
         StartupLog.WriteServing(_settings.ClientUrls, _logger);
         SystemdNotification.SendReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), _logger);
     }
 
-    private int ExitCodeOf(Task<MemberEnd> completion)
+    private int ExitCodeOf(Task<MemberStopReason> completion)
     {
         if (!completion.IsCompletedSuccessfully)
         {
-            return Failure; // A member that had to stop has said why in the log.
+            return Failure; // The member has already logged why it failed.
         }
 
-        if (completion.Result == MemberEnd.Removed)
+        if (completion.Result == MemberStopReason.Removed)
         {
-            Log.PermanentlyRemoved(_serverLogger);
-            Log.DataDirMustBeRemoved(_serverLogger, _settings.DataDir);
+            HostLog.PermanentlyRemoved(_serverLogger);
+            HostLog.DataDirMustBeRemoved(_serverLogger, _settings.DataDir);
             return Success;
         }
 
@@ -313,7 +315,7 @@ internal sealed class NetcdProcess : IDisposable
         _audit?.Flush();
         _telemetry?.Dispose();
         _log.Flush();
-        _signal.EndProcess();
+        _signal.TerminateProcess();
         return Success;
     }
 

@@ -6,7 +6,7 @@ using Netcd.Logging;
 
 namespace Netcd;
 
-/// <summary>The way in: reads the command line and does what it asks for.</summary>
+/// <summary>The entry point: parses the command line and runs the requested action.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] args)
@@ -16,17 +16,17 @@ internal static class Program
             return await GatewayCommand.RunAsync(rest);
         }
 
-        switch (CommandLine.Read(args, EnvironmentVariables(), MemberSettings.ExistsAlready))
+        switch (CommandLine.Read(args, EnvironmentVariables(), MemberOptionsFactory.MemberExists))
         {
             case CommandLine.ShowHelp:
-                return await StandardStream.PrintAsync(HelpText.Full());
+                return await RawStandardStream.PrintAsync(HelpText.Full());
             case CommandLine.ShowVersion:
-                return await StandardStream.PrintAsync(VersionText.All);
+                return await RawStandardStream.PrintAsync(VersionText.All);
             case CommandLine.ShowSettings settings:
-                var printed = await StandardStream.PrintAsync(settings.Text);
-                return printed == 0 ? await TellAsync(settings.Outcome) : printed;
-            case CommandLine.Refused refused:
-                return await TellAsync(refused);
+                var printed = await RawStandardStream.PrintAsync(settings.Text);
+                return printed == 0 ? await ReportAsync(settings.Outcome) : printed;
+            case CommandLine.Invalid refused:
+                return await ReportAsync(refused);
             case CommandLine.RunServer run:
                 return await RunAsync(run, args);
 
@@ -45,8 +45,8 @@ internal static class Program
         }
         catch (IOException failure)
         {
-            await using var stderr = StandardStream.TextTo(StandardStream.Error());
-            RefusalText.Write(new CommandLine.Refused(Syntax: [], [failure.Message]), stderr, TimeProvider.System);
+            await using var stderr = RawStandardStream.CreateWriter(RawStandardStream.Error());
+            CommandLineErrorWriter.Write(new CommandLine.Invalid(Syntax: [], [failure.Message]), stderr, TimeProvider.System);
             return 1;
         }
 
@@ -54,21 +54,21 @@ internal static class Program
         return await server.RunAsync(run.Notes);
     }
 
-    /// <summary>Tells on stderr what is wrong or odd.</summary>
-    private static async Task<int> TellAsync(CommandLine outcome)
+    /// <summary>Writes errors and warnings to stderr and returns the exit code.</summary>
+    private static async Task<int> ReportAsync(CommandLine outcome)
     {
-        await using var stderr = StandardStream.TextTo(StandardStream.Error());
+        await using var stderr = RawStandardStream.CreateWriter(RawStandardStream.Error());
         if (outcome is CommandLine.RunServer run)
         {
-            RefusalText.WriteWarnings(run.Notes, stderr, TimeProvider.System);
+            CommandLineErrorWriter.WriteWarnings(run.Notes, stderr, TimeProvider.System);
         }
 
-        if (outcome is not CommandLine.Refused refused)
+        if (outcome is not CommandLine.Invalid refused)
         {
             return 0;
         }
 
-        RefusalText.Write(refused, stderr, TimeProvider.System);
+        CommandLineErrorWriter.Write(refused, stderr, TimeProvider.System);
         return refused.ExitCode;
     }
 

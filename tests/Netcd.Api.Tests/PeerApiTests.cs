@@ -26,7 +26,7 @@ public sealed class PeerApiTests
     [InlineData("GET", "/v2/keys", 404)]
     [InlineData("GET", "/health", 404)]
     [InlineData("GET", "//members", 301)]
-    public async Task The_rest_answers_as_etcd_does(string method, string path, int status)
+    public async Task Other_requests_get_the_same_status_as_in_etcd(string method, string path, int status)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -42,7 +42,7 @@ public sealed class PeerApiTests
     [InlineData("POST", "/members/promote/%201", 404, "member  1 not found in cluster\n")]
     [InlineData("POST", "/members/promote/1", 404, "membership: ID not found\n")]
     [InlineData("POST", "/members/promote/13049071153751544597", 412, "membership: can only promote a learner member\n")]
-    public async Task No_member_can_be_promoted(string method, string path, int status, string body)
+    public async Task Invalid_promote_requests_are_rejected(string method, string path, int status, string body)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -60,13 +60,13 @@ public sealed class PeerApiTests
     [InlineData("POST", "/leases/internal", "\n\x02\x08\x01", 404, "lease not found\n")]
     [InlineData("POST", "/leases/internal", "\x08\x01", 400, "error unmarshalling request\n")]
     [InlineData("POST", "/leases/x", "", 404, "404 page not found\n")]
-    public async Task There_are_no_leases(string method, string path, string body, int status, string answer)
+    public async Task Lease_requests_fail_when_no_lease_exists(string method, string path, string body, int status, string expected)
     {
         await using var server = await ApiServer.StartAsync();
 
         var response = await server.ConnectToPeerPort().SendAsync(method, path, body);
 
-        Assert.Equal((status, answer), (response.Status, response.Body));
+        Assert.Equal((status, expected), (response.Status, response.Body));
         Assert.Null(response["Allow"]);
         Assert.Null(response["X-Etcd-Cluster-Id"]);
     }

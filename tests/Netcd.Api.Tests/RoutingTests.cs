@@ -28,7 +28,7 @@ public sealed class RoutingTests
     [InlineData("/debug/pprof")]
     [InlineData("/config/local/log/")]
     [InlineData("/members")]
-    public async Task What_is_not_there_is_not_found(string path)
+    public async Task An_unknown_path_is_not_found(string path)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -56,7 +56,7 @@ public sealed class RoutingTests
     [InlineData("/health", "POST", "GET")]
     [InlineData("/debug/vars", "POST", "GET")]
     [InlineData("/config/local/log", "GET", "PUT")]
-    public async Task A_method_that_an_endpoint_has_not_is_not_allowed(string path, string method, string allow)
+    public async Task An_unsupported_method_is_not_allowed(string path, string method, string allow)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -69,8 +69,8 @@ public sealed class RoutingTests
     [Theory]
     [InlineData("/v2/keys/a")]
     [InlineData("/nowhere")]
-    [InlineData("/v2/keys//a")] // Before the redirect.
-    public async Task Options_is_answered_for_every_path(string path)
+    [InlineData("/v2/keys//a")] // Handled before the redirect.
+    public async Task Options_succeeds_for_every_path(string path)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -107,7 +107,7 @@ public sealed class RoutingTests
     }
 
     [Fact]
-    public async Task The_version_is_that_of_the_etcd_that_could_take_over()
+    public async Task The_version_is_that_of_the_compatible_etcd()
     {
         await using var server = await ApiServer.StartAsync();
 

@@ -2,27 +2,27 @@ using System.Text.RegularExpressions;
 
 namespace Netcd.Architecture.Tests;
 
-/// <summary>Where things are, so that a newcomer finds the right file from the folder tree alone.</summary>
+/// <summary>Enforces the repository layout, so that a newcomer can find a file from the folder tree alone.</summary>
 public sealed partial class LayoutTests
 {
-    private const int ReadmeLinesMax = 60;
+    private const int MaxReadmeLines = 60;
 
-    /// <summary>Folders by kind say nothing about what is in them; folders here are named after concepts.</summary>
+    /// <summary>Generic names say nothing about the contents. Folders here are named after concepts.</summary>
     private static readonly string[] ForbiddenFolders =
         ["Helpers", "Common", "Models", "Interfaces", "Extensions", "Utilities", "Utils", "Misc"];
 
     [Fact]
-    public void Every_project_of_the_product_has_a_short_README() =>
+    public void Every_product_project_has_a_short_README() =>
         Assert.Empty(
             from project in Repository.Projects
             where project.IsSource
             let readme = Path.Combine(project.Folder, "README.md")
             let lineCount = File.Exists(readme) ? File.ReadLines(readme).Count() : 0
-            where lineCount is 0 or > ReadmeLinesMax
-            select $"{readme} must have 1 to {ReadmeLinesMax} lines, it has {lineCount}");
+            where lineCount is 0 or > MaxReadmeLines
+            select $"{readme} must have 1 to {MaxReadmeLines} lines, it has {lineCount}");
 
     [Fact]
-    public void A_namespace_is_the_path_of_its_folder() =>
+    public void Namespaces_match_their_folders() =>
         Assert.Empty(
             from project in Repository.Projects
             from file in project.SourceFiles
@@ -33,7 +33,7 @@ public sealed partial class LayoutTests
             select $"{file} declares {match.Groups["name"].Value} instead of {expected}");
 
     [Fact]
-    public void No_folder_is_named_after_a_kind_of_file() =>
+    public void No_folder_has_a_generic_name() =>
         Assert.Empty(
             from project in Repository.Projects
             from folder in Directory.GetDirectories(project.Folder, "*", SearchOption.AllDirectories)
@@ -48,12 +48,12 @@ public sealed partial class LayoutTests
             select $"{project.Name} has no packages.lock.json: run dotnet restore and commit it");
 
     [Fact]
-    public void A_line_of_the_log_has_a_number_of_its_own() =>
+    public void Log_event_ids_are_unique_within_each_file() =>
         Assert.Empty(
             from project in Repository.Projects
             from file in project.SourceFiles
-            where Path.GetFileName(file) == "Log.cs"
-            from number in EventNumber().Matches(File.ReadAllText(file)).GroupBy(match => match.Value)
+            where file.EndsWith("Log.cs", StringComparison.Ordinal)
+            from number in EventIdPattern().Matches(File.ReadAllText(file)).GroupBy(match => match.Value)
             where number.Count() > 1
             select $"{file}: {number.Key} stands {number.Count()} times");
 
@@ -67,5 +67,5 @@ public sealed partial class LayoutTests
     private static partial Regex NamespaceLine();
 
     [GeneratedRegex(@"\bEventId = \d+")]
-    private static partial Regex EventNumber();
+    private static partial Regex EventIdPattern();
 }

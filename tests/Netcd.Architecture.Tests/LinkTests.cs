@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Netcd.Architecture.Tests;
 
-/// <summary>The pages of the repository lead to files and headings that are there.</summary>
+/// <summary>Checks that the links in the Markdown pages point to existing files and headings.</summary>
 public sealed partial class LinkTests
 {
     private static readonly string[] Folders = ["bench", "docs", "samples", "src", "tests"];
 
     [Fact]
-    public void Every_link_between_pages_leads_somewhere() =>
+    public void No_link_between_pages_is_broken() =>
         Assert.Empty(
             from page in Pages()
             from link in Link().Matches(File.ReadAllText(page))
@@ -25,10 +25,10 @@ public sealed partial class LinkTests
                 where !Repository.IsBuildOutput(page)
                 select page);
 
-    /// <summary>The anchors that GitHub gives to headings: lower case, without punctuation, with hyphens for blanks.</summary>
+    /// <summary>Returns GitHub's anchors for a file's headings: lower case, without punctuation, with hyphens for spaces.</summary>
     private static IEnumerable<string> Headings(string file) =>
         Heading().Matches(File.ReadAllText(file))
-            .Select(heading => NoAnchor().Replace(heading.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
+            .Select(heading => NonAnchorCharacter().Replace(heading.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
 
     [GeneratedRegex(@"\]\((?![a-z]+:)([^)\s]+)\)")]
     private static partial Regex Link();
@@ -37,5 +37,5 @@ public sealed partial class LinkTests
     private static partial Regex Heading();
 
     [GeneratedRegex(@"[^\w\- ]")]
-    private static partial Regex NoAnchor();
+    private static partial Regex NonAnchorCharacter();
 }

@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Netcd.Architecture.Tests;
 
-/// <summary>One project file: its name, its folder and what it references.</summary>
+/// <summary>A project file: its name, folder and references.</summary>
 internal sealed record Project(string Name, string Folder, string[] References, string[] Frameworks, string[] Packages)
 {
     public bool IsSource => Path.GetRelativePath(Repository.Root, Folder).StartsWith("src", StringComparison.Ordinal);

@@ -2,10 +2,10 @@ using System.Xml.Linq;
 
 namespace Netcd.Architecture.Tests;
 
-/// <summary>Which project may reference which: arrows point down, never up or sideways. docs/architecture.md draws it.</summary>
+/// <summary>Enforces the layering: project references point down, never up or sideways. See the diagram in docs/architecture.md.</summary>
 public sealed class ReferenceTests
 {
-    /// <summary>Every project of the product and all that it may reference. A new project must be added here.</summary>
+    /// <summary>Each product project and the projects that it may reference. Add new projects here.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         // Level 0 knows only the wire format.
@@ -15,8 +15,7 @@ public sealed class ReferenceTests
         ["Netcd.Client"] = [],
         ["Netcd.Aspire.Hosting"] = [],
 
-        // Level 1: the key tree and HTTP, which write as Go does; the data directory, which holds consensus' log, and bytes that
-        // it does not look into.
+        // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
         ["Netcd.Store"] = ["Netcd.GoText"],
         ["Netcd.Mvcc"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText"],
@@ -26,7 +25,7 @@ public sealed class ReferenceTests
         // Level 2: one member, without HTTP.
         ["Netcd.Server"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport"],
 
-        // The console, in front of whatever API.
+        // The web console, which works with any API server.
         ["Netcd.Console"] = ["Netcd.Http"],
 
         // Level 3: the HTTP API.
@@ -65,7 +64,7 @@ public sealed class ReferenceTests
         ["Netcd.Http", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd", "Netcd.Embedded", "Netcd.Extensions.Hosting", "Netcd.Testing"];
 
     [Fact]
-    public void A_project_references_only_what_lies_below_it() =>
+    public void A_project_references_only_lower_layers() =>
         Assert.Empty(
             from project in Repository.Projects
             where project.IsSource
@@ -74,7 +73,7 @@ public sealed class ReferenceTests
             select $"{project.Name} must not reference {reference}");
 
     [Fact]
-    public void Every_project_of_the_product_has_its_place_in_the_order() =>
+    public void Every_product_project_is_assigned_to_a_layer() =>
         Assert.Equal(
             Allowed.Keys.Order(StringComparer.Ordinal),
             Repository.Projects.Where(project => project.IsSource).Select(project => project.Name));
@@ -96,7 +95,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void No_project_of_the_product_references_a_test_project() =>
+    public void No_product_project_references_a_test_project() =>
         Assert.Empty(
             from project in Repository.Projects
             where project.IsSource
@@ -115,7 +114,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void Every_package_is_explained_in_the_list_of_dependencies()
+    public void Every_package_is_documented_in_the_list_of_dependencies()
     {
         var explained = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dependencies.md"));
 

@@ -1,6 +1,6 @@
 namespace Netcd.Architecture.Tests;
 
-/// <summary>The files of this repository, found upwards from the test.</summary>
+/// <summary>Locates the files of this repository by searching upward from the test assembly.</summary>
 internal static class Repository
 {
     public static string Root { get; } = FindRoot();
@@ -16,7 +16,7 @@ internal static class Repository
             .OrderBy(project => project.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Whether a path lies in what a build or a tool has made.</summary>
+    /// <summary>Returns whether a path is inside a build output folder.</summary>
     public static bool IsBuildOutput(string path) =>
         Path.GetRelativePath(Root, path).Split('/', '\\').Any(part => part is "bin" or "obj" or "artifacts");
 

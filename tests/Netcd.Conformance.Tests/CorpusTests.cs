@@ -8,47 +8,47 @@ public sealed class CorpusTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task Answers_are_those_of_etcd(string file)
+    public async Task Responses_match_etcd(string file)
     {
         var corpus = CorpusFile.Load(file);
-        using var certificates = corpus.WantsCertificates ? new PairCertificates(ofClients: true) : null;
-        await PlayAsync(corpus, certificates);
+        using var certificates = corpus.RequiresCertificates ? new PairCertificates(requireClientCerts: true) : null;
+        await RunCorpusAsync(corpus, certificates);
     }
 
     [Theory]
     [InlineData("22-auth-set-up.txt")]
     [InlineData("23-auth-enforced.txt")]
-    public async Task Answers_over_TLS_are_those_of_etcd(string file)
+    public async Task Responses_over_TLS_match_etcd(string file)
     {
-        using var certificates = new PairCertificates(ofClients: false);
-        await PlayAsync(CorpusFile.Load(file), certificates);
+        using var certificates = new PairCertificates(requireClientCerts: false);
+        await RunCorpusAsync(CorpusFile.Load(file), certificates);
     }
 
     [Fact]
     public void The_corpus_has_at_least_400_requests()
     {
         var requests = CorpusFile.Names().SelectMany(name => CorpusFile.Load(name).Steps)
-            .Count(step => step is Step.Exchange or Step.Raw or Step.Watch or Step.Await);
+            .Count(step => step is CorpusStep.Exchange or CorpusStep.Raw or CorpusStep.Watch or CorpusStep.Await);
 
         Assert.True(requests >= 400, $"Only {requests} requests.");
     }
 
     [Fact]
-    public void The_corpus_shows_every_accepted_difference_and_no_other()
+    public void The_corpus_covers_exactly_the_accepted_differences()
     {
-        var shown = CorpusFile.Names().SelectMany(name => CorpusFile.Load(name).Steps)
+        var covered = CorpusFile.Names().SelectMany(name => CorpusFile.Load(name).Steps)
             .Select(step => step.Accepted).OfType<string>().Distinct();
 
-        Assert.Equal(AcceptedDifference.All.Select(difference => difference.Name).Order(), shown.Order());
+        Assert.Equal(AcceptedDifference.All.Select(difference => difference.Name).Order(), covered.Order());
     }
 
-    private static async Task PlayAsync(CorpusFile corpus, PairCertificates? certificates)
+    private static async Task RunCorpusAsync(CorpusFile corpus, PairCertificates? certificates)
     {
         using var servers = await ServerPair.StartAsync(corpus.ServerFlags, certificates);
         using var run = new CorpusRun(servers, corpus.RaftIndexDrifts, certificates);
         foreach (var step in corpus.Steps)
         {
-            await run.TakeAsync(step);
+            await run.RunStepAsync(step);
         }
 
         Assert.True(

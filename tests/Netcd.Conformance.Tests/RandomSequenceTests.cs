@@ -7,7 +7,7 @@ public sealed class RandomSequenceTests
 {
     private const int RequestsPerSequence = 1000;
 
-    /// <summary>A new seed in each run; NETCD_SEED replays one.</summary>
+    /// <summary>Includes a new random seed in each run. Set NETCD_SEED to replay one.</summary>
     public static TheoryData<int> Seeds =>
         Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } seed
             ? [int.Parse(seed, CultureInfo.InvariantCulture)]
@@ -15,19 +15,19 @@ public sealed class RandomSequenceTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Random_requests_are_answered_as_etcd_answers_them(int seed)
+    public async Task Responses_to_random_requests_match_etcd(int seed)
     {
         using var servers = await ServerPair.StartAsync(flags: []);
         using var run = new CorpusRun(servers, raftIndexDrifts: true);
         var steps = new RandomSteps(seed, lastIndex: () => run.LastIndex);
         for (var i = 0; i < RequestsPerSequence && run.Differences.Count == 0; i++)
         {
-            await run.TakeAsync(steps.Next());
+            await run.RunStepAsync(steps.Next());
         }
 
         foreach (var step in run.Differences.Count == 0 ? steps.Finish() : [])
         {
-            await run.TakeAsync(step);
+            await run.RunStepAsync(step);
         }
 
         Assert.True(

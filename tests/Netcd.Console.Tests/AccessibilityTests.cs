@@ -6,32 +6,34 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests;
 
-/// <summary>What axe finds about names, roles and order in each view, and about its contrast by day and by night.</summary>
+/// <summary>Runs axe on each view to check names, roles and order, and contrast in light and dark mode.</summary>
 [Collection(BrowserCollection.Name)]
-public sealed class AccessibilityTests(Browser browser)
+public sealed class AccessibilityTests(BrowserFixture browser)
 {
     [Fact]
-    public Task Every_view_can_be_used_by_everybody() => browser.VisitAsync(async visit =>
+    public Task Every_view_passes_the_accessibility_checks() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/app/colour", "red");
-        foreach (var (view, text) in ((string, string)[])[("live/", "Pause"), ("members/", "may be lost"), ("users/", "What may somebody do?"), ("keys/app/colour", "red")])
+        await session.Cluster.PutAsync("/app/colour", "red");
+        foreach (var (view, text) in ((string, string)[])[("live/", "Pause"), ("members/", "may be lost"),
+            ("users/", "What may somebody do?"), ("keys/app/colour", "red")])
         {
-            await visit.OpenAsync(view);
-            await visit.SeesAsync(text);
-            await CheckAsync(visit.Page, view);
+            await session.OpenAsync(view);
+            await session.ExpectTextAsync(text);
+            await CheckAsync(session.Page, view);
         }
 
-        await visit.PressAsync("Delete");
-        await Expect(visit.Dialog).ToBeVisibleAsync();
-        await CheckAsync(visit.Page, "a dialog");
+        await session.ClickButtonAsync("Delete");
+        await Expect(session.Dialog).ToBeVisibleAsync();
+        await CheckAsync(session.Page, "a dialog");
     });
 
-    /// <summary>By day, and by night only what that changes.</summary>
+    /// <summary>Runs all rules in light mode, and only the contrast rule in dark mode.</summary>
     private static async Task CheckAsync(IPage page, string view)
     {
         await CheckAsync(page, rules: null, view);
         await page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
-        await CheckAsync(page, new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] } }, $"{view} at night");
+        await CheckAsync(
+            page, new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] } }, $"{view} at night");
         await page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
     }
 
@@ -40,6 +42,7 @@ public sealed class AccessibilityTests(Browser browser)
         var result = await page.RunAxe(rules);
         Assert.True(
             result.Violations.Length == 0,
-            $"{view}: {string.Join('\n', result.Violations.Select(rule => $"{rule.Help}: {string.Join(", ", rule.Nodes.Select(node => node.Html))}"))}");
+            string.Join('\n', result.Violations.Select(
+                rule => $"{view}: {rule.Help}: {string.Join(", ", rule.Nodes.Select(node => node.Html))}")));
     }
 }

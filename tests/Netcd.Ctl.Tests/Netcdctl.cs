@@ -4,25 +4,26 @@ using Netcd.Ctl.Tests.Differential;
 
 namespace Netcd.Ctl.Tests;
 
-/// <summary>netcdctl within the test.</summary>
+/// <summary>Runs netcdctl in the test process.</summary>
 internal static class Netcdctl
 {
-    /// <summary>So patient that a busy machine changes no result.</summary>
-    public static readonly string[] Patience = ["--timeout", "30s", "--total-timeout", "60s"];
+    /// <summary>Timeouts that are long enough for a busy machine.</summary>
+    public static readonly string[] TimeoutFlags = ["--timeout", "30s", "--total-timeout", "60s"];
 
-    /// <summary>By the name of etcdctl.</summary>
-    public static Task<Outcome> RunAsync(IEnumerable<string> arguments, string input) => RunAsync("etcdctl", [.. Patience, .. arguments], input);
+    /// <summary>Runs it under the name etcdctl.</summary>
+    public static Task<CtlResult> RunAsync(IEnumerable<string> arguments, string input) =>
+        RunAsync("etcdctl", [.. TimeoutFlags, .. arguments], input);
 
-    /// <summary>By its own name, at these endpoints.</summary>
-    public static Task<Outcome> AskAsync(string endpoints, params string[] arguments) =>
-        RunAsync("netcdctl", ["--endpoints", endpoints, .. Patience, .. arguments], input: "");
+    /// <summary>Runs it under its own name against these endpoints.</summary>
+    public static Task<CtlResult> RunAtAsync(string endpoints, params string[] arguments) =>
+        RunAsync("netcdctl", ["--endpoints", endpoints, .. TimeoutFlags, .. arguments], input: "");
 
-    public static async Task<Outcome> RunAsync(string name, IEnumerable<string> arguments, string input)
+    public static async Task<CtlResult> RunAsync(string name, IEnumerable<string> arguments, string input)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var errors = new StringWriter { NewLine = "\n" };
         using var console = new Terminal(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, errors);
         var exitCode = await Program.RunAsync(name, [.. arguments], console, new Dictionary<string, string>());
-        return new Outcome(exitCode, output.ToString(), errors.ToString());
+        return new CtlResult(exitCode, output.ToString(), errors.ToString());
     }
 }

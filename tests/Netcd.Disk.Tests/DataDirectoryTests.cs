@@ -10,11 +10,11 @@ public class DataDirectoryTests
     private const string BackendPath = TestDirectory.Root + "/member/snap/db";
 
     [Theory]
-    [InlineData("version.txt", true)] // The etcd image of Kubernetes writes it before the first start.
+    [InlineData("version.txt", true)] // Kubernetes' etcd image writes it before the first start.
     [InlineData("lost+found", false)] // The root of a file system.
-    [InlineData("fixtures", false)] // The certificates of --auto-tls, which are made before the member is.
+    [InlineData("fixtures", false)] // The certificates of --auto-tls, which are created before the member.
     [InlineData(".keep", false)]
-    public void What_strangers_put_into_the_directory_is_named_and_left_alone(string name, bool isForeign)
+    public void Foreign_files_in_the_directory_are_logged_and_left_alone(string name, bool isForeign)
     {
         var disk = new MemoryFileSystem();
         var logger = new LineLogger();
@@ -34,7 +34,7 @@ public class DataDirectoryTests
     public void A_directory_keeps_its_dialect(Dialect dialect)
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(dialect)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect)).CloseCleanly();
         using var again = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
         Assert.True(again.IsInitialized);
         Assert.Equal(dialect, again.Dialect);
@@ -45,7 +45,7 @@ public class DataDirectoryTests
     [InlineData(Dialect.Etcd23, null)]
     [InlineData(Dialect.Etcd34, Dialect.Etcd34)]
     [InlineData(Dialect.Etcd34, null)]
-    public void However_far_a_creation_came_it_is_begun_anew_or_the_first_save_is_there(Dialect first, Dialect? second)
+    public void An_interrupted_creation_either_restarts_or_has_the_first_save(Dialect first, Dialect? second)
     {
         for (var operation = 1; ; operation++)
         {
@@ -53,7 +53,7 @@ public class DataDirectoryTests
             disk.FailAt(operation, DiskError.InputOutput, keepFailing: true);
             try
             {
-                TestDirectory.Found(disk, TestDirectory.Options(first)).Dispose();
+                TestDirectory.Bootstrap(disk, TestDirectory.Options(first)).Dispose();
                 break;
             }
             catch (Exception failure) when (failure is DiskFailedException or DataDirectoryException)
@@ -67,7 +67,7 @@ public class DataDirectoryTests
                         if (again.IsInitialized)
                         {
                             again.Recover();
-                            expected = first; // The first save arrived, though nobody heard of it.
+                            expected = first; // The first save reached the disk, although it was never acknowledged.
                         }
                         else
                         {
@@ -90,10 +90,10 @@ public class DataDirectoryTests
     [Theory]
     [InlineData(null)]
     [InlineData("/wal")]
-    public void A_backend_that_lost_its_log_does_not_make_a_new_member(string? otherWal)
+    public void A_backend_without_its_WAL_is_not_treated_as_a_new_member(string? otherWal)
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(dialect: null) with { WalPath = "/old" }).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect: null) with { WalPath = "/old" }).CloseCleanly();
         var options = TestDirectory.Options(dialect: null) with { WalPath = otherWal };
         AssertRefused(disk, options, otherWal ?? TestDirectory.Root + "/member/wal", "--wal-dir");
         AssertRefused(disk, options, otherWal ?? TestDirectory.Root + "/member/wal", BackendPath);
@@ -110,7 +110,7 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_file_among_the_parents_is_named()
+    public void A_parent_path_that_is_a_file_is_reported()
     {
         var disk = new MemoryFileSystem();
         disk.WriteAll("/file", [1]);
@@ -119,7 +119,7 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void However_far_the_creation_of_a_3_4_directory_came_it_never_looks_like_2_3()
+    public void An_interrupted_creation_of_a_3_4_directory_never_looks_like_2_3()
     {
         for (var operation = 1; ; operation++)
         {
@@ -127,7 +127,7 @@ public class DataDirectoryTests
             disk.FailAt(operation, DiskError.InputOutput, keepFailing: true);
             try
             {
-                TestDirectory.Found(disk, TestDirectory.Options(dialect: null)).Dispose();
+                TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect: null)).Dispose();
                 break;
             }
             catch (Exception failure) when (failure is DiskFailedException or DataDirectoryException)
@@ -142,10 +142,10 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_2_3_directory_becomes_one_of_3_4_on_request_but_not_back()
+    public void A_2_3_directory_is_upgraded_to_3_4_on_request_but_never_downgraded()
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
         using (var directory = TestDirectory.Open(disk, TestDirectory.Options(Dialect.Etcd34)))
         {
             directory.Recover();
@@ -158,10 +158,10 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void Zeros_that_a_crash_left_are_cut_off_in_the_2_3_dialect()
+    public void Trailing_zeros_from_a_crash_are_truncated_in_the_2_3_dialect()
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
         var log = disk.ReadAll(TestDirectory.FirstSegment);
         disk.WriteAll(TestDirectory.FirstSegment, [.. log, .. new byte[100]]);
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null));
@@ -170,7 +170,7 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_file_in_the_directorys_place_is_named()
+    public void A_data_directory_path_that_is_a_file_is_reported()
     {
         var disk = new MemoryFileSystem();
         disk.WriteAll(TestDirectory.Root, [1]);
@@ -178,7 +178,7 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_directory_of_both_roles_or_of_a_proxy_is_refused()
+    public void A_proxy_directory_is_rejected_with_or_without_member_data()
     {
         var disk = new MemoryFileSystem();
         disk.CreateDirectory(TestDirectory.Root + "/proxy");
@@ -188,20 +188,20 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_log_elsewhere_does_not_make_a_new_member()
+    public void A_wrong_WAL_directory_is_not_treated_as_a_new_member()
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(dialect: null)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect: null)).CloseCleanly();
         var options = TestDirectory.Options(dialect: null) with { WalPath = "/wal" };
         AssertRefused(disk, options, "/wal", "--wal-dir");
     }
 
     [Fact]
-    public void A_wal_directory_of_its_own_is_used_as_it_is()
+    public void A_dedicated_WAL_directory_is_used_directly()
     {
         var disk = new MemoryFileSystem();
         var options = TestDirectory.Options(dialect: null) with { WalPath = "/wal" };
-        TestDirectory.Found(disk, options).CloseCleanly();
+        TestDirectory.Bootstrap(disk, options).CloseCleanly();
         Assert.True(disk.FileExists("/wal/0000000000000000-0000000000000000.wal"));
         Assert.False(disk.DirectoryExists(TestDirectory.Root + "/member/wal"));
         using var again = TestDirectory.Open(disk, options);
@@ -212,10 +212,10 @@ public class DataDirectoryTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public void The_layout_of_etcd_2_0_is_moved_even_after_a_crash_half_way(int movedBefore)
+    public void The_etcd_2_0_layout_is_migrated_even_after_a_crash_halfway(int movedBefore)
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
         var unfinished = TestDirectory.Root + "/member.tmp";
         disk.Rename(TestDirectory.Root + "/member", unfinished);
         if (movedBefore < 2)
@@ -238,7 +238,7 @@ public class DataDirectoryTests
     [InlineData(DiskError.Denied, "owner")]
     [InlineData(DiskError.ReadOnly, "writable")]
     [InlineData(DiskError.Full, "space")]
-    public void What_the_system_refuses_is_said_in_one_line_with_advice(DiskError error, string advice)
+    public void An_OS_error_is_reported_in_one_line_with_advice(DiskError error, string advice)
     {
         var disk = new MemoryFileSystem();
         disk.FailAt(operation: 1, error, keepFailing: true);
@@ -248,13 +248,13 @@ public class DataDirectoryTests
     }
 
     [Fact]
-    public void A_second_opening_of_a_running_members_directory_is_refused()
+    public void A_directory_in_use_cannot_be_opened_again()
     {
         var root = Directory.CreateTempSubdirectory("netcd-disk-");
         try
         {
             var options = new DataDirectoryOptions { Path = Path.Combine(root.FullName, "data") };
-            var running = TestDirectory.Found(new PhysicalFileSystem(), options);
+            var running = TestDirectory.Bootstrap(new PhysicalFileSystem(), options);
             var refused = Assert.Throws<DataDirectoryException>(() => TestDirectory.Open(new PhysicalFileSystem(), options));
             Assert.Contains("locked by another process", refused.Message, StringComparison.Ordinal);
 
@@ -273,14 +273,14 @@ public class DataDirectoryTests
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // It has no modes.
+            return; // Windows has no Unix file modes.
         }
 
         var root = Directory.CreateTempSubdirectory("netcd-disk-");
         try
         {
             var data = Path.Combine(root.FullName, "data");
-            TestDirectory.Found(new PhysicalFileSystem(), new DataDirectoryOptions { Path = data }).CloseCleanly();
+            TestDirectory.Bootstrap(new PhysicalFileSystem(), new DataDirectoryOptions { Path = data }).CloseCleanly();
             const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
             foreach (var directory in (string[])["", "member", "member/wal", "member/snap"])
             {
@@ -303,10 +303,10 @@ public class DataDirectoryTests
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // Directories are not synced there.
+            return; // Windows does not sync directories.
         }
 
-        // The system is asked for a directory by a number that differs between processors.
+        // Guards the value of O_DIRECTORY, which differs between processor architectures.
         var root = Directory.CreateTempSubdirectory("netcd-disk-");
         try
         {

@@ -14,7 +14,7 @@ public class FixtureTests
     public static TheoryData<string> Names => [.. EtcdFixture.Names];
 
     [Theory, MemberData(nameof(Names))]
-    public void Every_directory_that_etcd_wrote_is_recovered_as_its_facts_say(string name)
+    public void Every_etcd_fixture_is_recovered_with_its_recorded_state(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         foreach (var path in fixture.DataDirectories)
@@ -33,9 +33,9 @@ public class FixtureTests
             Assert.Equal(state.GetProperty("term").GetUInt64(), recovery.State.Term);
             Assert.Equal(Hex(state.GetProperty("vote")), recovery.State.Vote.Value);
             Assert.Equal(state.GetProperty("commit").GetUInt64(), recovery.State.Commit);
-            Assert.Equal(IdIn(wal.GetProperty("last_entry")), recovery.Entries[^1].Id);
+            Assert.Equal(ParseEntryId(wal.GetProperty("last_entry")), recovery.Entries[^1].Id);
 
-            var newest = wal.GetProperty("snapshot_records").EnumerateArray().Select(IdIn).MaxBy(id => id.Index);
+            var newest = wal.GetProperty("snapshot_records").EnumerateArray().Select(ParseEntryId).MaxBy(id => id.Index);
             Assert.Equal(newest, recovery.Snapshot!.Id); // Every fixture has one.
             Assert.Contains(recovery.Metadata.Member, recovery.Snapshot.Voters.Append(recovery.Metadata.Member));
             var data = recovery.OpenSnapshotData!().SelectMany(chunk => chunk.ToArray()).ToArray();
@@ -45,7 +45,7 @@ public class FixtureTests
     }
 
     [Theory, MemberData(nameof(Names))]
-    public void What_is_read_from_a_log_and_encoded_again_gives_the_same_records(string name)
+    public void Log_records_round_trip_byte_for_byte(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         foreach (var path in fixture.DataDirectories)
@@ -67,7 +67,7 @@ public class FixtureTests
     }
 
     [Theory, MemberData(nameof(Names))]
-    public void A_recovered_log_goes_on_and_is_recovered_again(string name)
+    public void A_recovered_log_can_be_appended_to_and_recovered_again(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         var options = new DataDirectoryOptions { Path = fixture.DataDirectories[0] };
@@ -90,18 +90,18 @@ public class FixtureTests
 
     private static uint? CompareSegment(string path, uint? crc, Dictionary<RecordType, int> counts)
     {
-        using var file = new PhysicalFileSystem().Open(path, FileUse.Read);
+        using var file = new PhysicalFileSystem().Open(path, FileOpenMode.Read);
         var reader = new SegmentReader(file, crc);
         var writer = new RecordWriter();
         while (reader.Next())
         {
             counts[reader.Type] = counts.GetValueOrDefault(reader.Type) + 1;
-            writer.Begin(crc ?? reader.Crc ?? 0);
+            writer.Reset(crc ?? reader.Crc ?? 0);
             Encode(writer, reader);
             crc = reader.Crc;
             Assert.Equal(crc, writer.Crc);
 
-            // The frame without its length field, where etcd 3.4 has padding and we have none.
+            // Compare the frame without its length field, in which etcd 3.4 encodes padding and netcd does not.
             var record = new byte[writer.Frames.Length - FrameHeader.Bytes];
             file.Read(reader.FrameOffset + FrameHeader.Bytes, record);
             Assert.True(writer.Frames[FrameHeader.Bytes..].SequenceEqual(record), $"record at byte {reader.FrameOffset}");
@@ -141,12 +141,13 @@ public class FixtureTests
         var facts = fixture.Facts.TryGetProperty("disk_after_shutdown", out var clean)
             ? clean
             : fixture.Facts.GetProperty("disk_after_kill");
-        return facts.TryGetProperty(Path.GetFileName(path), out var ofMember) ? ofMember : facts;
+        return facts.TryGetProperty(Path.GetFileName(path), out var memberFacts) ? memberFacts : facts;
     }
 
-    private static EntryId IdIn(JsonElement element) =>
+    private static EntryId ParseEntryId(JsonElement element) =>
         new(element.GetProperty("term").GetUInt64(), element.GetProperty("index").GetUInt64());
 
     private static ulong Hex(JsonElement element) =>
-        ulong.Parse(element.GetString()!, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture); // A string in all facts.
+        // Always a string in the facts files.
+        ulong.Parse(element.GetString()!, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }

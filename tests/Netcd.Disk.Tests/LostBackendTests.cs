@@ -9,7 +9,7 @@ using Netcd.TestKit.Logging;
 
 namespace Netcd.Disk.Tests;
 
-/// <summary>A directory of the 3.4 dialect is known as one by its log and its snapshots when its backend is gone.</summary>
+/// <summary>Tests that a 3.4 directory whose backend is lost is still recognized from its log and snapshots.</summary>
 public class LostBackendTests
 {
     private const string SnapshotsPath = TestDirectory.Root + "/member/snap";
@@ -19,18 +19,19 @@ public class LostBackendTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_is_made_anew_for_the_snapshot_and_that_is_said(bool hasSnapshot)
+    public void A_lost_backend_is_recreated_at_the_snapshot_index_and_logged(bool hasSnapshot)
     {
         var disk = DirectoryWithoutBackend(hasSnapshot);
         var log = new LineLogger();
         using (var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null), log))
         {
-            directory.Recover(IsOfEtcd3);
+            directory.Recover(IsEtcd3Entry);
             Assert.Equal(Dialect.Etcd34, directory.Dialect);
             directory.CloseCleanly();
         }
 
-        Assert.Contains(log.Lines, line => line.Contains(BackendPath + " of a directory in the 3.4 dialect was lost", StringComparison.Ordinal));
+        Assert.Contains(
+            log.Lines, line => line.Contains(BackendPath + " of a directory in the 3.4 dialect was lost", StringComparison.Ordinal));
         var backend = new BackendFile(disk, SnapshotsPath, NullLogger.Instance);
         Assert.Equal(hasSnapshot ? VersionIndex : 0, backend.ReadConsistentIndex());
     }
@@ -39,22 +40,22 @@ public class LostBackendTests
     [InlineData("key", false)]
     [InlineData("lease", false)]
     [InlineData("cluster", true)]
-    public void It_is_missed_only_if_there_were_v3_keys_leases_or_alarms(string bucket, bool isMadeAnew)
+    public void A_lost_backend_is_an_error_only_if_it_had_v3_keys_leases_or_alarms(string bucket, bool isRecreated)
     {
         var options = TestDirectory.Options(dialect: null);
         var disk = DirectoryWithoutBackend(
             hasSnapshot: true, options, new BucketSource(bucket, static take => take("some"u8, "thing"u8)));
-        if (!isMadeAnew)
+        if (!isRecreated)
         {
             using var directory = TestDirectory.Open(disk, options);
-            var refused = Assert.Throws<DataDirectoryException>(() => directory.Recover(IsOfEtcd3));
+            var refused = Assert.Throws<DataDirectoryException>(() => directory.Recover(IsEtcd3Entry));
             Assert.Contains("had v3 keys", refused.Message, StringComparison.Ordinal);
         }
 
-        foreach (var accepted in (DataDirectoryOptions[])[options with { LeavesV3DataUntouched = !isMadeAnew }, options])
+        foreach (var accepted in (DataDirectoryOptions[])[options with { LeavesV3DataUntouched = !isRecreated }, options])
         {
             using var directory = TestDirectory.Open(disk, accepted);
-            Assert.Equal(VersionIndex, directory.Recover(IsOfEtcd3).Snapshot?.Id.Index);
+            Assert.Equal(VersionIndex, directory.Recover(IsEtcd3Entry).Snapshot?.Id.Index);
             directory.CloseCleanly();
         }
     }
@@ -62,19 +63,19 @@ public class LostBackendTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_is_not_given_to_2_3(bool hasSnapshot)
+    public void A_3_4_directory_without_a_backend_is_not_opened_as_2_3(bool hasSnapshot)
     {
         var disk = DirectoryWithoutBackend(hasSnapshot);
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(Dialect.Etcd23));
-        var refused = Assert.Throws<DataDirectoryException>(() => directory.Recover(IsOfEtcd3));
+        var refused = Assert.Throws<DataDirectoryException>(() => directory.Recover(IsEtcd3Entry));
         Assert.Contains("belongs to etcd 3", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_directory_of_2_3_stays_one_until_it_is_asked_to_change_which_is_said()
+    public void A_2_3_directory_changes_dialect_only_on_request_and_logs_it()
     {
         var disk = new MemoryFileSystem();
-        TestDirectory.Found(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(Dialect.Etcd23)).CloseCleanly();
         var unchanged = new LineLogger();
         Reopen(disk, dialect: null, unchanged);
         Assert.False(disk.FileExists(BackendPath));
@@ -90,7 +91,7 @@ public class LostBackendTests
         Assert.DoesNotContain(after.Lines, line => line.Contains("changes", StringComparison.Ordinal));
     }
 
-    private static bool IsOfEtcd3(Entry entry) => entry.Index == VersionIndex;
+    private static bool IsEtcd3Entry(Entry entry) => entry.Index == VersionIndex;
 
     private static MemoryFileSystem DirectoryWithoutBackend(bool hasSnapshot) =>
         DirectoryWithoutBackend(hasSnapshot, TestDirectory.Options(dialect: null));
@@ -98,7 +99,7 @@ public class LostBackendTests
     private static MemoryFileSystem DirectoryWithoutBackend(bool hasSnapshot, DataDirectoryOptions options, params BucketSource[] buckets)
     {
         var disk = new MemoryFileSystem();
-        using (var directory = TestDirectory.Found(disk, options))
+        using (var directory = TestDirectory.Bootstrap(disk, options))
         {
             directory.Wal.Save(TestDirectory.State(term: 1, commit: VersionIndex),
                 [TestDirectory.Entry(term: 1, index: 1, bytes: 9), TestDirectory.Entry(term: 1, VersionIndex, bytes: 9)]);
@@ -106,7 +107,7 @@ public class LostBackendTests
             {
                 var id = new EntryId(Term: 1, VersionIndex);
                 directory.MarkSnapshot(id);
-                directory.SaveSnapshot(new SnapshotMetadata { Id = id, Voters = [TestDirectory.Metadata.Member] }, BackendCluster.Empty,
+                directory.SaveSnapshot(new SnapshotMetadata { Id = id, Voters = [TestDirectory.Metadata.Member] }, BackendMembership.Empty,
                     buckets.Length > 0 ? buckets : null, output => output.Write("{}"u8));
             }
 

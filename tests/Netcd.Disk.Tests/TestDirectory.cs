@@ -6,7 +6,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Tests;
 
-/// <summary>What the tests of a data directory have in common.</summary>
+/// <summary>Shared setup and assertions for the data directory tests.</summary>
 internal static class TestDirectory
 {
     public const string Root = "/data";
@@ -34,20 +34,20 @@ internal static class TestDirectory
         return directory;
     }
 
-    /// <summary>A member's directory whose first save is done.</summary>
-    public static DataDirectory Found(IFileSystem fileSystem, DataDirectoryOptions options)
+    /// <summary>Creates a member's directory and completes its first save.</summary>
+    public static DataDirectory Bootstrap(IFileSystem fileSystem, DataDirectoryOptions options)
     {
         var directory = Create(fileSystem, options);
         directory.Wal.Save(State(term: 1, commit: 0), []);
         return directory;
     }
 
-    /// <summary>Recovers a log whose entries do not tell the version of the cluster.</summary>
-    public static Recovery Recover(this DataDirectory directory) => directory.Recover(isOfEtcd3: _ => false);
+    /// <summary>Recovers a log in which no entry indicates the cluster version.</summary>
+    public static RecoveredState Recover(this DataDirectory directory) => directory.Recover(requiresEtcd3: _ => false);
 
     public static HardState State(ulong term, ulong commit) => new(term, Metadata.Member, commit);
 
-    /// <summary>An entry whose data is told by its index, without zero bytes.</summary>
+    /// <summary>Creates an entry whose data is derived from its index and has no zero bytes.</summary>
     public static Entry Entry(ulong term, ulong index, int bytes)
     {
         var data = new byte[bytes];

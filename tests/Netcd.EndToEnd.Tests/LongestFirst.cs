@@ -8,11 +8,13 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests;
 
-/// <summary>Begins with the classes that take longest, so that none of them goes on alone at the end.</summary>
+/// <summary>Starts the slowest test classes first, so that none of them is left running alone at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Longest = [nameof(PublishedSetupTests), nameof(ChaosTests), nameof(InstallingTests), nameof(KillTests), nameof(CrowdTests)];
+    private static readonly string[] Longest =
+        [nameof(PublishedSetupStartTests), nameof(ChaosTests), nameof(InstallingTests), nameof(KillTests), nameof(ManyConnectionsTests)];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderByDescending(collection => Longest.Any(name => collection.DisplayName.EndsWith($".{name}", StringComparison.Ordinal)));
+        testCollections.OrderByDescending(
+            collection => Longest.Any(name => collection.DisplayName.EndsWith($".{name}", StringComparison.Ordinal)));
 }

@@ -1,22 +1,23 @@
 namespace Netcd.GoText.Tests;
 
-/// <summary>As Go 1.19 decodes standard base64, seen through etcd 3.4.23.</summary>
+/// <summary>Matches Go 1.19's standard base64 decoding, as observed through etcd 3.4.23.</summary>
 public sealed class GoBase64Tests
 {
     [Theory]
     [InlineData("", "")]
     [InlineData("Zm9v", "666F6F")]
     [InlineData("Zm9vZg==", "666F6F66")]
-    [InlineData("Zm9vZh==", "666F6F66")] // The last digit has bits to spare.
+    [InlineData("Zm9vZh==", "666F6F66")] // The unused bits of the last digit need not be zero.
     [InlineData("\r\nZ\nm9vZg\n=\n=\n", "666F6F66")]
-    public void Line_ends_may_stand_anywhere(string text, string bytes) => Assert.Equal(bytes, Convert.ToHexString(GoBase64.Decode(text)));
+    public void Line_breaks_are_allowed_anywhere(string text, string bytes) =>
+        Assert.Equal(bytes, Convert.ToHexString(GoBase64.Decode(text)));
 
     [Theory]
     [InlineData("%%%", 0)]
     [InlineData("Zm 9v", 2)]
     [InlineData("Zm-_", 2)]
     [InlineData("Zm9vé", 4)]
-    [InlineData("Z", 0)] // An unfinished group is wrong from its beginning on.
+    [InlineData("Z", 0)] // An incomplete group is reported at its first byte.
     [InlineData("Zm9vZg", 4)]
     [InlineData("Zm9vZg=", 7)]
     [InlineData("Zm9v=", 4)]
@@ -26,10 +27,10 @@ public sealed class GoBase64Tests
     [InlineData("Zm9vZg==Zm9v", 8)]
     [InlineData("Zm9vZmY=Zg==", 8)]
     [InlineData("\nZm9v%", 5)]
-    public void What_is_wrong_is_told_by_its_byte(string text, int fault)
+    public void An_error_reports_the_byte_offset(string text, int offset)
     {
         var malformed = Assert.Throws<FormatException>(() => GoBase64.Decode(text));
 
-        Assert.Equal($"illegal base64 data at input byte {fault}", malformed.Message);
+        Assert.Equal($"illegal base64 data at input byte {offset}", malformed.Message);
     }
 }

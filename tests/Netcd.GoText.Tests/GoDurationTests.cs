@@ -32,6 +32,6 @@ public sealed class GoDurationTests
     [InlineData("5 s", null)]
     [InlineData("5d", null)]
     [InlineData("99999999999999999h", null)]
-    public void A_duration_is_read_with_its_units(string text, int? milliseconds) =>
+    public void A_duration_is_parsed_with_its_units(string text, int? milliseconds) =>
         Assert.Equal(milliseconds, GoDuration.TryParse(text, out var value) ? (int)value.TotalMilliseconds : (int?)null);
 }

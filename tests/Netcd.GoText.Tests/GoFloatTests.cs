@@ -13,11 +13,11 @@ public sealed class GoFloatTests
     [InlineData(0.00000099, "9.9e-7")]
     [InlineData(1e20, "100000000000000000000")]
     [InlineData(1e21, "1e+21")]
-    [InlineData(9223372036854775807.0, "9223372036854776000")] // The minimum of a follower that never answered.
+    [InlineData(9223372036854775807.0, "9223372036854776000")] // The minimum latency of a follower that never responded.
     [InlineData(0.00010843300000000001, "0.00010843300000000001")]
     [InlineData(1.7976931348623157e308, "1.7976931348623157e+308")]
     [InlineData(5e-324, "5e-324")]
-    public void Json_has_an_exponent_only_at_the_far_ends(double value, string expected) =>
+    public void Json_uses_an_exponent_only_for_very_small_or_large_values(double value, string expected) =>
         Assert.Equal(expected, GoFloat.FormatJson(value));
 
     [Theory]
@@ -33,6 +33,6 @@ public sealed class GoFloatTests
     [InlineData(-0.5, "-0.5")]
     [InlineData(double.PositiveInfinity, "+Inf")]
     [InlineData(double.NaN, "NaN")]
-    public void Metrics_have_an_exponent_below_four_places_and_from_seven_digits_on(double value, string expected) =>
+    public void Metrics_use_an_exponent_below_one_ten_thousandth_and_from_one_million(double value, string expected) =>
         Assert.Equal(expected, GoFloat.FormatMetric(value));
 }

@@ -15,8 +15,8 @@ public class GoJsonWriterTests
         { "ü€😀"u8.ToArray(), "ü€😀" },
         { "\u2028\u2029\u2027\u202a"u8.ToArray(), "\\u2028\\u2029\u2027\u202a" }, // Line separators, and their neighbours.
         { [0xff, (byte)'a', 0xc3], "\\ufffda\\ufffd" },
-        { [0xed, 0xa0, 0x80], "\\ufffd\\ufffd\\ufffd" },        // Half a surrogate pair: each byte by itself.
-        { [0xe2, 0x82, (byte)'x'], "\\ufffd\\ufffdx" },         // Cut off.
+        { [0xed, 0xa0, 0x80], "\\ufffd\\ufffd\\ufffd" },        // A lone surrogate: each byte is replaced separately.
+        { [0xe2, 0x82, (byte)'x'], "\\ufffd\\ufffdx" },         // Truncated.
         { [0xc0, 0x80], "\\ufffd\\ufffd" },                     // Overlong.
         { [0xf4, 0x90, 0x80, 0x80], "\\ufffd\\ufffd\\ufffd\\ufffd" }, // Beyond Unicode.
         { [0xef, 0xbf, 0xbd], "\ufffd" },                       // The replacement character itself is fine.
@@ -29,7 +29,7 @@ public class GoJsonWriterTests
     }
 
     [Fact]
-    public void A_long_text_passes_through_small_pieces_unchanged()
+    public void A_long_text_is_written_correctly_through_a_small_buffer()
     {
         var text = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 5_000).Select(i => $"{i}€\n")));
 
@@ -45,14 +45,15 @@ public class GoJsonWriterTests
     [InlineData("ab\u0001", 8, "ab\\u0001", false)]
     [InlineData("ab\u0001\u0001", 13, "ab\\u0001", true)]
     [InlineData("aéé", 7, "aé", true)]
-    public void A_text_that_is_cut_has_no_more_bytes_and_no_half_of_a_character(string text, int bytesMax, string cut, bool isCut)
+    public void Truncation_respects_the_byte_limit_and_never_splits_a_character(
+        string text, int maxBytes, string expected, bool isTruncated)
     {
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
 
-        Assert.Equal(isCut, json.CutText(Encoding.UTF8.GetBytes(text), bytesMax));
+        Assert.Equal(isTruncated, json.TruncatedText(Encoding.UTF8.GetBytes(text), maxBytes));
         json.Flush();
-        Assert.Equal($"\"{cut}\"", Encoding.UTF8.GetString(output.WrittenSpan));
+        Assert.Equal($"\"{expected}\"", Encoding.UTF8.GetString(output.WrittenSpan));
     }
 
     private static string Written(byte[] text, ArrayBufferWriter<byte> output)

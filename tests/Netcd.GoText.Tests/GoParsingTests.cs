@@ -26,7 +26,7 @@ public sealed class GoParsingTests
     [InlineData("1_000")]
     [InlineData("1.0")]
     [InlineData("1e3")]
-    [InlineData("18446744073709551616")] // One more than fits.
+    [InlineData("18446744073709551616")] // ulong.MaxValue + 1.
     [InlineData("99999999999999999999")]
     [InlineData("184467440737095516150")]
     [InlineData("١")]                    // An Arabic digit.
@@ -53,6 +53,6 @@ public sealed class GoParsingTests
     [InlineData("2")]
     [InlineData("01")]
     [InlineData("true ")]
-    public void Other_spellings_are_no_boolean(string text) =>
+    public void Other_spellings_are_not_booleans(string text) =>
         Assert.False(GoParsing.TryParseBool(Encoding.UTF8.GetBytes(text), out _));
 }

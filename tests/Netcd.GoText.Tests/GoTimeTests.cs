@@ -9,7 +9,7 @@ public class GoTimeTests
         { 0, "1970-01-01T00:00:00Z" },
         { -1, "1969-12-31T23:59:59.999999999Z" },
         { 1_000_000_000, "1970-01-01T00:00:01Z" },
-        { 1_795_197_600_036_073_360, "2026-11-20T18:00:00.03607336Z" }, // No zeros at the end of the fraction.
+        { 1_795_197_600_036_073_360, "2026-11-20T18:00:00.03607336Z" }, // Trailing zeros of the fraction are trimmed.
         { 1_795_197_600_100_000_000, "2026-11-20T18:00:00.1Z" },
         { 1_795_197_600_000_000_001, "2026-11-20T18:00:00.000000001Z" },
         { 951_782_400_000_000_000, "2000-02-29T00:00:00Z" },
@@ -18,7 +18,7 @@ public class GoTimeTests
     };
 
     [Theory, MemberData(nameof(Times))]
-    public void A_time_is_written_and_read_as_Go_does(long unixNs, string text)
+    public void A_time_is_formatted_and_parsed_as_in_Go(long unixNs, string text)
     {
         var output = new byte[GoTime.TextBytesMax];
 
@@ -32,8 +32,8 @@ public class GoTimeTests
     [InlineData("2026-11-20T12:30:00-05:30", 1_795_197_600_000_000_000)]
     [InlineData("2026-11-20T18:00:00+00:00", 1_795_197_600_000_000_000)]
     [InlineData("2024-02-29T00:00:00Z", 1_709_164_800_000_000_000)]
-    [InlineData("0001-01-01T00:00:00Z", 0)] // Go's zero time: never.
-    public void A_time_of_any_zone_is_read(string text, long unixNs)
+    [InlineData("0001-01-01T00:00:00Z", 0)] // Go's zero time, which means "never".
+    public void A_time_with_any_offset_is_parsed(string text, long unixNs)
     {
         Assert.True(GoTime.TryParse(Encoding.ASCII.GetBytes(text), out var read));
         Assert.Equal(unixNs, read);
@@ -52,9 +52,9 @@ public class GoTimeTests
     [InlineData("2026-11-20T18:00:00+9:00")]
     [InlineData("2026-11-20T18:00:00Zx")]
     [InlineData("-026-11-20T18:00:00Z")]
-    [InlineData("0001-01-01T00:00:01Z")] // Out of reach of 64 bits.
+    [InlineData("0001-01-01T00:00:01Z")] // Does not fit in 64 bits of nanoseconds.
     [InlineData("2262-04-11T23:47:16.854775808Z")]
-    public void What_is_no_time_is_refused(string text) =>
+    public void An_invalid_time_is_rejected(string text) =>
         Assert.False(GoTime.TryParse(Encoding.ASCII.GetBytes(text), out _));
 
     [Theory]
@@ -64,7 +64,7 @@ public class GoTimeTests
     [InlineData(1_795_198_380_000_000_000, 0, "2026-11-20T18:13:00Z")] // No fraction when it is zero.
     [InlineData(1L, 0, "1970-01-01T00:00:00.000000001Z")]
     [InlineData(-1L, 0, "1969-12-31T23:59:59.999999999Z")]
-    public void A_moment_carries_the_offset_of_its_zone(long unixNs, int offsetMinutes, string expected)
+    public void A_time_is_formatted_with_the_offset_of_its_zone(long unixNs, int offsetMinutes, string expected)
     {
         var offset = TimeSpan.FromMinutes(offsetMinutes);
         var zone = TimeZoneInfo.CreateCustomTimeZone("test", offset, displayName: null, standardDisplayName: null);

@@ -13,9 +13,9 @@ public sealed class GoUnsignedTests
     [InlineData("1_000", 1000)]
     [InlineData("0x_ff", 255)]
     [InlineData("18446744073709551615", ulong.MaxValue)]
-    public void A_number_is_read_in_the_base_of_its_prefix(string text, ulong expected)
+    public void The_prefix_selects_the_base(string text, ulong expected)
     {
-        Assert.Equal(GoUnsigned.Outcome.Read, GoUnsigned.Parse(text, out var value));
+        Assert.Equal(GoUnsigned.ParseStatus.Ok, GoUnsigned.Parse(text, out var value));
         Assert.Equal(expected, value);
     }
 
@@ -34,11 +34,11 @@ public sealed class GoUnsignedTests
     [InlineData("99999999999999999999x")]
     [InlineData("١")]
     public void Anything_else_is_malformed(string text) =>
-        Assert.Equal(GoUnsigned.Outcome.Malformed, GoUnsigned.Parse(text, out _));
+        Assert.Equal(GoUnsigned.ParseStatus.Malformed, GoUnsigned.Parse(text, out _));
 
     [Theory]
     [InlineData("18446744073709551616")]
     [InlineData("99999999999999999999999999999999999999999999999999")]
     public void More_than_64_bits_is_too_large(string text) =>
-        Assert.Equal(GoUnsigned.Outcome.TooLarge, GoUnsigned.Parse(text, out _));
+        Assert.Equal(GoUnsigned.ParseStatus.TooLarge, GoUnsigned.Parse(text, out _));
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>Request bodies that a handler reads as they come.</summary>
+/// <summary>Request bodies that a handler reads as a stream.</summary>
 public sealed class BodyPartTests : IDisposable
 {
     private const string Head = "POST / HTTP/1.1\r\nHost: a\r\n";
@@ -15,7 +15,7 @@ public sealed class BodyPartTests : IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
-    public void A_body_is_handed_out_as_it_comes()
+    public void A_body_is_delivered_as_it_arrives()
     {
         _client.Send(Head + "Content-Length: 10\r\n\r\nabc");
         Assert.Equal("abc|", _handler.Seen);
@@ -25,21 +25,21 @@ public sealed class BodyPartTests : IDisposable
     }
 
     [Fact]
-    public void Chunks_are_joined_without_their_frames()
+    public void Chunks_are_delivered_without_their_framing()
     {
         _client.Send(Head + "Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\n\r\n");
         Assert.Equal("ab|c|end", _handler.Seen);
     }
 
     [Fact]
-    public void No_body_is_an_end_at_once()
+    public void A_missing_body_ends_immediately()
     {
         _client.Send(Head + "\r\n");
         Assert.Equal("end", _handler.Seen);
     }
 
     [Fact]
-    public void A_body_that_breaks_off_fails_with_the_text_of_Go()
+    public void A_truncated_body_fails_with_the_same_message_as_in_Go()
     {
         _client.Send(Head + "Content-Length: 10\r\n\r\nabc");
         _client.EndSending();
@@ -60,7 +60,7 @@ public sealed class BodyPartTests : IDisposable
 
         public string Seen { get; private set; } = "";
 
-        /// <summary>Answers after the first part.</summary>
+        /// <summary>Whether to respond after the first part.</summary>
         public bool Abandons { get; set; }
 
         public async ValueTask HandleAsync(HttpExchange exchange)

@@ -2,21 +2,21 @@ using System.Globalization;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>Lengths, limits, waiting, leaving and stopping: what the recorded exchanges cannot show.</summary>
+/// <summary>Covers what the recorded exchanges cannot: lengths, limits, waiting, disconnects and shutdown.</summary>
 public sealed class ConnectionTests : IDisposable
 {
     private const string Small = "GET /small HTTP/1.1\r\nHost: a\r\n\r\n";
-    private const string SmallAnswer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Etcd-Index: 7\r\n" +
+    private const string SmallResponse = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Etcd-Index: 7\r\n" +
         "Date: D\r\nContent-Length: 3\r\n\r\n{}\n";
 
-    private const string WaitAnswer = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nDate: D\r\nTransfer-Encoding: chunked\r\n\r\n";
+    private const string WaitResponse = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nDate: D\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     private readonly TestClient _client = new(new SampleHandler());
 
     public void Dispose() => _client.Dispose();
 
     [Fact]
-    public void A_body_of_2048_bytes_has_a_length_and_one_byte_more_comes_in_chunks()
+    public void A_body_of_2048_bytes_has_a_length_and_a_longer_one_is_chunked()
     {
         _client.Send("GET /big?n=2048 HTTP/1.1\r\nHost: a\r\n\r\n");
         Assert.EndsWith("\r\nContent-Length: 2048\r\n\r\n" + new string('x', 2048), _client.Receive(), StringComparison.Ordinal);
@@ -26,55 +26,55 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void Each_flush_sends_what_is_there_as_one_chunk()
+    public void Each_flush_sends_the_buffered_bytes_as_one_chunk()
     {
         _client.Send("GET /flush HTTP/1.1\r\nHost: a\r\n\r\n");
-        Assert.Equal(WaitAnswer + "4\r\none\n\r\n4\r\ntwo\n\r\n0\r\n\r\n", _client.Receive());
+        Assert.Equal(WaitResponse + "4\r\none\n\r\n4\r\ntwo\n\r\n0\r\n\r\n", _client.Receive());
     }
 
     [Fact]
-    public void A_trailer_follows_the_body_in_chunks_and_is_gone_with_the_next_request()
+    public void A_trailer_follows_a_chunked_body_and_is_reset_for_the_next_request()
     {
         _client.Send("GET /trailer HTTP/1.1\r\nHost: a\r\n\r\n");
         Assert.Equal(
             "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTrailer: X-End\r\nDate: D\r\nTransfer-Encoding: chunked\r\n\r\n"
             + "3\r\none\r\n0\r\nX-End: here\r\n\r\n", _client.Receive());
         _client.Send(Small);
-        Assert.Equal(SmallAnswer, _client.Receive());
+        Assert.Equal(SmallResponse, _client.Receive());
     }
 
     [Fact]
-    public void A_client_of_HTTP_1_0_gets_no_trailer()
+    public void An_HTTP_1_0_client_gets_no_trailer()
     {
         _client.Send("GET /trailer HTTP/1.0\r\n\r\n");
         Assert.EndsWith("\r\n\r\none", _client.Receive(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_waiting_request_leaves_the_next_one_alone()
+    public void A_pipelined_request_is_not_served_while_the_previous_one_waits()
     {
         _client.Send("GET /wait HTTP/1.1\r\nHost: a\r\n\r\n");
-        Assert.Equal(WaitAnswer, _client.Receive());
+        Assert.Equal(WaitResponse, _client.Receive());
         _client.Send(Small);
         Assert.Equal(string.Empty, _client.Receive());
         Assert.False(_client.Served.IsCompleted);
     }
 
     [Fact]
-    public async Task A_waiting_request_ends_when_its_client_is_gone()
+    public async Task A_waiting_request_is_aborted_when_its_client_disconnects()
     {
         _client.Send("GET /wait HTTP/1.1\r\nHost: a\r\n\r\n");
-        _client.Disappear();
+        _client.Disconnect();
         await _client.Served.WaitAsync(TimeSpan.FromSeconds(30));
     }
 
     [Fact]
-    public async Task A_stopping_server_cuts_waiting_requests_off_without_the_final_chunk()
+    public async Task A_stopping_server_aborts_waiting_requests_without_the_final_chunk()
     {
         _client.Send("GET /wait HTTP/1.1\r\nHost: a\r\n\r\n");
         _client.RequestClose();
         await _client.Served.WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.Equal(WaitAnswer, _client.Receive());
+        Assert.Equal(WaitResponse, _client.Receive());
     }
 
     [Fact]
@@ -84,14 +84,14 @@ public sealed class ConnectionTests : IDisposable
         Assert.False(_client.Served.IsCompleted);
         _client.RequestClose();
         Assert.True(_client.Served.IsCompleted);
-        Assert.Equal(SmallAnswer, _client.Receive());
+        Assert.Equal(SmallResponse, _client.Receive());
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("GET /small HTTP/1.1\r\nHost: a\r\n")]
     [InlineData(Small + "GET /sm")]
-    public void A_head_that_does_not_come_within_a_minute_ends_its_connection_without_an_answer(string sent)
+    public void A_head_that_takes_over_a_minute_closes_the_connection_without_a_response(string sent)
     {
         var time = new ManualTime();
         using var client = new TestClient(new SampleHandler(), time, responseBytesMax: 0);
@@ -99,11 +99,11 @@ public sealed class ConnectionTests : IDisposable
         Assert.False(client.Served.IsCompleted);
         time.FireTimers();
         Assert.True(client.Served.IsCompleted);
-        Assert.Equal(sent.StartsWith(Small, StringComparison.Ordinal) ? SmallAnswer : string.Empty, client.Receive());
+        Assert.Equal(sent.StartsWith(Small, StringComparison.Ordinal) ? SmallResponse : string.Empty, client.Receive());
     }
 
     [Fact]
-    public void Between_two_requests_a_client_may_be_silent_for_as_long_as_it_likes()
+    public void There_is_no_idle_timeout_between_requests()
     {
         var time = new ManualTime();
         using var client = new TestClient(new SampleHandler(), time, responseBytesMax: 0);
@@ -111,11 +111,11 @@ public sealed class ConnectionTests : IDisposable
         client.Send(Small[5..]);
         time.FireTimers();
         client.Send(Small);
-        Assert.Equal(SmallAnswer + SmallAnswer, client.Receive());
+        Assert.Equal(SmallResponse + SmallResponse, client.Receive());
     }
 
     [Fact]
-    public void A_body_that_does_not_go_on_for_a_minute_ends_its_connection()
+    public void A_body_that_stalls_for_a_minute_closes_the_connection()
     {
         var time = new ManualTime();
         using var client = new TestClient(new SampleHandler(), time, responseBytesMax: 0);
@@ -129,16 +129,16 @@ public sealed class ConnectionTests : IDisposable
     [Theory]
     [InlineData(2000, "body")]
     [InlineData(4000, "error chunked encoding contains too much non-data")]
-    public void Extensions_of_chunks_may_not_be_most_of_a_body(int extensionBytes, string answer)
+    public void Excessive_chunk_extensions_are_rejected(int extensionBytes, string response)
     {
         var chunk = $"1;{new string('x', extensionBytes)}\r\nb\r\n";
         _client.Send("PUT /body HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" +
             string.Concat(Enumerable.Repeat(chunk, 5)) + "0\r\n\r\n");
-        Assert.Contains("\r\n\r\n" + answer, _client.Receive(), StringComparison.Ordinal);
+        Assert.Contains("\r\n\r\n" + response, _client.Receive(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Bytes_in_chunks_of_their_own_are_no_excess()
+    public void One_byte_chunks_do_not_count_as_excessive_overhead()
     {
         _client.Send("PUT /body HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" +
             string.Concat(Enumerable.Repeat("1\r\nb\r\n", SampleHandler.BodyBytesMax)) + "0\r\n\r\n");
@@ -148,7 +148,7 @@ public sealed class ConnectionTests : IDisposable
     [Theory]
     [InlineData("HTTP/1.1", "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n")]
     [InlineData("HTTP/1.0", "Connection: keep-alive\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\nhello")]
-    public void After_a_body_whose_length_is_in_doubt_no_request_follows(string version, string rest)
+    public void The_connection_closes_after_a_body_with_ambiguous_length(string version, string rest)
     {
         _client.Send($"PUT /body {version}\r\nHost: a\r\n{rest}{Small}");
         Assert.EndsWith("\r\n\r\nbody \"hello\"", _client.Receive(), StringComparison.Ordinal);
@@ -156,13 +156,13 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_request_that_is_half_there_when_the_server_stops_is_answered_and_told()
+    public void A_request_partly_received_at_shutdown_is_served_with_Connection_close()
     {
         _client.Send(Small[..10]);
         _client.RequestClose();
         Assert.False(_client.Served.IsCompleted);
         _client.Send(Small[10..]);
-        Assert.Equal(SmallAnswer.Replace("Content-Length: 3\r\n", "Content-Length: 3\r\nConnection: close\r\n", StringComparison.Ordinal),
+        Assert.Equal(SmallResponse.Replace("Content-Length: 3\r\n", "Content-Length: 3\r\nConnection: close\r\n", StringComparison.Ordinal),
             _client.Receive());
         Assert.True(_client.Served.IsCompleted);
     }
@@ -170,34 +170,35 @@ public sealed class ConnectionTests : IDisposable
     [Theory]
     [InlineData((1 << 20) + 4096, true)]
     [InlineData((1 << 20) + 4097, false)]
-    public void A_head_may_have_a_mebibyte_and_a_little_more(int headBytes, bool isServed)
+    public void The_head_limit_is_1_MiB_plus_4_KiB(int headBytes, bool isServed)
     {
         const string Start = "GET /small HTTP/1.1\r\nHost: a\r\nX: ";
         _client.Send(Start + new string('x', headBytes - Start.Length - 4) + "\r\n\r\n");
         _client.EndSending();
-        Assert.Equal(isServed ? SmallAnswer : "HTTP/1.1 431 Request Header Fields Too Large\r\n" +
-            "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n431 Request Header Fields Too Large: the limit is 1052672 bytes",
+        Assert.Equal(isServed ? SmallResponse : "HTTP/1.1 431 Request Header Fields Too Large\r\n" +
+            "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n431 Request Header Fields Too Large: the limit is "
+            + "1052672 bytes",
             _client.Receive());
     }
 
     [Theory]
     [InlineData(262_143, true)]
     [InlineData(262_144, false)]
-    public void A_body_that_nobody_reads_is_skipped_up_to_256_KiB(int bodyBytes, bool staysOpen)
+    public void An_unread_body_is_drained_up_to_256_KiB(int bodyBytes, bool staysOpen)
     {
         _client.Send(Invariant($"PUT /small HTTP/1.1\r\nHost: a\r\nContent-Length: {bodyBytes}\r\n\r\n"));
         _client.Send(new string('b', bodyBytes) + Small);
         _client.EndSending();
         Assert.Equal(staysOpen
-            ? SmallAnswer + SmallAnswer
-            : SmallAnswer.Replace("Content-Length: 3\r\n", "Content-Length: 3\r\nConnection: close\r\n", StringComparison.Ordinal),
+            ? SmallResponse + SmallResponse
+            : SmallResponse.Replace("Content-Length: 3\r\n", "Content-Length: 3\r\nConnection: close\r\n", StringComparison.Ordinal),
             _client.Receive());
     }
 
     [Theory]
     [InlineData("/p/../p//x/?q=%zz&<\xe9", "/p/x/?q=%zz&<%e9", "/p/x/?q=%zz&amp;&lt;\xe9")]
     [InlineData("/p/%2e%2e/a%20b'%3f//", "/a%20b%27%3F/", "/a%20b%27%3F/")]
-    public void An_unclean_path_is_sent_to_the_clean_one(string target, string location, string page)
+    public void An_unclean_path_is_redirected_to_the_clean_one(string target, string location, string page)
     {
         var body = $"<a href=\"{page}\">Moved Permanently</a>.\n\n";
         _client.Send($"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -206,7 +207,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_slow_reader_holds_the_handler_and_not_the_memory()
+    public void A_slow_reader_applies_backpressure_to_the_handler()
     {
         var handler = new EndlessHandler();
         using var client = new TestClient(handler, TimeProvider.System, responseBytesMax: 64 * 1024);
@@ -215,7 +216,7 @@ public sealed class ConnectionTests : IDisposable
         Assert.InRange(before, 1, 65);
         client.Receive();
         Assert.InRange(handler.Flushes, before + 1, 2 * before + 1);
-        client.Disappear();
+        client.Disconnect();
     }
 
     [Fact]
@@ -228,7 +229,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_handler_that_fails_is_reported_and_a_client_that_breaks_off_is_not()
+    public void A_handler_failure_is_logged_as_an_error_and_a_client_reset_is_not()
     {
         using var failing = new TestClient(new SampleHandler());
         failing.Send("GET /panic HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -243,7 +244,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_client_that_still_sends_gets_time_to_read_the_refusal()
+    public void A_lingering_close_lets_a_client_that_still_sends_read_the_response()
     {
         var time = new ManualTime();
         using var client = new TestClient(new SampleHandler(), time, responseBytesMax: 0);
@@ -256,7 +257,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_never_pauses_does_not_keep_the_thread()
+    public async Task A_client_that_never_pauses_does_not_monopolize_the_thread()
     {
         const int Requests = 1000;
         var handler = new CountingHandler(Environment.CurrentManagedThreadId);
@@ -270,7 +271,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_body_so_long_that_the_thread_is_given_up_in_between_is_read_whole()
+    public async Task A_body_long_enough_to_yield_the_thread_is_read_completely()
     {
         var body = "value=" + new string('v', 256 << 10);
         _client.Send("PUT /form HTTP/1.1\r\nHost: a\r\nContent-Type: application/x-www-form-urlencoded\r\n" +
@@ -291,7 +292,7 @@ public sealed class ConnectionTests : IDisposable
             client.Send(request);
         }
 
-        // The best of some rounds: in one of them the clock ticks, the pipe grows or a collection empties a pool.
+        // Take the best of several rounds: in any one, the clock may tick, the pipe may grow or a GC may empty a pool.
         var allocated = long.MaxValue;
         for (var round = 0; round < 20; round++)
         {
@@ -321,7 +322,7 @@ public sealed class ConnectionTests : IDisposable
         }
     }
 
-    /// <summary>Counts what is served within the call that sends it.</summary>
+    /// <summary>Counts the requests that are served inline, within the call that sends them.</summary>
     private sealed class CountingHandler(int sendingThread) : IHttpHandler
     {
         private volatile bool _isSending = true;

@@ -1,6 +1,6 @@
 namespace Netcd.Http.Tests;
 
-/// <summary>A clock that stands still and whose timers fire when the test says so.</summary>
+/// <summary>A frozen clock whose timers fire only when the test triggers them.</summary>
 internal sealed class ManualTime : TimeProvider
 {
     private readonly List<Timer> _timers = [];
@@ -28,19 +28,19 @@ internal sealed class ManualTime : TimeProvider
 
     private sealed class Timer(Action fire) : ITimer
     {
-        private bool _isOver;
+        private bool _isDisposed;
 
         public void Fire()
         {
-            if (!_isOver)
+            if (!_isDisposed)
             {
                 fire();
             }
         }
 
-        public bool Change(TimeSpan dueTime, TimeSpan period) => !_isOver;
+        public bool Change(TimeSpan dueTime, TimeSpan period) => !_isDisposed;
 
-        public void Dispose() => _isOver = true;
+        public void Dispose() => _isDisposed = true;
 
         public ValueTask DisposeAsync()
         {

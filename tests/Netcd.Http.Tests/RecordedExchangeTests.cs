@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>What Go's net/http answered to odd and plain requests, netcd answers too, byte for byte, unless it is marked.</summary>
+/// <summary>
+/// Replays ordinary and unusual requests recorded against Go's net/http. netcd's responses must match byte for byte, unless marked
+/// otherwise.
+/// </summary>
 public sealed class RecordedExchangeTests
 {
     private static readonly List<Exchange> All = Read();
@@ -11,10 +14,10 @@ public sealed class RecordedExchangeTests
     public static TheoryData<int> Exchanges => [.. Enumerable.Range(0, All.Count)];
 
     [Theory, MemberData(nameof(Exchanges))]
-    public void The_answer_is_that_of_Go(int number) => Check(All[number], split: false);
+    public void The_response_matches_Go(int number) => Check(All[number], split: false);
 
     [Theory, MemberData(nameof(Exchanges))]
-    public void The_answer_does_not_depend_on_how_the_bytes_arrive(int number) => Check(All[number], split: true);
+    public void The_response_does_not_depend_on_how_the_bytes_arrive(int number) => Check(All[number], split: true);
 
     private static void Check(Exchange exchange, bool split)
     {
@@ -28,7 +31,7 @@ public sealed class RecordedExchangeTests
             }
         }
 
-        if (exchange.Ends)
+        if (exchange.HalfCloses)
         {
             client.EndSending();
         }
@@ -46,7 +49,7 @@ public sealed class RecordedExchangeTests
             switch (line)
             {
                 case ">|":
-                    exchange.Ends = true;
+                    exchange.HalfCloses = true;
                     break;
                 case ['>', ' ', .. var sent]:
                     exchange.Sent.Add(Unescape(sent));
@@ -99,11 +102,11 @@ public sealed class RecordedExchangeTests
     {
         public List<string> Sent { get; } = [];
 
-        public bool Ends { get; set; }
+        public bool HalfCloses { get; set; }
 
         public string Received { get; set; } = string.Empty;
 
-        /// <summary>What netcd answers instead; it then closes the connection.</summary>
+        /// <summary>netcd's response where it is stricter than Go. netcd then closes the connection.</summary>
         public string? Stricter { get; set; }
 
         public bool Closed { get; set; }

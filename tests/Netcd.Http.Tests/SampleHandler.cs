@@ -6,14 +6,14 @@ using Netcd.Http.Routing;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>A handler with one path for each thing that a response or a request can be.</summary>
+/// <summary>A handler with one path for each kind of request or response.</summary>
 internal sealed class SampleHandler : IHttpHandler
 {
     public const int BodyBytesMax = 1000;
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (GoMux.TryAnswer(exchange))
+        if (GoMux.TryRespond(exchange))
         {
             return;
         }
@@ -29,10 +29,10 @@ internal sealed class SampleHandler : IHttpHandler
             case "/empty":
                 break;
             case "/big":
-                AnswerText(exchange, new string('x', int.Parse(Encoding.ASCII.GetString(exchange.RawQuery["n="u8.Length..]))));
+                WriteText(exchange, new string('x', int.Parse(Encoding.ASCII.GetString(exchange.RawQuery["n="u8.Length..]))));
                 break;
             case "/flush":
-                AnswerText(exchange, string.Empty);
+                WriteText(exchange, string.Empty);
                 await exchange.FlushAsync();
                 exchange.Write("one\n"u8);
                 await exchange.FlushAsync();
@@ -40,13 +40,13 @@ internal sealed class SampleHandler : IHttpHandler
                 await exchange.FlushAsync();
                 break;
             case "/wait":
-                AnswerText(exchange, string.Empty);
+                WriteText(exchange, string.Empty);
                 await exchange.FlushAsync();
-                await AbortOf(exchange);
+                await WaitForAbortAsync(exchange);
                 break;
             case "/trailer":
                 exchange.AddTrailer("X-End"u8, "here"u8);
-                AnswerText(exchange, "one");
+                WriteText(exchange, "one");
                 break;
             case "/204":
                 exchange.StatusCode = 204;
@@ -59,30 +59,30 @@ internal sealed class SampleHandler : IHttpHandler
                 break;
             case "/close":
                 exchange.AddHeader("Connection"u8, "close"u8);
-                AnswerText(exchange, "bye");
+                WriteText(exchange, "bye");
                 break;
             case "/panic":
-                AnswerText(exchange, "half");
+                WriteText(exchange, "half");
                 throw new InvalidOperationException("A handler that fails.");
             case "/secret":
-                exchange.KeepBodySecret();
+                exchange.MarkBodySecret();
                 goto case "/body";
             case "/body":
                 var body = await exchange.ReadBodyAsync(BodyBytesMax);
-                AnswerText(exchange, body.Error is null ? "body " + GoQuote.Quote(body.Bytes.Span) : "error " + body.Error);
+                WriteText(exchange, body.Error is null ? "body " + GoQuote.Quote(body.Bytes.Span) : "error " + body.Error);
                 break;
             case "/form":
-                await AnswerFormAsync(exchange);
+                await HandleFormAsync(exchange);
                 break;
             case "/seen":
-                AnswerText(exchange, $"{GoQuote.Quote(exchange.MethodText)} {GoQuote.Quote(exchange.RawQuery)} " +
+                WriteText(exchange, $"{GoQuote.Quote(exchange.MethodText)} {GoQuote.Quote(exchange.RawQuery)} " +
                     $"{GoQuote.Quote(exchange.Host)} {GoQuote.Quote(exchange.Header("X-A"u8))} {GoQuote.Quote(exchange.ContentType)}");
                 break;
             case "/tls":
-                AnswerText(exchange, $"{exchange.IsTls} {exchange.ClientCommonName ?? "nobody"}");
+                WriteText(exchange, $"{exchange.IsTls} {exchange.ClientCommonName ?? "nobody"}");
                 break;
             case var _ when path.StartsWith("/p/", StringComparison.Ordinal):
-                AnswerText(exchange, "path " + GoQuote.Quote(exchange.Path));
+                WriteText(exchange, "path " + GoQuote.Quote(exchange.Path));
                 break;
             default:
                 TextPage.NotFound(exchange);
@@ -90,8 +90,8 @@ internal sealed class SampleHandler : IHttpHandler
         }
     }
 
-    /// <summary>The form as Go's Request.ParseForm reads it: the body before the query, the first error of each.</summary>
-    private static async ValueTask AnswerFormAsync(HttpExchange exchange)
+    /// <summary>Parses the form as Go's Request.ParseForm does: the body before the query, keeping the first error.</summary>
+    private static async ValueTask HandleFormAsync(HttpExchange exchange)
     {
         string? error = null;
         var body = default(ReadOnlyMemory<byte>);
@@ -110,7 +110,7 @@ internal sealed class SampleHandler : IHttpHandler
         var values = new Dictionary<string, byte[]>();
         error = Read(body.Span, error);
         error = Read(exchange.RawQuery, error);
-        AnswerText(exchange, $"{error ?? "<nil>"} {GoQuote.Quote(values.GetValueOrDefault("value"))} " +
+        WriteText(exchange, $"{error ?? "<nil>"} {GoQuote.Quote(values.GetValueOrDefault("value"))} " +
             GoQuote.Quote(values.GetValueOrDefault("ttl")));
 
         string? Read(ReadOnlySpan<byte> text, string? error)
@@ -125,14 +125,14 @@ internal sealed class SampleHandler : IHttpHandler
         }
     }
 
-    private static async Task AbortOf(HttpExchange exchange)
+    private static async Task WaitForAbortAsync(HttpExchange exchange)
     {
         var aborted = new TaskCompletionSource();
         using var registration = exchange.Aborted.Register(() => aborted.SetCanceled(exchange.Aborted));
         await aborted.Task;
     }
 
-    private static void AnswerText(HttpExchange exchange, string text)
+    private static void WriteText(HttpExchange exchange, string text)
     {
         exchange.AddHeader("Content-Type"u8, "text/plain"u8);
         exchange.Write(Encoding.UTF8.GetBytes(text));

@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>What is secret is wiped where it was received.</summary>
+/// <summary>Secrets are wiped from the receive buffers.</summary>
 public sealed class SecretBytesTests : IDisposable
 {
     private const string Login = "GET /small HTTP/1.1\r\nHost: a\r\nAuthorization: Basic SeCrEt\r\n\r\n";
     private const string BodyHead = "PUT /secret HTTP/1.1\r\nHost: a\r\nContent-Length: 6\r\n\r\n";
 
-    private readonly KeptMemory _received = new();
+    private readonly RetainingMemoryPool _received = new();
     private readonly TestClient _client;
 
     public SecretBytesTests() =>
@@ -39,14 +39,14 @@ public sealed class SecretBytesTests : IDisposable
     [InlineData("PUT /nothing HTTP/1.1\r\nHost: a\r\nContent-Length: 999999\r\n\r\nSeCrEt")]
     [InlineData("PUT /secret HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nSeCrEt\r\n0\r\n\r\n")]
     [InlineData("PUT /secret HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nSeCrEt\r\nx\r\nSeCrEt")]
-    public async Task Nothing_is_left_of_it_whether_it_comes_at_once_or_in_pieces(string request)
+    public async Task A_secret_is_wiped_whether_it_arrives_at_once_or_byte_by_byte(string request)
     {
         _client.Send(request);
         _client.EndSending();
         await _client.Served.WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.False(_received.Has("SeCrE"));
+        Assert.False(_received.Contains("SeCrE"));
 
-        using var received = new KeptMemory();
+        using var received = new RetainingMemoryPool();
         using var client = new TestClient(new SampleHandler(), TimeProvider.System, responseBytesMax: 0, received: received);
         foreach (var character in request)
         {
@@ -55,29 +55,29 @@ public sealed class SecretBytesTests : IDisposable
 
         client.EndSending();
         await client.Served.WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.False(received.Has("SeCrE"));
+        Assert.False(received.Contains("SeCrE"));
     }
 
     [Fact]
-    public void A_connection_that_stays_open_keeps_nothing_either()
+    public void Secrets_are_wiped_on_a_keep_alive_connection()
     {
         _client.Send(Login + BodyHead + "SeCrEt" + Login);
         Assert.Equal(3, _client.Receive().Split("200 OK").Length - 1);
-        Assert.False(_received.Has("SeCrE"));
+        Assert.False(_received.Contains("SeCrE"));
         Assert.False(_client.Served.IsCompleted);
     }
 
     [Fact]
-    public void What_is_not_secret_costs_no_wiping()
+    public void Other_data_is_not_wiped()
     {
         _client.Send("PUT /body HTTP/1.1\r\nHost: a\r\nX-A: header\r\nContent-Length: 4\r\n\r\nbody");
         Assert.EndsWith("body \"body\"", _client.Receive(), StringComparison.Ordinal);
-        Assert.True(_received.Has("X-A: header"));
-        Assert.True(_received.Has("\r\n\r\nbody"));
+        Assert.True(_received.Contains("X-A: header"));
+        Assert.True(_received.Contains("\r\n\r\nbody"));
     }
 
-    /// <summary>Memory that nobody uses twice, so that all that was ever left in it can be seen.</summary>
-    private sealed class KeptMemory : MemoryPool<byte>
+    /// <summary>A pool that never reuses a buffer, so that a test can inspect whatever was left in them.</summary>
+    private sealed class RetainingMemoryPool : MemoryPool<byte>
     {
         private readonly List<byte[]> _blocks = [];
 
@@ -89,7 +89,7 @@ public sealed class SecretBytesTests : IDisposable
             return new Block(_blocks[^1]);
         }
 
-        public bool Has(string latin1) => _blocks.Any(block => block.AsSpan().IndexOf(Encoding.Latin1.GetBytes(latin1)) >= 0);
+        public bool Contains(string latin1) => _blocks.Any(block => block.AsSpan().IndexOf(Encoding.Latin1.GetBytes(latin1)) >= 0);
 
         protected override void Dispose(bool disposing)
         {

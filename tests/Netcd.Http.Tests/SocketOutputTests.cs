@@ -8,10 +8,10 @@ using Netcd.Http.Connections;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>Sending straight to a socket whose client reads slowly, not at all, or is gone.</summary>
+/// <summary>Writes directly to a socket whose client reads slowly, never reads, or has disconnected.</summary>
 public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
 {
-    private const int MoreThanSocketsHold = 16 << 20;
+    private const int MoreThanSocketBuffers = 16 << 20;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
@@ -29,7 +29,7 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
         Socket = listener.Accept();
         var connection = new DefaultConnectionContext("test") { Transport = new Duplex(_kestrel.Reader, _kestrel.Writer) };
         connection.Features.Set<IConnectionSocketFeature>(this);
-        _output = SocketOutput.Of(connection, _time);
+        _output = SocketOutput.For(connection, _time);
     }
 
     public Socket Socket { get; }
@@ -41,7 +41,7 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task What_fits_is_sent_within_the_call()
+    public async Task Data_that_fits_the_socket_buffer_is_sent_synchronously()
     {
         _output.Write("hello"u8);
         var flush = _output.FlushAsync();
@@ -51,9 +51,9 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task A_slow_client_gets_every_byte_in_order_and_then_more()
+    public async Task A_slow_client_gets_every_byte_in_order_and_later_writes_too()
     {
-        var sent = Numbered(MoreThanSocketsHold);
+        var sent = PatternBytes(MoreThanSocketBuffers);
         _output.Write(sent);
         var flush = _output.FlushAsync();
         Assert.False(flush.IsCompleted);
@@ -67,21 +67,21 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task A_flush_that_waits_for_a_client_ends_when_it_is_cancelled_as_does_each_later_one()
+    public async Task Canceling_affects_the_pending_flush_and_all_later_ones()
     {
-        _output.Write(Numbered(MoreThanSocketsHold));
+        _output.Write(PatternBytes(MoreThanSocketBuffers));
         var flush = _output.FlushAsync();
         _output.CancelPendingFlush();
         Assert.True((await flush.AsTask().WaitAsync(Deadline)).IsCanceled);
 
-        _output.Write(Numbered(MoreThanSocketsHold));
+        _output.Write(PatternBytes(MoreThanSocketBuffers));
         Assert.True((await _output.FlushAsync().AsTask().WaitAsync(Deadline)).IsCanceled);
     }
 
     [Fact]
-    public async Task A_client_that_takes_nothing_for_a_minute_counts_as_gone()
+    public async Task A_client_that_reads_nothing_for_a_minute_counts_as_disconnected()
     {
-        _output.Write(Numbered(MoreThanSocketsHold));
+        _output.Write(PatternBytes(MoreThanSocketBuffers));
         var flush = _output.FlushAsync();
         Assert.False(flush.IsCompleted);
         _time.FireTimers();
@@ -89,9 +89,9 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_resets_ends_the_flush_that_waits_for_it_and_each_later_one()
+    public async Task A_client_reset_completes_the_pending_flush_and_all_later_ones()
     {
-        _output.Write(Numbered(MoreThanSocketsHold));
+        _output.Write(PatternBytes(MoreThanSocketBuffers));
         var flush = _output.FlushAsync();
         _client.LingerState = new LingerOption(enable: true, seconds: 0);
         _client.Close();
@@ -102,9 +102,9 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task A_connection_that_is_cut_ends_the_flush_that_waits_and_each_later_one()
+    public async Task Closing_the_socket_completes_the_pending_flush_and_all_later_ones()
     {
-        _output.Write(Numbered(MoreThanSocketsHold));
+        _output.Write(PatternBytes(MoreThanSocketBuffers));
         var flush = _output.FlushAsync();
         Socket.Dispose();
         Assert.True((await flush.AsTask().WaitAsync(Deadline)).IsCompleted);
@@ -114,13 +114,13 @@ public sealed class SocketOutputTests : IConnectionSocketFeature, IDisposable
     }
 
     [Fact]
-    public async Task Its_end_is_told_to_Kestrel_which_closes_the_socket()
+    public async Task Completion_is_forwarded_to_Kestrel_which_closes_the_socket()
     {
         await _output.CompleteAsync();
         Assert.True((await _kestrel.Reader.ReadAsync()).IsCompleted);
     }
 
-    private static byte[] Numbered(int count)
+    private static byte[] PatternBytes(int count)
     {
         var bytes = new byte[count];
         for (var i = 0; i < count; i++)

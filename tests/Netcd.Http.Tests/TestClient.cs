@@ -11,8 +11,8 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Http.Tests;
 
-/// <summary>The client's end of a connection in memory. What it sends is served before the call returns.</summary>
-/// <remarks>Everything runs inline, so that "the server now waits" is a fact and not a matter of time.</remarks>
+/// <summary>The client end of an in-memory connection. Sent bytes are served before the call returns.</summary>
+/// <remarks>Everything runs inline, so a test can assert that the server is waiting without depending on timing.</remarks>
 internal sealed partial class TestClient : IConnectionLifetimeNotificationFeature, IDisposable
 {
     private readonly Pipe _toServer;
@@ -25,19 +25,19 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
     {
     }
 
-    /// <param name="handler">Answers the requests.</param>
+    /// <param name="handler">Handles the requests.</param>
     /// <param name="timeProvider">The server's clock.</param>
-    /// <param name="responseBytesMax">The server waits when so much is unread; 0 for no limit.</param>
-    /// <param name="tls">What a handshake would have shown; null for a plain connection.</param>
-    /// <param name="received">Where the server receives; null for memory that nobody looks at.</param>
-    /// <param name="memory">What large bodies may take; null for all that the process has.</param>
+    /// <param name="responseBytesMax">The server blocks once this many bytes are unread; 0 for no limit.</param>
+    /// <param name="tls">The simulated result of a TLS handshake; null for a plain connection.</param>
+    /// <param name="received">The pool for the server's receive buffers; null for the default pool.</param>
+    /// <param name="memory">The memory limiter for large bodies; null for the process-wide one.</param>
     public TestClient(
         IHttpHandler handler,
         TimeProvider timeProvider,
         long responseBytesMax,
         TlsPeer? tls = null,
         MemoryPool<byte>? received = null,
-        BodyMemory? memory = null)
+        BodyMemoryLimiter? memory = null)
     {
         _toServer = new Pipe(Inline(pauseBytes: 0, received));
         _toClient = new Pipe(Inline(responseBytesMax));
@@ -49,15 +49,15 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         connection.Features.Set<IConnectionLifetimeNotificationFeature>(this);
         connection.Features.Set(tls);
         using var inline = new NoContext();
-        var server = new HttpServer(
-            handler, new DateHeader(timeProvider), timeProvider, Log, Refusals: null, memory ?? BodyMemory.OfProcess);
+        var server = new HttpServerContext(
+            handler, new DateHeader(timeProvider), timeProvider, Log, Rejections: null, memory ?? BodyMemoryLimiter.Shared);
         Served = new HttpConnection(server, connection).RunAsync();
     }
 
     /// <summary>What the server logged.</summary>
-    public RecordingLog Log { get; } = new();
+    public EventIdLogger Log { get; } = new();
 
-    /// <summary>Ends when the server is done with the connection.</summary>
+    /// <summary>Completes when the server is done with the connection.</summary>
     public Task Served { get; }
 
     public CancellationToken ConnectionClosedRequested
@@ -84,8 +84,8 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         _toServer.Writer.Complete();
     }
 
-    /// <summary>What the transport does when the client's socket is gone.</summary>
-    public void Disappear()
+    /// <summary>Simulates the transport's behavior when the client's socket closes.</summary>
+    public void Disconnect()
     {
         EndSending();
         using var inline = new NoContext();
@@ -93,21 +93,21 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         _closed.Cancel();
     }
 
-    /// <summary>What the transport does when the client resets the connection.</summary>
+    /// <summary>Simulates the transport's behavior when the client resets the connection.</summary>
     public void Reset()
     {
         using var inline = new NoContext();
         _toServer.Writer.Complete(new ConnectionResetException("Connection reset by peer."));
     }
 
-    /// <summary>What Kestrel does when it stops.</summary>
+    /// <summary>Simulates Kestrel's shutdown.</summary>
     public void RequestClose()
     {
         using var inline = new NoContext();
         _closeRequested.Cancel();
     }
 
-    /// <summary>All that the server sent since the last call, as Latin-1 with its dates replaced.</summary>
+    /// <summary>Returns everything the server sent since the last call, as Latin-1, with dates replaced.</summary>
     public string Receive()
     {
         if (!_toClient.Reader.TryRead(out var read))
@@ -140,7 +140,7 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         Assert.True(flush.IsCompleted);
     }
 
-    /// <summary>Takes the test runner's synchronization context away: with it awaits do not go on inline.</summary>
+    /// <summary>Removes the test runner's synchronization context, which would prevent inline continuations.</summary>
     private readonly ref struct NoContext
     {
         private readonly SynchronizationContext? _context = SynchronizationContext.Current;

@@ -4,7 +4,7 @@ namespace Netcd.Mvcc.Tests;
 
 public sealed class StoreSizeTests
 {
-    private readonly RevisionStore _store = new();
+    private readonly MvccStore _store = new();
 
     [Fact]
     public void An_empty_store_is_as_large_as_that_of_etcd() => Assert.Equal(20_480, _store.ReadSize().Bytes);
@@ -38,8 +38,8 @@ public sealed class StoreSizeTests
         _store.Apply(Text.Delete("0", "9"));
 
         CompactAll();
-        Assert.Equal(StoreSize.EmptyBytes, _store.ReadSize().Bytes);
-        Assert.Equal(StoreSize.EmptyBytes, Reload().ReadSize().Bytes);
+        Assert.Equal(MvccSize.EmptyBytes, _store.ReadSize().Bytes);
+        Assert.Equal(MvccSize.EmptyBytes, Reload().ReadSize().Bytes);
 
         _store.Apply(Text.Put("k", "v"));
         CompactAll();
@@ -62,10 +62,10 @@ public sealed class StoreSizeTests
         }
     }
 
-    private RevisionStore Reload()
+    private MvccStore Reload()
     {
-        var (snapshot, loader) = (_store.Freeze(), new RevisionLoader());
-        foreach (var bucket in RevisionLoader.Buckets)
+        var (snapshot, loader) = (_store.Freeze(), new MvccLoader());
+        foreach (var bucket in MvccLoader.Buckets)
         {
             snapshot.Read(bucket, (key, value) => loader.Add(bucket, key, value));
         }

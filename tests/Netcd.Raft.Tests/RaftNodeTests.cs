@@ -10,51 +10,51 @@ public class RaftNodeTests
     private static readonly ReadOnlyMemory<byte> Command = "x"u8.ToArray();
 
     [Fact]
-    public void A_founded_member_applies_its_founding_entry_before_it_is_elected()
+    public void A_bootstrapped_member_applies_its_bootstrap_entry_before_it_is_elected()
     {
-        var loop = ReadyLoop.Founded();
+        var loop = ReadyLoop.Bootstrapped();
 
         loop.StepAll();
 
         Assert.Equal([1UL], loop.Applied.Select(entry => entry.Index));
-        Assert.True(loop.Node.Configuration.IsAlone(ReadyLoop.Self));
-        Assert.Equal(Role.Follower, loop.Node.Role);
+        Assert.True(loop.Node.Configuration.IsSoleVoter(ReadyLoop.Self));
+        Assert.Equal(RaftRole.Follower, loop.Node.Role);
     }
 
     [Fact]
-    public void A_sole_voter_is_elected_by_itself_and_opens_its_term_with_one_empty_entry()
+    public void A_sole_voter_elects_itself_and_starts_its_term_with_a_no_op_entry()
     {
         var loop = ReadyLoop.Leading();
 
-        Assert.Equal(Role.Leader, loop.Node.Role);
+        Assert.Equal(RaftRole.Leader, loop.Node.Role);
         Assert.Equal(ReadyLoop.Self, loop.Node.Leader);
         Assert.Equal(2UL, loop.Node.Term);
         Assert.Equal(new HardState(2, ReadyLoop.Self, 1), loop.SavedState with { Commit = 1 });
-        var opening = loop.Applied[^1];
-        Assert.Equal(new EntryId(2, 2), opening.Id);
-        Assert.True(opening.Data.IsEmpty);
+        var noOp = loop.Applied[^1];
+        Assert.Equal(new EntryId(2, 2), noOp.Id);
+        Assert.True(noOp.Data.IsEmpty);
     }
 
     [Fact]
-    public void A_sole_voter_without_a_leader_is_elected_when_its_time_out_has_passed()
+    public void A_sole_voter_without_a_leader_is_elected_after_its_election_timeout()
     {
-        var loop = ReadyLoop.Founded();
+        var loop = ReadyLoop.Bootstrapped();
         loop.StepAll();
 
         var ticks = 0;
-        while (loop.Node.Role != Role.Leader)
+        while (loop.Node.Role != RaftRole.Leader)
         {
             loop.Node.Tick();
             ticks++;
         }
 
-        Assert.InRange(ticks, 10, 19); // From one to just under two election time-outs (Raft §5.2).
+        Assert.InRange(ticks, 10, 19); // From one to just under two election timeouts (Raft §5.2).
     }
 
     [Fact]
     public void A_node_outside_of_its_configuration_never_campaigns()
     {
-        var loop = ReadyLoop.From(new RaftState());
+        var loop = ReadyLoop.From(new PersistedRaftState());
 
         loop.Node.Campaign();
         for (var tick = 0; tick < 100; tick++)
@@ -62,14 +62,14 @@ public class RaftNodeTests
             loop.Node.Tick();
         }
 
-        Assert.Equal(Role.Follower, loop.Node.Role);
+        Assert.Equal(RaftRole.Follower, loop.Node.Role);
         Assert.Equal(0UL, loop.Node.Term);
     }
 
     [Fact]
     public void One_of_two_voters_is_not_elected_by_its_own_vote()
     {
-        var loop = ReadyLoop.From(new RaftState
+        var loop = ReadyLoop.From(new PersistedRaftState
         {
             HardState = new HardState(1, MemberId.None, 2),
             Entries = [ReadyLoop.AddMember(1, ReadyLoop.Self), ReadyLoop.AddMember(2, new MemberId(2))],
@@ -79,7 +79,7 @@ public class RaftNodeTests
         loop.Node.Campaign();
         loop.StepAll();
 
-        Assert.Equal(Role.Candidate, loop.Node.Role);
+        Assert.Equal(RaftRole.Candidate, loop.Node.Role);
         Assert.Equal(new HardState(2, ReadyLoop.Self, 2), loop.SavedState);
     }
 
@@ -95,12 +95,12 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void A_leader_that_fell_silent_has_no_lease_even_where_nobody_may_campaign()
+    public void The_lease_of_a_silent_leader_expires_even_on_a_node_that_cannot_campaign()
     {
         var (leader, candidate) = (new MemberId(1), new MemberId(2));
         for (var silenceTicks = 10; silenceTicks < 50; silenceTicks++)
         {
-            var loop = ReadyLoop.From(new RaftState()); // In no configuration yet.
+            var loop = ReadyLoop.From(new PersistedRaftState()); // Not in any configuration yet.
             loop.Node.Step(new Message { Type = MessageType.Heartbeat, From = leader, Term = 1 });
             for (var tick = 0; tick < silenceTicks; tick++)
             {
@@ -114,7 +114,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void A_proposal_is_handed_out_as_committed_only_after_it_was_handed_out_to_be_saved()
+    public void A_proposal_is_returned_as_committed_only_after_it_was_returned_for_saving()
     {
         var loop = ReadyLoop.Leading();
 
@@ -129,7 +129,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void Proposals_that_come_together_are_saved_together()
+    public void Pending_proposals_are_saved_in_one_batch()
     {
         var loop = ReadyLoop.Leading();
         for (var i = 0; i < 64; i++)
@@ -143,9 +143,9 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void A_proposal_without_a_leader_is_refused_and_leaves_no_trace()
+    public void A_proposal_without_a_leader_is_rejected_and_has_no_effect()
     {
-        var loop = ReadyLoop.Founded();
+        var loop = ReadyLoop.Bootstrapped();
         loop.StepAll();
 
         Assert.False(loop.Node.Propose(Command));
@@ -157,7 +157,7 @@ public class RaftNodeTests
     public void A_second_configuration_change_becomes_an_empty_entry_until_the_first_is_applied()
     {
         var loop = ReadyLoop.Leading();
-        var change = ReadyLoop.AddMember(0, ReadyLoop.Self).Data; // Adding what is there already changes nothing.
+        var change = ReadyLoop.AddMember(0, ReadyLoop.Self).Data; // Adding an existing member changes nothing.
         for (var i = 0; i < 2; i++)
         {
             Assert.True(loop.Node.ProposeConfChange(change));
@@ -174,9 +174,9 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void Entries_of_earlier_terms_commit_only_under_one_of_the_leaders_own()
+    public void Entries_of_earlier_terms_commit_only_with_one_of_the_current_term()
     {
-        var loop = ReadyLoop.From(new RaftState
+        var loop = ReadyLoop.From(new PersistedRaftState
         {
             HardState = new HardState(5, MemberId.None, 1),
             Entries =
@@ -186,7 +186,7 @@ public class RaftNodeTests
             ],
         });
         loop.StepAll();
-        Assert.Equal(1UL, loop.Node.CommitIndex); // On this disk, but nobody knows whether on a majority.
+        Assert.Equal(1UL, loop.Node.CommitIndex); // Entry 2 is on this disk, but not known to be on a majority.
 
         loop.Node.Campaign();
         var saving = loop.Step();
@@ -198,9 +198,9 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void A_restart_from_a_snapshot_applies_only_what_comes_after_it()
+    public void A_restart_from_a_snapshot_applies_only_later_entries()
     {
-        var loop = ReadyLoop.From(new RaftState
+        var loop = ReadyLoop.From(new PersistedRaftState
         {
             Snapshot = new EntryId(3, 100),
             Configuration = Configuration.Empty with { Voters = [ReadyLoop.Self] },
@@ -219,13 +219,13 @@ public class RaftNodeTests
     [Fact]
     public void A_commit_index_outside_of_the_log_is_refused()
     {
-        var state = new RaftState { HardState = new HardState(1, MemberId.None, Commit: 5) };
+        var state = new PersistedRaftState { HardState = new HardState(1, MemberId.None, Commit: 5) };
 
         Assert.Throws<InvariantViolatedException>(() => ReadyLoop.From(state));
     }
 
     [Fact]
-    public void A_commit_index_that_moved_alone_makes_no_work()
+    public void A_change_of_the_commit_index_alone_produces_no_Ready()
     {
         var loop = ReadyLoop.Leading();
         loop.Node.Propose(Command);
@@ -236,7 +236,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public void Compaction_forgets_only_what_is_applied()
+    public void Compaction_discards_only_applied_entries()
     {
         var loop = ReadyLoop.Leading();
         for (var i = 0; i < 10; i++)
@@ -250,12 +250,12 @@ public class RaftNodeTests
 
         Assert.Equal(2UL, loop.Node.TermAt(5));
         Assert.Throws<InvariantViolatedException>(() => loop.Node.TermAt(4));
-        loop.Node.CompactTo(3); // Already gone: nothing to do.
+        loop.Node.CompactTo(3); // Already compacted: a no-op.
         Assert.Equal(12UL, loop.Node.Last.Index);
     }
 
     [Fact]
-    public void The_log_tells_how_much_it_holds_and_what_of_it_can_go()
+    public void The_log_reports_its_size_and_how_far_it_can_be_compacted()
     {
         var loop = ReadyLoop.Leading();
         for (var i = 0; i < 10; i++)
@@ -263,16 +263,16 @@ public class RaftNodeTests
             loop.Node.Propose(new byte[100]);
         }
 
-        Assert.Equal(loop.Node.AppliedIndex, loop.Node.IndexBefore(0)); // The others must stay.
+        Assert.Equal(loop.Node.AppliedIndex, loop.Node.CompactionIndexFor(0)); // Unapplied entries must be retained.
         loop.StepAll();
         var before = loop.Node.LogBytes;
-        var index = loop.Node.IndexBefore(350);
+        var index = loop.Node.CompactionIndexFor(350);
         loop.Node.CompactTo(index);
 
         Assert.InRange(before, 1000, 1100);
         Assert.Equal(loop.Node.Last.Index - 3, index);
         Assert.Equal(300, loop.Node.LogBytes);
-        Assert.Equal(loop.Node.Last.Index, loop.Node.IndexBefore(0));
-        Assert.Equal(index, loop.Node.IndexBefore(300));
+        Assert.Equal(loop.Node.Last.Index, loop.Node.CompactionIndexFor(0));
+        Assert.Equal(index, loop.Node.CompactionIndexFor(300));
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Raft.Tests;
 
-/// <summary>Drives one node as a member would: saves into a list, applies into a list.</summary>
+/// <summary>Drives one node as a member would, saving and applying into lists.</summary>
 internal sealed class ReadyLoop
 {
     public static readonly MemberId Self = new(0xce2a822cea30bfca);
@@ -17,7 +17,7 @@ internal sealed class ReadyLoop
         Dialect = Dialect.Etcd34,
     };
 
-    private ReadyLoop(RaftState state)
+    private ReadyLoop(PersistedRaftState state)
     {
         Node = new RaftNode(Config, state);
         Saved.AddRange(state.Entries);
@@ -32,13 +32,13 @@ internal sealed class ReadyLoop
 
     public List<Entry> Applied { get; } = [];
 
-    public static ReadyLoop Founded()
+    public static ReadyLoop Bootstrapped()
     {
         var state = new HardState(Term: 1, MemberId.None, Commit: 1);
-        return new ReadyLoop(new RaftState { HardState = state, Entries = [AddMember(1, Self)] });
+        return new ReadyLoop(new PersistedRaftState { HardState = state, Entries = [AddMember(1, Self)] });
     }
 
-    public static ReadyLoop From(RaftState state) => new(state);
+    public static ReadyLoop From(PersistedRaftState state) => new(state);
 
     public static Entry AddMember(ulong index, MemberId member)
     {
@@ -47,7 +47,7 @@ internal sealed class ReadyLoop
         return new Entry { Type = EntryType.ConfChange, Id = new EntryId(1, index), Data = data.WrittenMemory };
     }
 
-    /// <summary>Carries out one Ready and gives it back for inspection.</summary>
+    /// <summary>Handles one Ready and returns it for inspection.</summary>
     public Ready Step()
     {
         var ready = Node.TakeReady();
@@ -76,7 +76,7 @@ internal sealed class ReadyLoop
 
     public static ReadyLoop Leading()
     {
-        var loop = Founded();
+        var loop = Bootstrapped();
         loop.StepAll();
         loop.Node.Campaign();
         loop.StepAll();

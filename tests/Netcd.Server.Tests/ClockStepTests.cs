@@ -3,7 +3,7 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests;
 
-/// <summary>An administrator sets the clock of the machine: keys live as long as they were promised.</summary>
+/// <summary>An administrator steps the machine's clock. Keys must still live for their TTL.</summary>
 public class ClockStepTests
 {
     private const long SecondNs = 1_000_000_000;
@@ -18,10 +18,10 @@ public class ClockStepTests
         var expiry = running.NextEventAsync("/k");
 
         running.Clock.StepWallClock(TimeSpan.FromHours(hours));
-        await PassAsync(running, seconds: 9.8);
+        await AdvanceAsync(running, seconds: 9.8);
         Assert.Equal("x", running.Read("/k"));
         Assert.False(expiry.IsCompleted);
-        await PassAsync(running, seconds: 1);
+        await AdvanceAsync(running, seconds: 1);
 
         Assert.Equal(StoreAction.Expire, (await expiry).Action);
     }
@@ -29,17 +29,17 @@ public class ClockStepTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public async Task A_key_that_is_set_after_a_step_lives_its_time(int hours)
+    public async Task A_key_set_after_a_step_lives_for_its_TTL(int hours)
     {
         await using var running = await RunningMember.StartAsync();
         running.Clock.StepWallClock(TimeSpan.FromHours(hours));
-        await PassAsync(running, seconds: 2);
+        await AdvanceAsync(running, seconds: 2);
         await PutAsync(running, "/k", ttlSeconds: 5);
         var expiry = running.NextEventAsync("/k");
 
-        await PassAsync(running, seconds: 4.9);
+        await AdvanceAsync(running, seconds: 4.9);
         Assert.Equal("x", running.Read("/k"));
-        await PassAsync(running, seconds: 1);
+        await AdvanceAsync(running, seconds: 1);
 
         Assert.Equal(StoreAction.Expire, (await expiry).Action);
     }
@@ -58,9 +58,9 @@ public class ClockStepTests
             var expiry = running.NextEventAsync($"/short/{round}");
             running.Clock.StepWallClock(TimeSpan.FromHours(random.Next(-1, 2)));
 
-            await PassAsync(running, seconds: 2.9);
+            await AdvanceAsync(running, seconds: 2.9);
             Assert.True(running.Read($"/short/{round}") == "x", $"Seed {Seed}: /short/{round} went early.");
-            await PassAsync(running, seconds: 1);
+            await AdvanceAsync(running, seconds: 1);
 
             Assert.Equal(StoreAction.Expire, (await expiry).Action);
             Assert.True(await running.Member.IsHealthyAsync(TimeSpan.FromSeconds(10), CancellationToken.None));
@@ -70,13 +70,13 @@ public class ClockStepTests
     }
 
     private static Task<StoreEvent> PutAsync(RunningMember running, string key, int ttlSeconds) =>
-        running.DoAsync(RunningMember.Put(key, "x") with
+        running.ExecuteAsync(RunningMember.Put(key, "x") with
         {
             ExpirationNs = running.Member.Clock.NowNs() + (ttlSeconds * SecondNs),
         });
 
-    /// <summary>Lets time pass by ticks, each seen by the driver before the next.</summary>
-    private static async Task PassAsync(RunningMember running, double seconds)
+    /// <summary>Advances time tick by tick, and lets the driver process each tick before the next.</summary>
+    private static async Task AdvanceAsync(RunningMember running, double seconds)
     {
         for (var left = TimeSpan.FromSeconds(seconds); left > TimeSpan.Zero; left -= running.Options.HeartbeatInterval)
         {

@@ -19,9 +19,9 @@ public class MemberTests
         Assert.Equal("8e9e05c52164694d", member.Id.ToString());
         Assert.Equal("cdf818194e3a8c32", member.ClusterId.ToString());
         Assert.Equal(3UL, member.Store.CurrentIndex); // Membership, attributes, version.
-        Assert.Equal(4UL, member.Progress.CommitIndex); // And the entry that opened the term.
+        Assert.Equal(4UL, member.Progress.CommitIndex); // Plus the empty entry that starts the term.
         Assert.Equal(2UL, member.Progress.Term);
-        Assert.Equal(Role.Leader, member.Progress.Role);
+        Assert.Equal(RaftRole.Leader, member.Progress.Role);
         Assert.Equal("3.4.0", member.Cluster.Version);
         var row = Assert.Single(member.Cluster.Members.Values);
         Assert.Equal("default", row.Name);
@@ -38,7 +38,7 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Each_write_that_waits_alone_costs_one_sync_as_in_etcd()
+    public async Task Each_sequential_write_costs_one_fsync_as_in_etcd()
     {
         const int Writes = 50;
         var disk = new MemoryFileSystem();
@@ -53,7 +53,7 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task A_restart_finds_every_write_and_costs_one_index()
+    public async Task A_restart_recovers_every_write_and_uses_one_index()
     {
         await using var running = await RunningMember.StartAsync();
         await running.PutAsync("/foo", "bar");
@@ -66,7 +66,7 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Concurrent_writes_all_get_answers_and_indexes_of_their_own()
+    public async Task Concurrent_writes_all_complete_with_distinct_indexes()
     {
         await using var running = await RunningMember.StartAsync();
 
@@ -98,7 +98,7 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Large_values_have_a_snapshot_taken_before_their_number_does()
+    public async Task Large_values_trigger_a_snapshot_before_the_entry_count_does()
     {
         var disk = new MemoryFileSystem();
         await using var running = await RunningMember.StartAsync(
@@ -120,9 +120,9 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Many_v3_keys_are_written_less_often_and_the_log_has_what_came_since()
+    public async Task A_large_v3_store_is_snapshotted_less_often_and_the_log_covers_the_rest()
     {
-        const int Puts = 1000; // A snapshot is due after every 100th.
+        const int Puts = 1000; // A snapshot is due every 100 puts.
         var disk = new MemoryFileSystem();
         await using var running = await RunningMember.StartAsync(
             disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, LogBytesMax = 12_000 });
@@ -132,7 +132,7 @@ public class MemberTests
             await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, put, bytesMax: 1000, CancellationToken.None);
             do
             {
-                await running.Member.TurnAsync();
+                await running.Member.DrainInboxAsync();
             }
             while (running.Member.IsSavingSnapshot);
         }
@@ -144,12 +144,12 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Keys_expire_when_their_time_has_come_and_not_before()
+    public async Task Keys_expire_on_time_and_not_earlier()
     {
         await using var running = await RunningMember.StartAsync();
         var start = running.Member.Clock.NowNs();
-        await running.DoAsync(RunningMember.Put("/late", "x") with { ExpirationNs = start + (60 * SecondNs) });
-        await running.DoAsync(RunningMember.Put("/early", "x") with { ExpirationNs = start + SecondNs });
+        await running.ExecuteAsync(RunningMember.Put("/late", "x") with { ExpirationNs = start + (60 * SecondNs) });
+        await running.ExecuteAsync(RunningMember.Put("/early", "x") with { ExpirationNs = start + SecondNs });
         var expiry = running.NextEventAsync("/early");
 
         running.Clock.Advance(TimeSpan.FromSeconds(0.9));
@@ -162,24 +162,25 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task Thousands_of_keys_that_expire_together_go_in_several_commands()
+    public async Task Thousands_of_keys_that_expire_together_are_deleted_in_batches()
     {
         await using var running = await RunningMember.StartAsync();
         var start = running.Member.Clock.NowNs();
-        await Task.WhenAll(Enumerable.Range(0, 2500).Select(i => running.DoAsync(
-            RunningMember.Put($"/k/{i}", "x") with { ExpirationNs = start + SecondNs + (SecondNs / 20) + (i * 100) }))); // Between two ticks.
+        await Task.WhenAll(Enumerable.Range(0, 2500).Select(i => running.ExecuteAsync(
+            // Between two ticks.
+            RunningMember.Put($"/k/{i}", "x") with { ExpirationNs = start + SecondNs + (SecondNs / 20) + (i * 100) })));
         var before = running.Member.Progress.CommitIndex;
         var last = running.NextEventAsync("/k/2499");
 
         running.Clock.Advance(TimeSpan.FromSeconds(2));
         await last;
-        await running.PutAsync("/after", "x"); // So that the commit index is published.
+        await running.PutAsync("/after", "x"); // Forces the commit index to be published.
 
         Assert.Equal(3UL + 1, running.Member.Progress.CommitIndex - before);
     }
 
     [Fact]
-    public async Task After_a_stop_a_proposal_is_told_so()
+    public async Task A_proposal_after_a_stop_returns_Stopped()
     {
         await using var running = await RunningMember.StartAsync();
 
@@ -201,7 +202,7 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task The_statistics_tell_of_the_leader_since_it_is_known()
+    public async Task The_statistics_report_the_leader_and_its_uptime()
     {
         await using var running = await RunningMember.StartAsync();
         running.Clock.Advance(TimeSpan.FromSeconds(90));
@@ -209,7 +210,7 @@ public class MemberTests
         var statistics = running.Member.Statistics.Self;
 
         Assert.Equal(running.Member.Id, statistics.Leader);
-        Assert.Equal(Role.Leader, statistics.Role);
+        Assert.Equal(RaftRole.Leader, statistics.Role);
         Assert.Equal(TimeSpan.FromSeconds(90), statistics.LeaderUptime);
     }
 }

@@ -14,12 +14,12 @@ public class PeerReceiverTests
 
     [Theory]
     [InlineData(3, 1)]
-    [InlineData(0, 1)] // Does not name its recipient.
-    [InlineData(2, 0)] // For the member that was at this URL before.
-    public void What_is_meant_for_another_member_at_the_same_URL_is_passed_over(ulong to, int taken)
+    [InlineData(0, 1)] // No recipient ID.
+    [InlineData(2, 0)] // Addressed to the previous member at this URL.
+    public void A_message_for_another_member_at_the_same_URL_is_dropped(ulong to, int accepted)
     {
         var inbox = new DriverInbox();
-        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new KeyStore()), inbox);
+        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new V2Store()), inbox);
 
         Assert.True(receiver.TryReceive(new Message
         {
@@ -29,14 +29,14 @@ public class PeerReceiverTests
             Commit = 20,
         }));
 
-        Assert.Equal(taken, inbox.TakeAll(withProposals: false).Messages.Count);
+        Assert.Equal(accepted, inbox.TakeAll(withProposals: false).Messages.Count);
     }
 
     [Fact]
     public void A_snapshot_or_a_configuration_change_without_data_is_dropped()
     {
         var inbox = new DriverInbox();
-        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new KeyStore()), inbox);
+        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new V2Store()), inbox);
 
         Assert.True(receiver.TryReceive(new Message { Type = MessageType.Snapshot, From = new MemberId(1), To = Self }));
         Assert.True(receiver.TryReceive(new Message

@@ -10,7 +10,7 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests;
 
-/// <summary>A member on a disk in memory, with a clock that the test moves.</summary>
+/// <summary>A member with an in-memory disk and a test clock.</summary>
 internal sealed class RunningMember : IAsyncDisposable
 {
     private readonly IFileSystem _files;
@@ -51,7 +51,7 @@ internal sealed class RunningMember : IAsyncDisposable
         Member = await StartAsync(Options, _files, Clock, Log);
     }
 
-    /// <summary>Lets ticks pass until <paramref name="condition"/> holds.</summary>
+    /// <summary>Advances the clock tick by tick until <paramref name="condition"/> is true.</summary>
     public async Task TickUntilAsync(Func<Task<bool>> condition)
     {
         while (!await condition())
@@ -60,15 +60,15 @@ internal sealed class RunningMember : IAsyncDisposable
         }
     }
 
-    public async Task<StoreEvent> DoAsync(KeyCommand command) =>
-        Assert.IsType<StoreResult.Done>(Assert.IsType<ProposalResult.Applied>(
+    public async Task<StoreEvent> ExecuteAsync(V2Command command) =>
+        Assert.IsType<V2WriteResult.Done>(Assert.IsType<ProposalResult.V2Applied>(
             await Member.Proposals.ProposeAsync(command, CancellationToken.None)).Result).Event;
 
-    public Task<StoreEvent> PutAsync(string key, string value) => DoAsync(Put(key, value));
+    public Task<StoreEvent> PutAsync(string key, string value) => ExecuteAsync(Put(key, value));
 
-    public static KeyCommand Put(string key, string value) => new()
+    public static V2Command Put(string key, string value) => new()
     {
-        Method = KeyMethod.Put,
+        Method = V2Method.Put,
         Path = KeySpaces.Client.Append(System.Text.Encoding.UTF8.GetBytes(key)),
         Value = System.Text.Encoding.UTF8.GetBytes(value),
     };
@@ -78,12 +78,12 @@ internal sealed class RunningMember : IAsyncDisposable
             ? System.Text.Encoding.UTF8.GetString(value)
             : null;
 
-    /// <summary>The next event of a key from now on; the watch stands when this returns.</summary>
+    /// <summary>Waits for the next event of a key. The watch is registered before this method returns its task.</summary>
     public async Task<StoreEvent> NextEventAsync(string key)
     {
         var result = Member.Store.Watch(
             KeySpaces.Client.Append(System.Text.Encoding.UTF8.GetBytes(key)), recursive: false, stream: false, sinceIndex: 0);
-        using var watcher = Assert.IsType<WatchResult.Watching>(result).Watcher;
+        using var watcher = Assert.IsType<V2WatchResult.Watching>(result).Watcher;
         return Assert.IsType<StoreEvent>(await watcher.NextAsync(CancellationToken.None));
     }
 

@@ -7,7 +7,7 @@ public class SteadyClockTests
     private static readonly DateTimeOffset Start = new(2026, 11, 20, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void It_shows_the_time_of_a_system_clock_that_nobody_sets()
+    public void It_matches_a_system_clock_that_is_never_stepped()
     {
         var system = new TestClock(Start);
         var clock = new SteadyClock(system);
@@ -22,14 +22,14 @@ public class SteadyClockTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public void A_step_of_an_hour_is_followed_one_percent_at_a_time(int hours)
+    public void A_step_of_an_hour_is_slewed_at_one_percent(int hours)
     {
         var system = new TestClock(Start);
         var clock = new SteadyClock(system);
         system.StepWallClock(TimeSpan.FromHours(hours));
         Assert.Equal(Start, clock.GetUtcNow());
         system.Advance(TimeSpan.FromSeconds(1));
-        var compared = clock.GetUtcNow(); // From here on it knows of the step.
+        var compared = clock.GetUtcNow(); // This call detects the step.
         Assert.Equal(Start.AddSeconds(1), compared);
 
         system.Advance(TimeSpan.FromSeconds(100));
@@ -40,7 +40,7 @@ public class SteadyClockTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public void After_a_step_it_agrees_with_the_system_clock_in_the_end(int minutes)
+    public void After_a_step_it_converges_to_the_system_clock(int minutes)
     {
         var system = new TestClock(Start);
         var clock = new SteadyClock(system);
@@ -56,7 +56,7 @@ public class SteadyClockTests
     }
 
     [Fact]
-    public void A_correction_never_goes_too_far_however_long_nobody_asks()
+    public void A_correction_never_overshoots_after_a_long_idle_period()
     {
         var system = new TestClock(Start);
         var clock = new SteadyClock(system);
@@ -70,7 +70,7 @@ public class SteadyClockTests
     }
 
     [Fact]
-    public void It_never_goes_back_however_the_system_clock_is_set()
+    public void It_is_monotonic_however_the_system_clock_is_stepped()
     {
         const int Seed = 20261120;
         var random = new Random(Seed);

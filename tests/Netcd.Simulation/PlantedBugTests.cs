@@ -6,8 +6,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>
-/// The simulator finds what is planted by the check that is there for it, and what it finds is the bug: the same run
-/// passes without it.
+/// Verifies that the simulator detects each planted bug through the intended check, and that the same run passes without the bug.
 /// </summary>
 public sealed class PlantedBugTests(ITestOutputHelper output)
 {
@@ -16,9 +15,9 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     public static TheoryData<string> Bugs => [.. PlantedBugs.Names];
 
     [Theory, MemberData(nameof(Bugs))]
-    public void A_planted_bug_is_found(string bug)
+    public void A_planted_bug_is_detected(string bug)
     {
-        var rules = PlantedBugs.Create(bug, new Chance(seed: 0)).FoundBy;
+        var rules = PlantedBugs.Create(bug, new SimulationRandom(seed: 0)).DetectedBy;
         var others = new SortedDictionary<Rule, int>();
         for (ulong seed = 1; seed <= SeedsMax; seed++)
         {
@@ -32,18 +31,18 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
             {
                 output.WriteLine($"found by seed {seed} as {rule}: {failure.Message}");
                 output.WriteLine($"before that it showed as {string.Join(", ", others)}");
-                SeedRun.Play(options with { LeavesBugOut = true });
+                SeedRun.Run(options with { LeavesBugOut = true });
                 return;
             }
 
-            others[rule] = others.GetValueOrDefault(rule) + 1; // It has other consequences, too.
+            others[rule] = others.GetValueOrDefault(rule) + 1; // A bug can also violate other invariants.
         }
 
         Assert.Fail($"{SeedsMax} seeds did not find {bug} by {string.Join(" or ", rules)}, but {string.Join(", ", others)}");
     }
 
     [Fact]
-    public void A_run_that_fails_is_made_short()
+    public void A_failing_run_is_shrunk()
     {
         var failing = new SimulationOptions { Seed = 1, Bug = "lose-command" };
         while (!Fails(failing) || !Fails(failing with { Only = [] })) // This bug needs no fault.

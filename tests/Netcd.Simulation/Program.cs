@@ -18,18 +18,18 @@ for (var i = 0; i < args.Length; i++)
 
 if (values.ContainsKey("--seed"))
 {
-    return PlayOne();
+    return RunOne();
 }
 
 if (values.ContainsKey("--seeds") || values.ContainsKey("--minutes"))
 {
-    return PlayMany();
+    return RunMany();
 }
 
 Console.Error.WriteLine(Usage);
 return 2;
 
-int PlayOne()
+int RunOne()
 {
     var options = new SimulationOptions
     {
@@ -43,8 +43,8 @@ int PlayOne()
     };
     if (SeedRun.FindFailure(options) is not { } failure)
     {
-        var figures = SeedRun.Play(options);
-        Console.WriteLine($"{figures}\ntrace {figures.TraceHash:x16}");
+        var statistics = SeedRun.Run(options);
+        Console.WriteLine($"{statistics}\ntrace {statistics.TraceHash:x16}");
         return 0;
     }
 
@@ -58,7 +58,7 @@ int PlayOne()
     return 1;
 }
 
-int PlayMany()
+int RunMany()
 {
     var first = Number("--first", (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000);
     var timeMax = values.TryGetValue("--minutes", out var minutes)
@@ -68,9 +68,9 @@ int PlayMany()
     Console.WriteLine($"seeds from {first} on");
     try
     {
-        var sum = ManySeeds.Play(
-            first, (long)Number("--seeds", long.MaxValue), timeMax, (int)Number("--parallel", 1), values.GetValueOrDefault("--bug"), Tell);
-        Tell(sum);
+        var sum = SeedSweep.Run(
+            first, (long)Number("--seeds", long.MaxValue), timeMax, (int)Number("--parallel", 1), values.GetValueOrDefault("--bug"), Print);
+        Print(sum);
         return 0;
     }
     catch (SimulationFailedException failure)
@@ -79,9 +79,10 @@ int PlayMany()
         return 1;
     }
 
-    void Tell(RunFigures sum) => Console.WriteLine(
-        $"{watch.Elapsed:hh\\:mm\\:ss}: {sum}\n{Process.GetCurrentProcess().TotalProcessorTime.TotalMilliseconds / Math.Max(sum.Runs, 1):F0} ms of CPU for a seed");
+    void Print(RunStatistics sum) => Console.WriteLine(
+        $"{watch.Elapsed:hh\\:mm\\:ss}: {sum}\n"
+            + $"{Process.GetCurrentProcess().TotalProcessorTime.TotalMilliseconds / Math.Max(sum.Runs, 1):F0} ms of CPU for a seed");
 }
 
-ulong Number(string name, ulong otherwise) =>
-    values.TryGetValue(name, out var text) ? ulong.Parse(text, CultureInfo.InvariantCulture) : otherwise;
+ulong Number(string name, ulong fallback) =>
+    values.TryGetValue(name, out var text) ? ulong.Parse(text, CultureInfo.InvariantCulture) : fallback;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Netcd.Simulation;
 
-/// <summary>The seeds that CI always plays (Seeds.txt).</summary>
+/// <summary>The seeds that CI always runs (Seeds.txt).</summary>
 internal static class SeedList
 {
     public static IEnumerable<ulong> Read() => File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Seeds.txt"))

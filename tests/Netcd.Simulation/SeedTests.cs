@@ -4,23 +4,23 @@ using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 
-/// <summary>Plays seeds: those of the list, and others that are new every day. A failure prints the command that plays it again.</summary>
+/// <summary>Runs the listed seeds and a set that changes every day. A failure prints the command that reproduces it.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
     private const int SeedsInCi = 2000;
     private const int SeedsInLongRun = 20_000;
 
     [Fact]
-    public void The_seeds_of_the_list_pass() =>
+    public void The_listed_seeds_pass() =>
         output.WriteLine(SeedList.Read().Aggregate(
-            RunFigures.None, (sum, seed) => sum + SeedRun.Play(new SimulationOptions { Seed = seed })).ToString());
+            RunStatistics.None, (sum, seed) => sum + SeedRun.Run(new SimulationOptions { Seed = seed })).ToString());
 
     [Fact]
-    public void Seeds_beyond_the_list_pass()
+    public void The_daily_seeds_pass()
     {
-        var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : FirstOf(DateTimeOffset.UtcNow);
+        var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : FirstSeedOf(DateTimeOffset.UtcNow);
         output.WriteLine($"seeds from {first} on");
-        output.WriteLine(ManySeeds.Play(
+        output.WriteLine(SeedSweep.Run(
             first,
             LongRun.Choose(SeedsInCi, SeedsInLongRun),
             TimeSpan.MaxValue,
@@ -30,16 +30,16 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_seed_plays_the_same_run_each_time()
+    public void A_seed_always_produces_the_same_run()
     {
         for (ulong seed = 1; seed <= 20; seed++)
         {
             var options = new SimulationOptions { Seed = seed };
 
-            Assert.Equal(SeedRun.Play(options).TraceHash, SeedRun.Play(options).TraceHash);
+            Assert.Equal(SeedRun.Run(options).TraceHash, SeedRun.Run(options).TraceHash);
         }
     }
 
-    /// <summary>New ones every day; on one day a change is judged by the same seeds before and after it.</summary>
-    private static ulong FirstOf(DateTimeOffset day) => (ulong)((((day.Year * 100L) + day.Month) * 100) + day.Day) * 1_000_000;
+    /// <summary>Returns the first seed of a day. Within one day, a change is tested with the same seeds before and after.</summary>
+    private static ulong FirstSeedOf(DateTimeOffset day) => (ulong)((((day.Year * 100L) + day.Month) * 100) + day.Day) * 1_000_000;
 }

@@ -16,12 +16,12 @@ using Netcd.Store;
 namespace Netcd.Simulation;
 
 /// <summary>
-/// A cluster of whole members with its machines, network and clients, in which everything happens on one thread and
-/// depends on one seed.
+/// A deterministic simulation of a cluster of complete members with their hosts, network and clients. Runs on one thread and depends
+/// only on the seed.
 /// </summary>
 internal sealed class Simulation
 {
-    /// <summary>That of every member.</summary>
+    /// <summary>The election timeout of every member.</summary>
     public static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(200);
@@ -29,62 +29,62 @@ internal sealed class Simulation
     private const int DriftPpmMax = 500;
 
     private readonly SimulationOptions _options;
-    private readonly ClusterShape _shape;
-    private readonly Chance _hostChance;
-    private readonly ImmutableArray<Fault> _faults;
-    private readonly Injector _injector;
+    private readonly ClusterParameters _parameters;
+    private readonly SimulationRandom _hostRandom;
+    private readonly ImmutableArray<PlannedFault> _faults;
+    private readonly FaultInjector _injector;
     private readonly List<SimulatedClient> _clients = [];
     private readonly TimeSpan _faultsUntil;
 
     public Simulation(SimulationOptions options)
     {
         _options = options;
-        var chance = new Chance(options.Seed);
-        _shape = ClusterShape.Draw(chance.Fork());
-        _hostChance = chance.Fork();
-        var bug = PlantedBugs.Create(options.Bug, chance.Fork());
+        var random = new SimulationRandom(options.Seed);
+        _parameters = ClusterParameters.Draw(random.Fork());
+        _hostRandom = random.Fork();
+        var bug = PlantedBugs.Create(options.Bug, random.Fork());
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
-        Network = new SimulatedNetwork(Timeline, chance.Fork(), Bug, Trace);
+        Network = new HostNetwork(Timeline, random.Fork(), Bug, Trace);
         Checks = new AllChecks(this, ElectionTimeout, ClockDifferenceMax);
         Network.RenewalArrived = OnRenewal;
-        var clientChance = chance.Fork();
-        var plan = FaultPlan.Draw(chance.Fork(), bug.Faults, _shape.FaultsUntil);
-        _faultsUntil = options.Until < _shape.FaultsUntil ? options.Until : _shape.FaultsUntil;
+        var clientRandom = random.Fork();
+        var plan = FaultPlan.Draw(random.Fork(), bug.Faults, _parameters.FaultsUntil);
+        _faultsUntil = options.Until < _parameters.FaultsUntil ? options.Until : _parameters.FaultsUntil;
         _faults = [.. plan.Where(fault => (options.Only?.Contains(fault.Number) ?? true) && fault.At < _faultsUntil)];
-        _injector = new Injector(this);
-        Found();
-        AddClients(clientChance);
+        _injector = new FaultInjector(this);
+        Bootstrap();
+        AddClients(clientRandom);
     }
 
     public Timeline Timeline { get; } = new();
 
-    public Trace Trace { get; } = new();
+    public RunTrace Trace { get; } = new();
 
     public PlantedBug Bug { get; }
 
-    public SimulatedNetwork Network { get; }
+    public HostNetwork Network { get; }
 
     public AllChecks Checks { get; }
 
     public List<Host> Hosts { get; } = [];
 
-    public List<SimulatedWatcher> Watchers { get; } = [];
+    public List<SimulatedV2Watcher> Watchers { get; } = [];
 
-    public List<V3Watcher> V3Watchers { get; } = [];
+    public List<SimulatedV3Watcher> V3Watchers { get; } = [];
 
-    /// <summary>Of a hundred answers to clients, how many get lost.</summary>
-    public int LostAnswersPercent { get; set; }
+    /// <summary>The percentage of responses to clients that are lost.</summary>
+    public int LostResponsesPercent { get; set; }
 
-    /// <summary>How many answers got lost so far.</summary>
-    public long LostAnswers { get; set; }
+    /// <summary>The number of responses lost so far.</summary>
+    public long LostResponses { get; set; }
 
-    /// <summary>Whether the faults are over, and with them the requests of clients.</summary>
+    /// <summary>Whether the fault phase has ended. Clients then stop sending requests.</summary>
     public bool IsQuiet { get; private set; }
 
-    public ImmutableArray<Fault> Faults => _faults;
+    public ImmutableArray<PlannedFault> Faults => _faults;
 
-    /// <summary>Plays the whole run; throws <see cref="SimulationFailedException"/> for what must not happen.</summary>
-    public RunFigures Run()
+    /// <summary>Runs the whole simulation. Throws <see cref="SimulationFailedException"/> if an invariant is violated.</summary>
+    public RunStatistics Run()
     {
         foreach (var host in Hosts)
         {
@@ -94,15 +94,15 @@ internal sealed class Simulation
         _clients.ForEach(client => client.Start());
         Watchers.ForEach(watcher => watcher.Start());
         V3Watchers.ForEach(watcher => watcher.Start());
-        _injector.Plan(_faults);
+        _injector.Schedule(_faults);
         RunUntil(() => Timeline.Now >= _faultsUntil, _faultsUntil, Rule.Recovery, () => "the faults to end");
         IsQuiet = true;
-        _injector.MendAll();
-        new Recovery(this).Run();
-        return Figures();
+        _injector.HealAll();
+        new RecoveryCheck(this).Run();
+        return CollectStatistics();
     }
 
-    /// <summary>Lets time pass until a condition holds.</summary>
+    /// <summary>Advances time until a condition is true.</summary>
     public void RunUntil(Func<bool> condition, TimeSpan deadline, Rule rule, Func<string> what)
     {
         var isDue = false;
@@ -141,83 +141,83 @@ internal sealed class Simulation
             DataDirectory = "/data",
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [Host.UrlOf(name)],
-            Dialect = _shape.Dialect,
+            Dialect = _parameters.Dialect,
             ElectionTimeout = ElectionTimeout,
-            PreVote = _shape.PreVote,
-            ServesV3 = _shape.ServesV3,
-            CompactionRule = _shape.CompactionRule,
-            SnapshotCount = _shape.SnapshotCount,
-            EntriesKept = _shape.EntriesKept,
-            LogBytesMax = _shape.LogBytesMax,
-            SegmentBytes = _shape.SegmentBytes,
-            Seed = _hostChance.Next(),
+            PreVote = _parameters.PreVote,
+            ServesV3 = _parameters.ServesV3,
+            CompactionRule = _parameters.CompactionRule,
+            SnapshotCount = _parameters.SnapshotCount,
+            SnapshotCatchUpEntries = _parameters.EntriesKept,
+            LogBytesMax = _parameters.LogBytesMax,
+            SegmentBytes = _parameters.SegmentBytes,
+            Seed = _hostRandom.Next(),
         });
-        var skew = _hostChance.Between(-SkewMax, SkewMax);
-        var drift = _hostChance.Below((2 * DriftPpmMax) + 1) - DriftPpmMax;
-        var host = new Host(this, name, options, new HostClock(Timeline, skew, drift), _hostChance.Fork());
+        var skew = _hostRandom.Between(-SkewMax, SkewMax);
+        var drift = _hostRandom.Below((2 * DriftPpmMax) + 1) - DriftPpmMax;
+        var host = new Host(this, name, options, new HostClock(Timeline, skew, drift), _hostRandom.Fork());
         Hosts.Add(host);
         return host;
     }
 
-    /// <summary>The member that leads the latest term; null while none does.</summary>
-    public Host? FindLeader() => Hosts.Where(host => host.Member?.Progress.Role == Role.Leader)
+    /// <summary>Returns the leader with the highest term, or null if there is no leader.</summary>
+    public Host? FindLeader() => Hosts.Where(host => host.Member?.Progress.Role == RaftRole.Leader)
         .MaxBy(host => host.Member!.Progress.Term);
 
-    /// <summary>The members as the one with the most applied entries knows them, in the form of --initial-cluster.</summary>
-    public ImmutableArray<FoundingMember> PresentMembers()
+    /// <summary>Returns the membership known to the member with the highest applied index, in the form of --initial-cluster.</summary>
+    public ImmutableArray<InitialMember> CurrentMembers()
     {
         var view = Hosts.Where(host => host.Member is not null).MaxBy(host => host.Member!.Progress.AppliedIndex)?.Member!.Cluster;
-        return [.. (view?.Members.Values ?? []).Select(row => new FoundingMember(new Uri(row.PeerUrls[0]).Host, row.PeerUrls))];
+        return [.. (view?.Members.Values ?? []).Select(row => new InitialMember(new Uri(row.PeerUrls[0]).Host, row.PeerUrls))];
     }
 
-    /// <summary>Adds machines for members that were added but whose adding nobody was told of.</summary>
-    public void AddMissing()
+    /// <summary>Adds hosts for members whose addition was committed but never acknowledged.</summary>
+    public void AddMissingHosts()
     {
-        var present = PresentMembers();
-        foreach (var member in present.Where(member => Hosts.All(host => host.Name != member.Name)))
+        var current = CurrentMembers();
+        foreach (var member in current.Where(member => Hosts.All(host => host.Name != member.Name)))
         {
-            AddHost(member.Name, options => options with { InitialCluster = present, JoinsExisting = true });
+            AddHost(member.Name, options => options with { InitialCluster = current, JoinsExisting = true });
         }
     }
 
-    private void Found()
+    private void Bootstrap()
     {
-        var names = Enumerable.Range(0, _shape.MemberCount).Select(number => $"n{number}").ToArray();
-        ImmutableArray<FoundingMember> founders = [.. names.Select(name => new FoundingMember(name, [Host.UrlOf(name)]))];
+        var names = Enumerable.Range(0, _parameters.MemberCount).Select(number => $"n{number}").ToArray();
+        ImmutableArray<InitialMember> initialMembers = [.. names.Select(name => new InitialMember(name, [Host.UrlOf(name)]))];
         foreach (var name in names)
         {
-            AddHost(name, options => options with { InitialCluster = founders });
+            AddHost(name, options => options with { InitialCluster = initialMembers });
         }
     }
 
-    private void AddClients(Chance chance)
+    private void AddClients(SimulationRandom random)
     {
-        var keys = Keys("k", _shape.KeyCount);
-        var leases = Keys("lease", _shape.LeaseCount);
-        for (var number = 0; number < Math.Min(_shape.ClientCount, _options.ClientsMax); number++)
+        var keys = Keys("k", _parameters.KeyCount);
+        var ttlKeys = Keys("lease", _parameters.TtlKeyCount);
+        for (var number = 0; number < Math.Min(_parameters.ClientCount, _options.ClientsMax); number++)
         {
-            _clients.Add(_shape.ServesV3 && number % 2 == 1
-                ? new V3Client(this, chance.Fork(), number)
-                : new Client(this, chance.Fork(), number, keys, leases));
+            _clients.Add(_parameters.ServesV3 && number % 2 == 1
+                ? new SimulatedV3Client(this, random.Fork(), number)
+                : new SimulatedV2Client(this, random.Fork(), number, keys, ttlKeys));
         }
 
-        for (var number = 0; number < _shape.WatcherCount; number++)
+        for (var number = 0; number < _parameters.WatcherCount; number++)
         {
-            Watchers.Add(new SimulatedWatcher(
-                this, chance.Fork(), number, number == 0 ? KeySpaces.Client : KeyPath.Parse($"/1/d{number % 2}")));
+            Watchers.Add(new SimulatedV2Watcher(
+                this, random.Fork(), number, number == 0 ? KeySpaces.Client : KeyPath.Parse($"/1/d{number % 2}")));
         }
 
-        if (_shape.ServesV3)
+        if (_parameters.ServesV3)
         {
-            V3Watchers.Add(new V3Watcher(this, chance.Fork(), number: 0, V3Keys.All));
-            V3Watchers.Add(new V3Watcher(this, chance.Fork(), number: 1, V3Keys.DrawDirectory(chance)));
+            V3Watchers.Add(new SimulatedV3Watcher(this, random.Fork(), number: 0, SimulatedV3Keys.All));
+            V3Watchers.Add(new SimulatedV3Watcher(this, random.Fork(), number: 1, SimulatedV3Keys.DrawPrefix(random)));
         }
     }
 
     private static KeyPath[] Keys(string name, int count) =>
         [.. Enumerable.Range(0, count).Select(number => KeyPath.Parse($"/1/d{number % 2}/{name}{number}"))];
 
-    private RunFigures Figures() => new()
+    private RunStatistics CollectStatistics() => new()
     {
         Runs = 1,
         SimulatedTime = Timeline.Now,
@@ -227,16 +227,16 @@ internal sealed class Simulation
         TimedOut = _clients.Sum(client => client.TimedOut),
         WatchedEvents = Watchers.Sum(watcher => watcher.Count),
         Expirations = Checks.Clients.Expirations,
-        V3Writes = Checks.V3.Answers.Writes,
-        V3Reads = Checks.V3.Answers.Reads,
+        V3Writes = Checks.V3.Responses.Writes,
+        V3Reads = Checks.V3.Responses.Reads,
         V3WatchedChanges = V3Watchers.Sum(watcher => watcher.Count),
-        LeasesEnded = Checks.V3.Leases.Ended,
+        LeasesExpired = Checks.V3.Leases.Expired,
         Leaders = Checks.Members.LeaderCount,
-        Snapshots = Network.Figures.Snapshots,
-        LostMessages = Network.Figures.Lost,
-        RepeatedMessages = Network.Figures.Repeated,
-        OvertakenMessages = Network.Figures.Overtaken,
-        BrokenSnapshots = Network.Figures.BrokenSnapshots,
+        Snapshots = Network.Counters.Snapshots,
+        LostMessages = Network.Counters.Lost,
+        DuplicatedMessages = Network.Counters.Duplicated,
+        ReorderedMessages = Network.Counters.Reordered,
+        BrokenSnapshots = Network.Counters.BrokenSnapshots,
         Faults = _injector.Counts.ToImmutableSortedDictionary(),
         TraceHash = Trace.Hash,
     };

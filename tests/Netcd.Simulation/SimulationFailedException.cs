@@ -2,11 +2,11 @@ using Netcd.Simulation.Checks;
 
 namespace Netcd.Simulation;
 
-/// <summary>Something happened that must never happen.</summary>
-/// <param name="rule">What did not hold.</param>
-/// <param name="what">What happened.</param>
-/// <param name="cause">What it came from, if it was an exception.</param>
-internal sealed class SimulationFailedException(Rule rule, string what, Exception? cause = null) : Exception(what, cause)
+/// <summary>Reports an invariant violation.</summary>
+/// <param name="rule">The violated invariant.</param>
+/// <param name="message">A description of the violation.</param>
+/// <param name="cause">The exception that caused it, if any.</param>
+internal sealed class SimulationFailedException(Rule rule, string message, Exception? cause = null) : Exception(message, cause)
 {
     public Rule Rule => rule;
 }

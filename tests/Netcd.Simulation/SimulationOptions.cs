@@ -2,27 +2,27 @@ using System.Collections.Immutable;
 
 namespace Netcd.Simulation;
 
-/// <summary>Which run: a seed says all, and what is left out makes it shorter.</summary>
+/// <summary>Identifies a run. The seed determines everything; the other options remove parts to shorten it.</summary>
 internal sealed record SimulationOptions
 {
     public required ulong Seed { get; init; }
 
-    /// <summary>The faults of the seed's plan that happen, by number; null for all.</summary>
+    /// <summary>The numbers of the planned faults to inject, or null for all.</summary>
     public ImmutableSortedSet<int>? Only { get; init; }
 
-    /// <summary>How many clients there are at most.</summary>
+    /// <summary>The maximum number of clients.</summary>
     public int ClientsMax { get; init; } = int.MaxValue;
 
-    /// <summary>When the faults end and everything is mended, at the latest.</summary>
+    /// <summary>The latest time at which the fault phase ends and all faults are healed.</summary>
     public TimeSpan Until { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>The name of the bug to plant; null for none.</summary>
+    /// <summary>The name of the bug to plant, or null for none.</summary>
     public string? Bug { get; init; }
 
-    /// <summary>Whether the bug stays away from a run that is otherwise drawn as with it.</summary>
+    /// <summary>Whether to draw the run as for the bug, but without planting it.</summary>
     public bool LeavesBugOut { get; init; }
 
-    /// <summary>The command that plays this run again.</summary>
+    /// <summary>Returns the command that reproduces this run.</summary>
     public override string ToString() =>
         $"dotnet run --project tests/Netcd.Simulation -c Release -- --seed {Seed}"
         + (Only is null ? "" : $" --only {(Only.IsEmpty ? "none" : string.Join(',', Only))}")

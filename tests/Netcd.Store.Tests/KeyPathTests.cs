@@ -14,10 +14,10 @@ public class KeyPathTests
         { "//foo///bar//", "/foo/bar" },
         { "/./foo/.", "/foo" },
         { "/foo/../bar", "/bar" },
-        { "/..", "/" },                   // Nothing lies above the root.
+        { "/..", "/" },                   // The root has no parent.
         { "/foo/../../..", "/" },
         { "/foo/bar/..", "/foo" },
-        { "/.../..a/b..", "/.../..a/b.." }, // Dots within a name are only dots.
+        { "/.../..a/b..", "/.../..a/b.." }, // Dots within a name have no special meaning.
         { "/ ?#;\"*:%2F", "/ ?#;\"*:%2F" },
     };
 

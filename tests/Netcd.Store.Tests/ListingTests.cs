@@ -4,7 +4,7 @@ using Netcd.Store.Json;
 
 namespace Netcd.Store.Tests;
 
-/// <summary>What a GET shows of a directory.</summary>
+/// <summary>Tests directory listings returned by GET.</summary>
 public class ListingTests
 {
     private readonly StoreDriver _store = new();
@@ -32,7 +32,7 @@ public class ListingTests
     }
 
     [Fact]
-    public void Hidden_nodes_are_left_out_with_all_below_them()
+    public void Hidden_nodes_and_their_descendants_are_omitted()
     {
         _store.Set("/a", "1");
         _store.Set("/_h/x", "1");
@@ -44,7 +44,7 @@ public class ListingTests
     }
 
     [Fact]
-    public void A_hidden_node_is_shown_to_who_asks_for_it()
+    public void A_hidden_node_is_shown_when_requested_by_name()
     {
         _store.Set("/_h/x", "1");
         _store.Set("/_h/_y", "2");
@@ -54,7 +54,7 @@ public class ListingTests
     }
 
     [Fact]
-    public void A_directory_with_nothing_to_show_has_no_nodes()
+    public void A_directory_without_visible_children_has_no_nodes_field()
     {
         _store.CreateDirectory("/d");
         _store.Set("/e/_h", "1");
@@ -65,7 +65,7 @@ public class ListingTests
     }
 
     [Fact]
-    public void A_listing_shows_how_long_children_will_live()
+    public void A_listing_shows_the_TTL_of_children()
     {
         _store.Set("/d/k", "1", ttlSeconds: 60);
         _store.NowNs += 2 * StoreDriver.Second;
@@ -74,14 +74,14 @@ public class ListingTests
     }
 
     [Fact]
-    public void What_was_read_does_not_change_with_later_writes()
+    public void A_read_result_is_not_affected_by_later_writes()
     {
         for (var i = 0; i < 100; i++)
         {
             _store.Set($"/d/{i:d3}", "old");
         }
 
-        var found = Assert.IsType<GetResult.Found>(_store.Store.Get(StoreDriver.Key("/d")));
+        var found = Assert.IsType<V2GetResult.Found>(_store.Store.Get(StoreDriver.Key("/d")));
         var before = Show(found);
         _store.Set("/d/050", "new");
         _store.Delete("/d/051");
@@ -108,7 +108,7 @@ public class ListingTests
     }
 
     [Fact]
-    public void The_member_can_walk_the_tree_itself()
+    public void Peek_exposes_the_tree_including_hidden_nodes()
     {
         _store.Set("/d/b", "2");
         _store.Set("/d/_a", "1");
@@ -126,32 +126,32 @@ public class ListingTests
     [InlineData(1)]
     [InlineData(50)]
     [InlineData(1000)]
-    public void A_listing_written_in_pieces_is_the_same_and_of_one_moment(int pieceBytes)
+    public void A_listing_written_in_chunks_is_identical_and_ignores_later_writes(int chunkBytes)
     {
         for (var i = 0; i < 30; i++)
         {
             _store.Set($"/d/{i % 7}/{i}", $"{i}");
         }
 
-        var found = Assert.IsType<GetResult.Found>(_store.Store.Get(StoreDriver.Key("/d")));
+        var found = Assert.IsType<V2GetResult.Found>(_store.Store.Get(StoreDriver.Key("/d")));
         var whole = Show(found);
         var output = new ArrayBufferWriter<byte>();
         var listing = new ListingJson(found.Node, recursive: true, StoreDriver.StartNs);
-        var pieces = 1;
-        while (!listing.Write(output, pieceBytes))
+        var chunks = 1;
+        while (!listing.Write(output, chunkBytes))
         {
-            pieces++;
-            _store.Set($"/d/later/{pieces}", "unseen");
+            chunks++;
+            _store.Set($"/d/later/{chunks}", "unseen");
         }
 
         Assert.Equal(whole, Encoding.UTF8.GetString(output.WrittenSpan));
-        Assert.True(pieces > whole.Length / (pieceBytes + 200));
+        Assert.True(chunks > whole.Length / (chunkBytes + 200));
     }
 
-    private static string Show(GetResult.Found found)
+    private static string Show(V2GetResult.Found found)
     {
         var output = new ArrayBufferWriter<byte>();
-        ClientJson.WriteGet(output, found.Node, recursive: true, StoreDriver.StartNs);
+        V2ResponseJson.WriteGet(output, found.Node, recursive: true, StoreDriver.StartNs);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 

@@ -1,12 +1,12 @@
 namespace Netcd.Store.Tests;
 
-/// <summary>What each operation does and answers, refusals included.</summary>
+/// <summary>Tests the effect and the response of each operation, including errors.</summary>
 public class OperationTests
 {
     private readonly StoreDriver _store = new();
 
     [Fact]
-    public void The_first_requests_of_a_fresh_member_are_answered_to_the_byte_as_by_etcd()
+    public void The_first_responses_of_a_fresh_member_match_etcd_byte_for_byte()
     {
         for (var i = 0; i < 3; i++)
         {
@@ -55,7 +55,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_set_begins_the_life_of_the_key_anew()
+    public void A_set_resets_the_created_index()
     {
         _store.Create("/k", "1");
         _store.Update("/k", "2");
@@ -74,7 +74,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_change_below_a_directory_leaves_the_directory_as_it_is()
+    public void A_change_of_a_child_does_not_modify_the_directory()
     {
         _store.CreateDirectory("/d");
         _store.Set("/d/a", "1");
@@ -125,18 +125,18 @@ public class OperationTests
     [InlineData("update")]
     [InlineData("compareAndSwap")]
     [InlineData("set")]
-    public void A_write_without_time_to_live_makes_the_key_permanent(string action)
+    public void A_write_without_a_TTL_makes_the_key_permanent(string action)
     {
         _store.Set("/k", "1", ttlSeconds: 5);
 
-        var answer = action switch
+        var response = action switch
         {
             "update" => _store.Update("/k", "2"),
             "set" => _store.Set("/k", "2"),
             _ => _store.CompareAndSwap("/k", "1", prevIndex: 0, "2"),
         };
 
-        Assert.DoesNotContain("expiration", answer.Split("prevNode")[0]);
+        Assert.DoesNotContain("expiration", response.Split("prevNode")[0]);
         Assert.Null(_store.Store.NextExpirationNs);
     }
 
@@ -156,7 +156,7 @@ public class OperationTests
     };
 
     [Theory, MemberData(nameof(Comparisons))]
-    public void A_comparison_tells_what_differs(string stored, string prevValue, ulong prevIndex, string? cause)
+    public void A_failed_comparison_reports_what_differs(string stored, string prevValue, ulong prevIndex, string? cause)
     {
         _store.Set("/k", stored);
 
@@ -176,11 +176,11 @@ public class OperationTests
             _store.CompareAndSwap("/k", prevValue: null, prevIndex: 1, "2"));
     }
 
-    public static TheoryData<string, int, string, string> Refusals => new()
+    public static TheoryData<string, int, string, string> Errors => new()
     {
         // operation, code, message, cause; against /f (file), /d/x (file in a directory) and /e (empty directory)
         { "get /n", 100, "Key not found", "/n" },
-        { "get /n/o/p", 100, "Key not found", "/n" },         // The first segment that is missing.
+        { "get /n/o/p", 100, "Key not found", "/n" },         // The first missing segment.
         { "get /d/o/p", 100, "Key not found", "/d/o" },
         { "get /f/o/p", 104, "Not a directory", "/f" },
         { "get /d/x/o", 104, "Not a directory", "/d/x" },
@@ -220,18 +220,18 @@ public class OperationTests
         { "deleteall /n", 100, "Key not found", "/n" },
     };
 
-    [Theory, MemberData(nameof(Refusals))]
-    public void A_refusal_names_its_cause_and_changes_nothing(string operation, int code, string message, string cause)
+    [Theory, MemberData(nameof(Errors))]
+    public void An_error_names_its_cause_and_changes_nothing(string operation, int code, string message, string cause)
     {
         _store.Set("/f", "v");
         _store.Set("/d/x", "v");
         _store.CreateDirectory("/e");
         var before = _store.GetRecursively("/");
 
-        var answer = Run(operation);
+        var response = Run(operation);
 
         var shownCause = cause.Length == 0 ? "" : $",\"cause\":\"{cause}\"";
-        Assert.Equal($"{{\"errorCode\":{code},\"message\":\"{message}\"{shownCause},\"index\":3}}", answer);
+        Assert.Equal($"{{\"errorCode\":{code},\"message\":\"{message}\"{shownCause},\"index\":3}}", response);
         Assert.Equal(before, _store.GetRecursively("/"));
         Assert.Equal(3ul, _store.Store.CurrentIndex);
     }
@@ -266,7 +266,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Keys_in_order_are_named_by_their_index_in_twenty_digits()
+    public void In_order_keys_are_named_by_their_index_in_twenty_digits()
     {
         Assert.Equal(
             """{"action":"create","node":{"key":"/q/00000000000000000001","value":"a","modifiedIndex":1,"createdIndex":1}}""",
@@ -276,7 +276,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void The_time_to_live_of_a_key_in_order_is_not_its_directorys()
+    public void The_TTL_of_an_in_order_key_does_not_apply_to_its_directory()
     {
         _store.CreateInOrder("/q", "a", ttlSeconds: 5);
 

@@ -1,12 +1,12 @@
 namespace Netcd.Store.Tests;
 
-/// <summary>A refresh renews the time to live, keeps the value and tells nobody.</summary>
+/// <summary>A refresh renews the TTL, keeps the value and notifies no watcher.</summary>
 public class RefreshTests
 {
     private readonly StoreDriver _store = new();
 
     [Fact]
-    public void A_refresh_by_set_keeps_the_value_and_begins_the_life_of_the_key_anew()
+    public void A_refresh_by_set_keeps_the_value_and_resets_the_created_index()
     {
         _store.Set("/k", "v", ttlSeconds: 5);
 
@@ -21,10 +21,12 @@ public class RefreshTests
         _store.Set("/k", "v");
 
         Assert.Contains(
-            "\"node\":{\"key\":\"/k\",\"value\":\"v\",\"expiration\":\"2026-11-20T18:00:09Z\",\"ttl\":9,\"modifiedIndex\":2,\"createdIndex\":1}",
+            "\"node\":{\"key\":\"/k\",\"value\":\"v\",\"expiration\":\"2026-11-20T18:00:09Z\",\"ttl\":9,"
+                + "\"modifiedIndex\":2,\"createdIndex\":1}",
             _store.RefreshByUpdate("/k", ttlSeconds: 9));
         Assert.Contains(
-            "\"node\":{\"key\":\"/k\",\"value\":\"v\",\"expiration\":\"2026-11-20T18:00:07Z\",\"ttl\":7,\"modifiedIndex\":3,\"createdIndex\":1}",
+            "\"node\":{\"key\":\"/k\",\"value\":\"v\",\"expiration\":\"2026-11-20T18:00:07Z\",\"ttl\":7,"
+                + "\"modifiedIndex\":3,\"createdIndex\":1}",
             _store.RefreshBySwap("/k", "v", ttlSeconds: 7));
     }
 
@@ -38,7 +40,7 @@ public class RefreshTests
     }
 
     [Fact]
-    public void No_watcher_is_told_of_a_refresh_now_or_later()
+    public void A_refresh_reaches_neither_live_nor_history_watches()
     {
         using var live = _store.Watch("/k", recursive: true, stream: true, sinceIndex: 0);
         _store.Set("/k", "v");
@@ -58,10 +60,10 @@ public class RefreshTests
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
         var renewed = new Expiration(_store.NowNs + StoreDriver.Second, Refresh: true);
 
-        var answer = StoreDriver.Show(_store.Store.Create(
+        var response = StoreDriver.ToJson(_store.Store.Create(
             StoreDriver.Key("/k"), directory: false, [], inOrder: false, renewed, _store.NowNs));
 
-        Assert.Contains("\"action\":\"create\"", answer);
+        Assert.Contains("\"action\":\"create\"", response);
         Assert.Equal(["1 create /1/k"], StoreDriver.Drain(watcher));
         Assert.DoesNotContain("refresh", StoreDriver.Save(_store.Store));
     }

@@ -1,15 +1,15 @@
 namespace Netcd.TestKit;
 
-/// <summary>Bytes that are nearly right: a few changes to a good input, from a seed.</summary>
+/// <summary>Mutates a valid input for fuzzing, with a few seeded random changes.</summary>
 public static class Mutation
 {
-    private static readonly byte[] Telling = [0, 1, 0x22, 0x5b, 0x5c, 0x7b, 0x7d, 0x7f, 0x80, 0xff];
+    private static readonly byte[] InterestingBytes = [0, 1, 0x22, 0x5b, 0x5c, 0x7b, 0x7d, 0x7f, 0x80, 0xff];
 
-    public static byte[] Of(byte[] good, Random random)
+    public static byte[] Of(byte[] valid, Random random)
     {
-        ArgumentNullException.ThrowIfNull(good);
+        ArgumentNullException.ThrowIfNull(valid);
         ArgumentNullException.ThrowIfNull(random);
-        List<byte> bytes = [.. good];
+        List<byte> bytes = [.. valid];
         for (var changes = random.Next(1, 5); changes > 0; changes--)
         {
             Change(bytes, random);
@@ -28,16 +28,16 @@ public static class Mutation
                 bytes[at] = (byte)random.Next(256);
                 break;
             case 1 when at < bytes.Count:
-                bytes[at] = Telling[random.Next(Telling.Length)];
+                bytes[at] = InterestingBytes[random.Next(InterestingBytes.Length)];
                 break;
             case 2:
-                bytes.Insert(at, Telling[random.Next(Telling.Length)]);
+                bytes.Insert(at, InterestingBytes[random.Next(InterestingBytes.Length)]);
                 break;
             case 3:
                 bytes.RemoveRange(at, count);
                 break;
             case 4:
-                bytes.InsertRange(random.Next(bytes.Count + 1), bytes.GetRange(at, count)); // Said twice.
+                bytes.InsertRange(random.Next(bytes.Count + 1), bytes.GetRange(at, count)); // Duplicates a range.
                 break;
             case 5 when random.Next(8) == 0:
                 bytes.RemoveRange(at, bytes.Count - at);

@@ -1,6 +1,6 @@
 namespace Netcd.TestKit;
 
-/// <summary>A generator whose sequence depends on its seed alone, on every runtime (SplitMix64).</summary>
+/// <summary>A random generator (SplitMix64) whose sequence depends only on the seed, on every runtime.</summary>
 public sealed class SeededRandom(ulong seed)
 {
     private ulong _state = seed;
@@ -14,7 +14,7 @@ public sealed class SeededRandom(ulong seed)
         return z ^ (z >> 31);
     }
 
-    /// <summary>From 0 to below <paramref name="limit"/>.</summary>
+    /// <summary>Returns a number from 0 to <paramref name="limit"/> - 1.</summary>
     public int Below(int limit) => (int)(Next() % (ulong)limit);
 
     public bool OneIn(int count) => Below(count) == 0;

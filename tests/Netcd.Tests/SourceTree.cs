@@ -1,6 +1,6 @@
 namespace Netcd.Tests;
 
-/// <summary>Files of the repository that tests compare with, or write anew.</summary>
+/// <summary>Locates the repository files that tests compare with or regenerate.</summary>
 internal static class SourceTree
 {
     public static string Root { get; } = FindRoot();

@@ -7,31 +7,31 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>What can go wrong when a member is dialed, and what the operator is told.</summary>
+/// <summary>Tests the failures of dialing a peer, and what is logged for the operator.</summary>
 public sealed class DialTests
 {
-    private const string NoPage = "HTTP/1.1 404 Not Found\r\nContent-Length: 19\r\n\r\n404 page not found\n";
+    private const string NotFoundPage = "HTTP/1.1 404 Not Found\r\nContent-Length: 19\r\n\r\n404 page not found\n";
 
-    public static TheoryData<string, string> Answers => new()
+    public static TheoryData<string, string> Responses => new()
     {
-        { NoPage, "if it is the member's client URL, give its peer URL instead" },
-        { Answer(404, "error sender not found\n"), "peer b failed to find local node a" },
-        { Answer(412, "cluster ID mismatch\n"), "cluster ID mismatch: remote[b]=77, local=c1" },
-        { Answer(412, "cluster ID mismatch\n"), "was started with a wrong --initial-cluster or --initial-cluster-token" },
-        { Answer(412, "incompatible version\n"), "it is of version 2.3.8 and this one of 3.4.23" },
-        { Answer(412, "to field mismatch\n"), "another member than b listens there" },
-        { Answer(410, "removed member\n"), "unhandled http status 410" }, // Of another cluster: it has no say here.
-        { Answer(500, "boom\n"), "unhandled http status 500" },
-        { "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", "is no member of etcd 2.1 or later" },
+        { NotFoundPage, "if it is the member's client URL, give its peer URL instead" },
+        { ErrorResponse(404, "error sender not found\n"), "peer b failed to find local node a" },
+        { ErrorResponse(412, "cluster ID mismatch\n"), "cluster ID mismatch: remote[b]=77, local=c1" },
+        { ErrorResponse(412, "cluster ID mismatch\n"), "was started with a wrong --initial-cluster or --initial-cluster-token" },
+        { ErrorResponse(412, "incompatible version\n"), "the peer's version is 2.3.8 and the local one is 3.4.23" },
+        { ErrorResponse(412, "to field mismatch\n"), "a member other than b listens there" },
+        { ErrorResponse(410, "removed member\n"), "unhandled http status 410" }, // From another cluster, so it cannot remove this member.
+        { ErrorResponse(500, "boom\n"), "unhandled http status 500" },
+        { "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", "is not a member of etcd 2.1 or later" },
         { "SSH-2.0-OpenSSH\r\n", "failed to dial b" },
         { "HTTP/1.1 200 OK\r\nX-Server-Version: 3.4.23\r\n\r\n\x7fgarbage", "does not speak etcd's peer protocol" },
     };
 
     [Theory]
-    [MemberData(nameof(Answers))]
-    public async Task The_log_says_once_what_is_wrong(string answer, string text)
+    [MemberData(nameof(Responses))]
+    public async Task A_dial_failure_is_logged_once(string response, string text)
     {
-        using var server = new AnsweringServer(answer, closes: true);
+        using var server = new CannedResponseServer(response, closes: true);
         var receiver = new RecordingReceiver();
         await using var host = await PeerHost.StartAsync(
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), receiver);
@@ -41,12 +41,12 @@ public sealed class DialTests
             () => Task.FromResult(host.Log.Has(text) && server.Connections > 5 ? "yes" : null),
             explain: () => host.Log.All);
         Assert.Null(host.Transport.ActiveSince(new MemberId(0xb)));
-        Assert.False(receiver.IsToldOfOwnRemoval);
-        Assert.InRange(host.Log.Count(text), 1, 4); // Once for each way to the member.
+        Assert.False(receiver.IsOwnRemovalReported);
+        Assert.InRange(host.Log.Count(text), 1, 4); // Once for each kind of connection to the peer.
     }
 
     [Fact]
-    public async Task A_name_that_does_not_resolve_is_told()
+    public async Task An_unresolvable_name_is_logged()
     {
         await using var host = await PeerHost.StartAsync(
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), new RecordingReceiver());
@@ -55,10 +55,10 @@ public sealed class DialTests
     }
 
     [Fact]
-    public async Task A_stream_that_falls_silent_is_left_after_five_seconds_and_dialed_again()
+    public async Task A_silent_stream_is_closed_after_five_seconds_and_redialed()
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        using var server = new AnsweringServer(
+        using var server = new CannedResponseServer(
             "HTTP/1.1 200 OK\r\nX-Server-Version: 3.4.23\r\nTransfer-Encoding: chunked\r\n\r\n", closes: false);
         await using var host = await PeerHost.StartAsync(
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), new RecordingReceiver(), clock);
@@ -71,21 +71,21 @@ public sealed class DialTests
         });
     }
 
-    private static string Answer(int status, string body) =>
+    private static string ErrorResponse(int status, string body) =>
         $"HTTP/1.1 {status} Whatever\r\nX-Etcd-Cluster-Id: 77\r\nX-Server-Version: 2.3.8\r\n"
         + $"Content-Length: {body.Length}\r\n\r\n{body}";
 
-    /// <summary>Answers the first bytes of every connection alike.</summary>
-    private sealed class AnsweringServer : IDisposable
+    /// <summary>Sends the same response to the first bytes of every connection.</summary>
+    private sealed class CannedResponseServer : IDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, port: 0);
-        private readonly byte[] _answer;
+        private readonly byte[] _response;
         private readonly bool _closes;
         private int _connections;
 
-        public AnsweringServer(string answer, bool closes)
+        public CannedResponseServer(string response, bool closes)
         {
-            (_answer, _closes) = (Encoding.Latin1.GetBytes(answer), closes);
+            (_response, _closes) = (Encoding.Latin1.GetBytes(response), closes);
             _listener.Start();
             Serving = ServeAsync();
         }
@@ -109,7 +109,7 @@ public sealed class DialTests
                     open.Add(socket);
                     Interlocked.Increment(ref _connections);
                     await socket.ReceiveAsync(new byte[4096]);
-                    await socket.SendAsync(_answer);
+                    await socket.SendAsync(_response);
                     if (_closes)
                     {
                         socket.Shutdown(SocketShutdown.Both);

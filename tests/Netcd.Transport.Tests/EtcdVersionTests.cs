@@ -1,6 +1,6 @@
 namespace Netcd.Transport.Tests;
 
-/// <summary>Which versions of members are understood.</summary>
+/// <summary>Tests the parsing of member versions.</summary>
 public sealed class EtcdVersionTests
 {
     [Theory]

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>Two members over loopback: what goes in at one comes out at the other, whatever way it takes.</summary>
+/// <summary>Two members over loopback: what one sends, the other receives, over a stream or a POST.</summary>
 public sealed class ExchangeTests
 {
     [Theory]
@@ -26,8 +26,8 @@ public sealed class ExchangeTests
 
         await Poll.UntilAsync("all has come", () => pair.RightReceiver.Messages.Count == 2000);
         var expected = Enumerable.Range(1, 1000).Select(i => (ulong)i);
-        Assert.Equal(expected, Of(pair, MessageType.Heartbeat).Select(message => message.Commit));
-        Assert.Equal(expected, Of(pair, MessageType.Append).Select(message => message.Previous.Index));
+        Assert.Equal(expected, Received(pair, MessageType.Heartbeat).Select(message => message.Commit));
+        Assert.Equal(expected, Received(pair, MessageType.Append).Select(message => message.Previous.Index));
         Assert.Equal(1000UL, pair.Left.Transport.Statistics.Sent.Count);
         Assert.Equal(1000UL, pair.Right.Transport.Statistics.Received.Count);
         var follower = Assert.Single(pair.Left.Transport.Statistics.Followers());
@@ -46,7 +46,7 @@ public sealed class ExchangeTests
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), new RecordingReceiver());
         left.Transport.AddPeer(right.Options.Id, ["http://127.0.0.1:1", right.Options.PeerUrls[0]]);
 
-        // The first URL is dead: the first request that fails on it lets all go on to the next one.
+        // The first URL is dead. The first request that fails on it switches all requests to the next one.
         await Poll.UntilAsync("a message has come", () =>
         {
             left.Transport.Send([new Message
@@ -60,31 +60,31 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public async Task A_stranger_is_answered_at_the_URLs_it_gave()
+    public async Task An_unknown_peer_is_reached_at_the_URLs_that_it_sent()
     {
         var (left, right) = (new RecordingReceiver(), new RecordingReceiver());
         await using var known = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), left);
-        await using var stranger = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()), right);
-        stranger.Transport.AddPeer(known.Options.Id, known.Options.PeerUrls);
+        await using var unknown = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()), right);
+        unknown.Transport.AddPeer(known.Options.Id, known.Options.PeerUrls);
         await Poll.UntilAsync("an answer has come", () =>
         {
             known.Transport.Send([new Message
             {
-                Type = MessageType.AppendResponse, From = known.Options.Id, To = stranger.Options.Id, Term = 1,
+                Type = MessageType.AppendResponse, From = known.Options.Id, To = unknown.Options.Id, Term = 1,
             }]);
             return right.Messages.Count > 0;
         });
-        Assert.True(stranger.Log.Has("failed to find local node b; it has yet to learn"), stranger.Log.All);
+        Assert.True(unknown.Log.Has("failed to find local node b; it has yet to learn"), unknown.Log.All);
     }
 
     [Fact]
-    public async Task A_member_that_comes_back_is_dialed_again()
+    public async Task A_restarted_member_is_redialed()
     {
         var url = PeerHost.NewUrl();
         var receiver = new RecordingReceiver();
         await using var left = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), receiver);
         left.Transport.AddPeer(new MemberId(0xb), [url]);
-        for (var life = 1; life <= 2; life++)
+        for (var run = 1; run <= 2; run++)
         {
             await using var right = await PeerHost.StartAsync(
                 PeerHost.OptionsOf(member: 0xb, url), new RecordingReceiver());
@@ -103,11 +103,11 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public async Task A_message_that_is_not_taken_in_is_dropped_and_told_about()
+    public async Task A_message_that_the_receiver_rejects_is_dropped_and_logged()
     {
         await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         await pair.UntilStreamsAreUpAsync();
-        pair.RightReceiver.Takes = message => message.Type != MessageType.Propose;
+        pair.RightReceiver.Accepts = message => message.Type != MessageType.Propose;
         for (var i = 0; i < 100; i++)
         {
             pair.Left.Transport.Send([pair.FromLeft(MessageType.Propose)]);
@@ -119,7 +119,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public async Task A_removed_member_is_told_to_stop()
+    public async Task A_removed_member_learns_of_its_removal()
     {
         var removed = new RecordingReceiver();
         await using var left = await PeerHost.StartAsync(
@@ -127,12 +127,12 @@ public sealed class ExchangeTests
             new RecordingReceiver { Removed = [new MemberId(0xb)] });
         await using var right = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()), removed);
         right.Transport.AddPeer(left.Options.Id, left.Options.PeerUrls);
-        await Poll.UntilAsync("it knows", () => removed.IsToldOfOwnRemoval);
+        await Poll.UntilAsync("it knows", () => removed.IsOwnRemovalReported);
         Assert.True(right.Log.Has("the member has been permanently removed from the cluster"), right.Log.All);
     }
 
     [Fact]
-    public async Task Removing_a_member_ends_its_streams_and_forgets_its_statistics()
+    public async Task Removing_a_member_closes_its_streams_and_drops_its_statistics()
     {
         await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);
         await pair.UntilStreamsAreUpAsync();
@@ -143,7 +143,7 @@ public sealed class ExchangeTests
         Assert.Null(pair.Left.Transport.ActiveSince(pair.Right.Options.Id));
     }
 
-    private static IEnumerable<Message> Of(PeerPair pair, MessageType type) =>
+    private static IEnumerable<Message> Received(PeerPair pair, MessageType type) =>
         pair.RightReceiver.Messages.Where(message => message.Type == type);
 
     private static Message Append(PeerPair pair, ulong previousIndex) => pair.FromLeft(MessageType.Append) with

@@ -6,7 +6,7 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>The writing end of a stream: replaced, full, idle, stalled.</summary>
+/// <summary>Tests the writing end of a stream when it is replaced, full, idle or stalled.</summary>
 public sealed class OutgoingStreamTests
 {
     private const string Dialer = "b";
@@ -26,7 +26,7 @@ public sealed class OutgoingStreamTests
     }
 
     [Fact]
-    public async Task A_second_stream_of_a_kind_takes_the_place_of_the_first()
+    public async Task A_second_stream_of_the_same_type_replaces_the_first()
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         await using var host = await StartAsync(new RecordingReceiver(), clock);
@@ -41,12 +41,12 @@ public sealed class OutgoingStreamTests
     }
 
     [Fact]
-    public async Task A_full_stream_drops_and_reports()
+    public async Task A_full_stream_drops_messages_and_reports_the_peer_unreachable()
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         var receiver = new RecordingReceiver();
         await using var host = await StartAsync(receiver, clock);
-        using var deaf = await RawDialer.DialAsync(host, "msgapp", Dialer);
+        using var stalled = await RawDialer.DialAsync(host, "msgapp", Dialer);
         await UntilAttachedAsync(host, "stream MsgApp v2");
         var append = Append(host, new byte[64 * 1024]);
         for (var i = 0; i < 10_000; i++)
@@ -59,12 +59,12 @@ public sealed class OutgoingStreamTests
     }
 
     [Fact]
-    public async Task A_reader_that_stalls_for_five_seconds_is_cut_off_and_what_waited_is_reported()
+    public async Task A_reader_that_stalls_for_five_seconds_is_disconnected_and_reported_unreachable()
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         var receiver = new RecordingReceiver();
         await using var host = await StartAsync(receiver, clock);
-        using var deaf = await RawDialer.DialAsync(host, "msgapp", Dialer);
+        using var stalled = await RawDialer.DialAsync(host, "msgapp", Dialer);
         await UntilAttachedAsync(host, "stream MsgApp v2");
         var append = Append(host, new byte[1024 * 1024]);
         for (var i = 0; i < 200; i++)
@@ -81,7 +81,7 @@ public sealed class OutgoingStreamTests
     }
 
     [Fact]
-    public async Task Without_an_append_stream_appends_take_the_message_stream()
+    public async Task Without_an_append_stream_appends_use_the_message_stream()
     {
         await using var host = await StartAsync(new RecordingReceiver(), new TestClock(DateTimeOffset.UnixEpoch));
         using var messages = await RawDialer.DialAsync(host, "message", Dialer);
@@ -95,7 +95,7 @@ public sealed class OutgoingStreamTests
     private static Task UntilAttachedAsync(PeerHost host, string stream) => Poll.UntilAsync(
         "the stream is attached", () => host.Log.Has($"with peer b ({stream} writer)"));
 
-    /// <summary>A member whose only peer has no port: nothing comes from there.</summary>
+    /// <summary>Starts a member whose only peer is not listening, so nothing arrives from it.</summary>
     private static async Task<PeerHost> StartAsync(RecordingReceiver receiver, TimeProvider time)
     {
         var host = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), receiver, time);

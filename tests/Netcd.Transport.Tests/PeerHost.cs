@@ -63,7 +63,7 @@ internal sealed class PeerHost : IHttpHandler, IAsyncDisposable
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (!GoMux.TryAnswer(exchange) && !await Transport.Endpoints.TryHandleAsync(exchange))
+        if (!GoMux.TryRespond(exchange) && !await Transport.Endpoints.TryHandleAsync(exchange))
         {
             TextPage.NotFound(exchange);
         }

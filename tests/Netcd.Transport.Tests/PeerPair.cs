@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>Two members that know each other, each with a receiver that takes notes.</summary>
+/// <summary>Two transports that are each other's peers, each with a recording receiver.</summary>
 internal sealed class PeerPair : IAsyncDisposable
 {
     private PeerPair(PeerHost left, PeerHost right, RecordingReceiver leftReceiver, RecordingReceiver rightReceiver)

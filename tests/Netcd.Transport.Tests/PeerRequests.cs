@@ -3,16 +3,16 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>Requests to a member's peer port, one for each check that it makes.</summary>
+/// <summary>Requests to a member's peer port, one for each validation that it performs.</summary>
 internal static class PeerRequests
 {
-    /// <param name="sender">A member that the asked one knows.</param>
-    /// <param name="asked">The member that is asked.</param>
-    /// <param name="removed">A member that was removed.</param>
+    /// <param name="sender">A member that the target knows.</param>
+    /// <param name="target">The member that receives the requests.</param>
+    /// <param name="removed">A removed member.</param>
     public static IEnumerable<(string Name, RawRequest Request)> All(
-        TransportOptions sender, MemberId asked, MemberId removed)
+        TransportOptions sender, MemberId target, MemberId removed)
     {
-        (string, string)[] good = Headers(sender.ClusterId.ToString(), "3.4.23", "3.0.0", asked.ToString());
+        (string, string)[] good = Headers(sender.ClusterId.ToString(), "3.4.23", "3.0.0", target.ToString());
         var stream = $"/raft/stream/message/{sender.Id}";
 
         yield return ("probe", Of("GET", "/raft/probing", [], body: null));
@@ -27,10 +27,10 @@ internal static class PeerRequests
             yield return ($"wrong method {path}", Of(wrong, path, good, body: null));
             yield return ($"no version {path}", Of(right, path, [], body));
             yield return ($"version too low {path}", Of(
-                right, path, Headers(sender.ClusterId.ToString(), "2.3.8", "2.2.0", asked.ToString()), body));
+                right, path, Headers(sender.ClusterId.ToString(), "2.3.8", "2.2.0", target.ToString()), body));
             yield return ($"version too high {path}", Of(
-                right, path, Headers(sender.ClusterId.ToString(), "3.5.0", "3.5.0", asked.ToString()), body));
-            yield return ($"other cluster {path}", Of(right, path, Headers("1", "3.4.23", "3.0.0", asked.ToString()), body));
+                right, path, Headers(sender.ClusterId.ToString(), "3.5.0", "3.5.0", target.ToString()), body));
+            yield return ($"other cluster {path}", Of(right, path, Headers("1", "3.4.23", "3.0.0", target.ToString()), body));
         }
 
         yield return ("empty message", Of("POST", "/raft", good, ""));

@@ -2,11 +2,11 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>Dials a stream like a member does, and shows the bytes that come.</summary>
+/// <summary>Dials a stream as a member does, and exposes the raw bytes.</summary>
 internal static class RawDialer
 {
-    /// <param name="host">The name or address to dial.</param>
-    /// <param name="kind">The part of the path: message or msgapp.</param>
+    /// <param name="host">The host to dial.</param>
+    /// <param name="kind">The path segment: message or msgapp.</param>
     /// <param name="from">The dialer's ID.</param>
     public static async Task<RawConnection> DialAsync(PeerHost host, string kind, string from)
     {

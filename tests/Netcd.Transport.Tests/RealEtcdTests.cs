@@ -8,18 +8,18 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>This transport beside Debian's etcd 3.4.23: in one cluster with it, and asked the same.</summary>
+/// <summary>Tests this transport against Debian's etcd 3.4.23: in one cluster with it, and by comparing their responses.</summary>
 [Trait("Takes", "Long")]
 public sealed partial class RealEtcdTests
 {
     [Fact]
-    public async Task A_real_leader_commits_with_the_answers_that_come_through_this_transport()
+    public async Task A_real_etcd_leader_commits_with_responses_from_this_transport()
     {
         await using var cluster = await TwoMemberCluster.StartAsync();
         var log = cluster.Host.Log;
         await Poll.UntilAsync("both streams are up in both directions", () => AreStreamsUp(log));
 
-        // With the streams up everything goes over them, and the compact form of appends is used.
+        // Once the streams are up, all messages use them, and appends use the compact form.
         for (var i = 0; i < 20; i++)
         {
             Assert.NotNull(await cluster.TryPutAsync());
@@ -35,7 +35,7 @@ public sealed partial class RealEtcdTests
     }
 
     [Fact]
-    public async Task Every_check_of_the_peer_port_answers_to_the_byte_as_etcd_does()
+    public async Task Every_validation_of_the_peer_port_responds_byte_for_byte_as_etcd_does()
     {
         await using var cluster = await TwoMemberCluster.StartAsync();
         var removed = await AddAndRemoveMemberAsync(cluster.Etcd);
@@ -46,8 +46,8 @@ public sealed partial class RealEtcdTests
 
         foreach (var (name, request) in PeerRequests.All(cluster.Host.Options, cluster.EtcdId, removed))
         {
-            var real = await AskAsync(cluster.Etcd.Options.PeerPort, request);
-            var ours = await AskAsync(twin.Port, request);
+            var real = await SendAsync(cluster.Etcd.Options.PeerPort, request);
+            var ours = await SendAsync(twin.Port, request);
             Assert.Equal($"{name}\n{real}", $"{name}\n{ours}");
         }
     }
@@ -63,21 +63,21 @@ public sealed partial class RealEtcdTests
         Assert.True(added.Status == 201, added.Body);
         using var json = JsonDocument.Parse(added.Body);
         var id = json.RootElement.GetProperty("id").GetString() ?? "";
-        var gone = await etcd.SendAsync(RawRequest.Create("DELETE", $"/v2/members/{id}", headers: [], body: null));
-        Assert.True(gone.Status == 204, gone.Body);
+        var removal = await etcd.SendAsync(RawRequest.Create("DELETE", $"/v2/members/{id}", headers: [], body: null));
+        Assert.True(removal.Status == 204, removal.Body);
         return new MemberId(Convert.ToUInt64(id, fromBase: 16));
     }
 
-    /// <summary>Head and, unless it is an endless stream, body; without what differs from moment to moment.</summary>
-    private static async Task<string> AskAsync(int port, RawRequest request)
+    /// <summary>Returns the response head and, unless it is an endless stream, the body. Masks values that depend on the time.</summary>
+    private static async Task<string> SendAsync(int port, RawRequest request)
     {
         using var connection = await RawConnection.OpenAsync(port);
         await connection.SendAsync(request.Bytes);
         var head = await connection.ReadHeadAsync();
         var isStream = head.Status == 200 && head.Header("Transfer-Encoding") == "chunked";
-        var isCut = head.Status == 500; // Without the end of its body.
+        var isTruncated = head.Status == 500; // The end of its body is missing.
         var body = isStream ? "(stream)"
-            : isCut ? await connection.ReadToEndAsync()
+            : isTruncated ? await connection.ReadToEndAsync()
             : (await connection.ReadBodyAsync(head, request.Method)).Body;
         var headers = head.Headers.Select(header => header.Name == "Date" ? "Date: D"
             : header.Name == "Content-Length" && body.Contains("\"Now\"", StringComparison.Ordinal) ? "Content-Length: N"

@@ -4,7 +4,7 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>A member that only takes notes. Thread-safe.</summary>
+/// <summary>A receiver that only records what it gets. Thread-safe.</summary>
 internal sealed class RecordingReceiver : IPeerReceiver
 {
     private readonly ConcurrentQueue<Message> _messages = new();
@@ -21,19 +21,19 @@ internal sealed class RecordingReceiver : IPeerReceiver
 
     public int UnreachableCount => _unreachableCount;
 
-    public bool IsToldOfOwnRemoval => _ownRemovals > 0;
+    public bool IsOwnRemovalReported => _ownRemovals > 0;
 
     public HashSet<MemberId> Removed { get; init; } = [];
 
-    /// <summary>Null: every message is taken.</summary>
-    public Func<Message, bool> Takes { get; set; } = _ => true;
+    /// <summary>Selects the messages to accept. Default: all.</summary>
+    public Func<Message, bool> Accepts { get; set; } = _ => true;
 
     /// <summary>Thrown when a snapshot is received.</summary>
     public IOException? SnapshotFailure { get; set; }
 
     public bool TryReceive(Message message)
     {
-        if (!Takes(message))
+        if (!Accepts(message))
         {
             return false;
         }

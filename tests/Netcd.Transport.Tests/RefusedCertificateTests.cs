@@ -11,7 +11,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Transport.Tests;
 
 /// <summary>
-/// A member whose own certificate is refused by another says so in its log, although the refusal comes after its handshake.
+/// A member logs that a peer rejected its certificate, although the rejection arrives after its own handshake has completed.
 /// </summary>
 [Trait("Takes", "Long")]
 public sealed class RefusedCertificateTests : IDisposable
@@ -21,7 +21,7 @@ public sealed class RefusedCertificateTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task By_an_etcd_with_the_words_of_the_alert_that_it_sends()
+    public async Task A_rejection_by_etcd_is_logged_with_its_TLS_alert()
     {
         using var data = new TemporaryDirectory();
         var options = new ServerOptions { Name = "e", DataDir = data.Path, HasPeerTls = true };
@@ -35,24 +35,24 @@ public sealed class RefusedCertificateTests : IDisposable
         });
         await using var host = await DialAsync(options.PeerUrl);
 
-        await UntilToldAsync(
+        await UntilLoggedAsync(
             host.Log,
             $"remote error: tls: bad certificate; the member at 127.0.0.1:{options.PeerPort} does not accept this one's "
                 + "--peer-cert-file: its log says why");
     }
 
     [Fact]
-    public async Task By_a_member_that_closes_the_connection_without_a_word()
+    public async Task A_rejection_without_an_alert_is_logged()
     {
         using var listener = new TcpListener(IPAddress.Loopback, port: 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        using var shown = X509Certificate2.CreateFromPemFile(_tls.Good.CertFile, _tls.Good.KeyFile);
+        using var presented = X509Certificate2.CreateFromPemFile(_tls.Good.CertFile, _tls.Good.KeyFile);
         using var stop = new CancellationTokenSource();
-        var serving = RefuseAllAsync(listener, shown, stop.Token);
+        var serving = RejectAllAsync(listener, presented, stop.Token);
         await using (var host = await DialAsync($"https://127.0.0.1:{port}"))
         {
-            await UntilToldAsync(
+            await UntilLoggedAsync(
                 host.Log,
                 $"; the member at 127.0.0.1:{port} stopped, or does not accept this one's --peer-cert-file: its log says why");
         }
@@ -65,15 +65,15 @@ public sealed class RefusedCertificateTests : IDisposable
     {
         var host = await PeerHost.StartAsync(
             PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), new RecordingReceiver(), TimeProvider.System,
-            new Certified(_tls.Authority, _tls.Stranger.Issue("evil")));
+            new FixedPeerTls(_tls.Authority, _tls.UntrustedAuthority.Issue("evil")));
         host.Transport.AddPeer(new MemberId(0xb), [url]);
         return host;
     }
 
-    private static async Task UntilToldAsync(RecordingLog log, string text) => await Poll.UntilAsync(
+    private static async Task UntilLoggedAsync(RecordingLog log, string text) => await Poll.UntilAsync(
         "the refusal is told", () => Task.FromResult(log.Has(text) ? "yes" : null), explain: () => log.All);
 
-    private static async Task RefuseAllAsync(TcpListener listener, X509Certificate2 shown, CancellationToken stopped)
+    private static async Task RejectAllAsync(TcpListener listener, X509Certificate2 presented, CancellationToken stopped)
     {
         while (true)
         {
@@ -84,7 +84,7 @@ public sealed class RefusedCertificateTests : IDisposable
                 await tls.AuthenticateAsServerAsync(
                     new SslServerAuthenticationOptions
                     {
-                        ServerCertificate = shown,
+                        ServerCertificate = presented,
                         ClientCertificateRequired = true,
                         RemoteCertificateValidationCallback = static (_, _, _, _) => false,
                     },
@@ -92,14 +92,14 @@ public sealed class RefusedCertificateTests : IDisposable
             }
             catch (Exception failure) when (failure is AuthenticationException or IOException)
             {
-                // The client is refused, or gone.
+                // The client was rejected, or has disconnected.
             }
         }
     }
 
-    /// <summary>Trusts an authority and shows a certificate.</summary>
-    private sealed class Certified(TestAuthority trusted, IssuedCertificate shown) : IPeerTls
+    /// <summary>Trusts one CA and presents one certificate.</summary>
+    private sealed class FixedPeerTls(TestAuthority trusted, IssuedCertificate presented) : IPeerTls
     {
-        public PeerHandshake Begin(string host) => new(trusted.ClientOptions(shown), static () => null);
+        public PeerHandshake Begin(string host) => new(trusted.ClientOptions(presented), static () => null);
     }
 }

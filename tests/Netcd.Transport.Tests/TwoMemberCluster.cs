@@ -8,14 +8,14 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Transport.Tests;
 
-/// <summary>A real etcd 3.4.23 and, for its second member, a follower without a log behind this transport.</summary>
+/// <summary>A cluster of a real etcd 3.4.23 and a stub follower that uses this transport.</summary>
 internal sealed class TwoMemberCluster : IAsyncDisposable
 {
     private const string Token = "etcd-cluster";
 
     private readonly TemporaryDirectory _directory;
 
-    private TwoMemberCluster(TemporaryDirectory directory, ServerProcess etcd, PeerHost host, RaftlessPeer peer)
+    private TwoMemberCluster(TemporaryDirectory directory, ServerProcess etcd, PeerHost host, StubFollower peer)
     {
         _directory = directory;
         (Etcd, Host, Peer) = (etcd, host, peer);
@@ -27,7 +27,7 @@ internal sealed class TwoMemberCluster : IAsyncDisposable
 
     public PeerHost Host { get; }
 
-    public RaftlessPeer Peer { get; }
+    public StubFollower Peer { get; }
 
     /// <summary>Starts both and waits until a write has been committed.</summary>
     public static async Task<TwoMemberCluster> StartAsync()
@@ -39,7 +39,7 @@ internal sealed class TwoMemberCluster : IAsyncDisposable
             ["--initial-cluster", $"e={options.PeerUrl},n={ourUrl}", "--strict-reconfig-check=false", "--logger=zap"];
         var etcd = ServerProcess.Launch(ServerProgram.Etcd, options with { Extra = extra });
         var (etcdId, ourId) = (IdOf(options.PeerUrl), IdOf(ourUrl));
-        var peer = new RaftlessPeer();
+        var peer = new StubFollower();
         var host = await PeerHost.StartAsync(
             PeerHost.OptionsOf(ourId.Value, ourUrl) with { ClusterId = ClusterOf(etcdId, ourId) }, peer);
         peer.Transport = host.Transport;
@@ -49,7 +49,7 @@ internal sealed class TwoMemberCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Null unless the key was written.</summary>
+    /// <summary>Returns the response if the key was written, otherwise null.</summary>
     public async Task<RawResponse?> TryPutAsync()
     {
         try
@@ -70,16 +70,16 @@ internal sealed class TwoMemberCluster : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private static MemberId IdOf(string peerUrl) => new(FirstBytes(Encoding.ASCII.GetBytes(peerUrl + Token)));
+    private static MemberId IdOf(string peerUrl) => new(Sha1Prefix(Encoding.ASCII.GetBytes(peerUrl + Token)));
 
     private static ClusterId ClusterOf(params MemberId[] members)
     {
         var ids = members.Order().SelectMany(member =>
             Convert.FromHexString(member.Value.ToString("x16", CultureInfo.InvariantCulture)));
-        return new ClusterId(FirstBytes([.. ids]));
+        return new ClusterId(Sha1Prefix([.. ids]));
     }
 
 #pragma warning disable CA5350 // The IDs of members are made this way; nothing is kept secret by it.
-    private static ulong FirstBytes(byte[] text) => BinaryPrimitives.ReadUInt64BigEndian(SHA1.HashData(text));
+    private static ulong Sha1Prefix(byte[] data) => BinaryPrimitives.ReadUInt64BigEndian(SHA1.HashData(data));
 #pragma warning restore CA5350
 }

@@ -6,14 +6,14 @@ using Netcd.LoadTest.Measures;
 
 namespace Netcd.LoadTest.Clients;
 
-/// <summary>So many clients, each of which sends its next request when the last one is answered.</summary>
+/// <summary>A closed-loop load generator: each client sends its next request when the previous response arrives.</summary>
 internal sealed class ClosedLoop : IDisposable
 {
     private readonly long _endTicks;
-    private readonly KeyFeed _keys;
+    private readonly KeySource _keys;
     private readonly CountdownEvent _running;
 
-    private ClosedLoop(int clientCount, KeyFeed keys, TimeSpan duration)
+    private ClosedLoop(int clientCount, KeySource keys, TimeSpan duration)
     {
         _keys = keys;
         _running = new CountdownEvent(clientCount);
@@ -22,34 +22,34 @@ internal sealed class ClosedLoop : IDisposable
             : Stopwatch.GetTimestamp() + (long)(duration.TotalSeconds * Stopwatch.Frequency);
     }
 
-    /// <summary>Runs until the time is over or the keys are used up, whichever is first.</summary>
+    /// <summary>Runs v2 requests until the duration has elapsed or the keys run out.</summary>
     public static ClosedLoopResult Run(
-        IPEndPoint server, int clientCount, Func<RequestTemplate> template, KeyFeed keys, TimeSpan duration,
-        Func<int, IPAddress>? from = null) =>
-        Run(server, clientCount, template, static (template, key) => template.For(key), keys, duration, from);
+        IPEndPoint server, int clientCount, Func<V2RequestTemplate> template, KeySource keys, TimeSpan duration,
+        Func<int, IPAddress>? localAddress = null) =>
+        Run(server, clientCount, template, static (template, key) => template.For(key), keys, duration, localAddress);
 
-    /// <inheritdoc cref="Run(IPEndPoint, int, Func{RequestTemplate}, KeyFeed, TimeSpan, Func{int, IPAddress})"/>
+    /// <inheritdoc cref="Run(IPEndPoint, int, Func{V2RequestTemplate}, KeySource, TimeSpan, Func{int, IPAddress})"/>
     public static ClosedLoopResult Run(
-        IPEndPoint server, int clientCount, Func<RequestTemplate> template, RequestClient.RequestFor requestFor, KeyFeed keys,
-        TimeSpan duration, Func<int, IPAddress>? from = null) => Run(
-            clientCount, (loop, i) => new RequestClient(loop, server, from?.Invoke(i), template(), requestFor), keys, duration);
+        IPEndPoint server, int clientCount, Func<V2RequestTemplate> template, V2LoopClient.RequestBuilder buildRequest, KeySource keys,
+        TimeSpan duration, Func<int, IPAddress>? localAddress = null) => Run(
+            clientCount, (loop, i) => new V2LoopClient(loop, server, localAddress?.Invoke(i), template(), buildRequest), keys, duration);
 
-    /// <summary>The same with calls of the v3 API.</summary>
-    /// <param name="server">Who is asked.</param>
-    /// <param name="connectionCount">How many connections there are.</param>
-    /// <param name="callsAtOnce">How many calls each of them carries at a time.</param>
-    /// <param name="template">What is asked.</param>
-    /// <param name="keys">The keys.</param>
-    /// <param name="duration">How long.</param>
-    public static ClosedLoopResult RunCalls(
-        IPEndPoint server, int connectionCount, int callsAtOnce, Func<CallTemplate> template, KeyFeed keys, TimeSpan duration) => Run(
-            connectionCount, (loop, _) => new CallClient(loop, server, template(), callsAtOnce), keys, duration);
+    /// <summary>Runs a closed loop of v3 gRPC calls.</summary>
+    /// <param name="server">The server's address.</param>
+    /// <param name="connectionCount">The number of connections.</param>
+    /// <param name="concurrency">The number of concurrent calls on each connection.</param>
+    /// <param name="template">Creates the call template of a connection.</param>
+    /// <param name="keys">The source of keys.</param>
+    /// <param name="duration">How long to run.</param>
+    public static ClosedLoopResult RunGrpc(
+        IPEndPoint server, int connectionCount, int concurrency, Func<GrpcCallTemplate> template, KeySource keys, TimeSpan duration) => Run(
+            connectionCount, (loop, _) => new GrpcLoopClient(loop, server, template(), concurrency), keys, duration);
 
-    /// <summary>The same with clients of any kind.</summary>
-    public static ClosedLoopResult Run(int clientCount, Func<ClosedLoop, int, ILoopClient> client, KeyFeed keys, TimeSpan duration)
+    /// <summary>Runs a closed loop with clients of any kind.</summary>
+    public static ClosedLoopResult Run(int clientCount, Func<ClosedLoop, int, ILoopClient> createClient, KeySource keys, TimeSpan duration)
     {
         using var loop = new ClosedLoop(clientCount, keys, duration);
-        var clients = Enumerable.Range(start: 0, clientCount).Select(i => client(loop, i)).ToArray();
+        var clients = Enumerable.Range(start: 0, clientCount).Select(i => createClient(loop, i)).ToArray();
         var start = Stopwatch.GetTimestamp();
         foreach (var one in clients)
         {
@@ -69,20 +69,20 @@ internal sealed class ClosedLoop : IDisposable
             elapsed, latencies, clients.Sum(static one => one.ErrorCount), clients.Sum(static one => one.BodyBytes));
     }
 
-    /// <summary>Gives a client its next key. False if it is to send no more.</summary>
+    /// <summary>Gets a client's next key. Returns false if the client should stop.</summary>
     public bool TryNext(long nowTicks, out int key)
     {
         key = 0;
         return nowTicks < _endTicks && _keys.TryNext(out key);
     }
 
-    /// <summary>Takes note that a client is done. Each says so once.</summary>
-    public void End() => _running.Signal();
+    /// <summary>Signals that a client has finished. Each client calls this once.</summary>
+    public void SignalFinished() => _running.Signal();
 
     public void Dispose() => _running.Dispose();
 }
 
-/// <summary>What a closed loop has done.</summary>
+/// <summary>The results of a closed-loop run.</summary>
 internal sealed record ClosedLoopResult(TimeSpan Elapsed, Latencies Latencies, long ErrorCount, long BodyBytes)
 {
     public double RequestsPerSecond => Latencies.Count / Elapsed.TotalSeconds;

@@ -1,9 +1,9 @@
 namespace Netcd.LoadTest.Clients;
 
-/// <summary>Replaces digits in bytes that were built before.</summary>
+/// <summary>Overwrites decimal digits in a prebuilt message.</summary>
 internal static class Digits
 {
-    /// <summary>Fills all of <paramref name="target"/>, with zeros in front.</summary>
+    /// <summary>Writes the number, zero-padded to fill <paramref name="target"/>.</summary>
     public static void Write(Span<byte> target, int number)
     {
         for (var i = target.Length - 1; i >= 0; i--, number /= 10)

@@ -1,6 +1,6 @@
 namespace Netcd.LoadTest.Clients;
 
-/// <summary>One client that waits for events.</summary>
+/// <summary>A client that waits for watch events.</summary>
 internal interface IWatcher : IDisposable
 {
     void Start();

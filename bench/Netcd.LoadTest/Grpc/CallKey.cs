@@ -1,26 +1,29 @@
 namespace Netcd.LoadTest.Grpc;
 
-/// <summary>What differs between two calls of a template: seven digits at the end of a key, or the ID of a lease.</summary>
+/// <summary>The variable part of a call template: the last seven digits of a key, or a lease ID.</summary>
 internal static class CallKey
 {
     private const int DigitCount = 7;
-    private const int FirstLease = 1 << 28; // From here on all IDs take five bytes.
-    private const byte MoreFollows = 0x80;
+    private const int FirstLease = 1 << 28; // All IDs from this one up are five-byte varints.
+    private const byte ContinuationBit = 0x80;
 
-    /// <summary>Stands for the digits in a message that is not complete.</summary>
+    /// <summary>The placeholder for the digits in a template.</summary>
     public static ReadOnlySpan<byte> Digits => "#000000"u8;
 
-    /// <summary>The ID of a lease, which also stands for all others.</summary>
+    /// <summary>Returns the lease ID for a key. That of key 0 is the placeholder in a template.</summary>
     public static long Lease(int key) => FirstLease + key;
 
-    /// <summary>Where the key is; -1 if all calls are the same.</summary>
+    /// <summary>Returns the offset of the placeholder, or -1 if the message has none.</summary>
     public static int Find(ReadOnlySpan<byte> message) =>
         Math.Max(message.IndexOf(Digits), message.IndexOf(ProtoField.Varint(FirstLease)));
 
-    /// <summary>Replaces the key that begins <paramref name="target"/>: digits are ASCII, and the ID of a lease begins with no such byte.</summary>
+    /// <summary>
+    /// Overwrites the digits or lease ID at the start of <paramref name="target"/>. The first byte tells which: digits are ASCII, and a
+    /// lease ID has the continuation bit set.
+    /// </summary>
     public static void Write(Span<byte> target, int key)
     {
-        if (target[0] < MoreFollows)
+        if (target[0] < ContinuationBit)
         {
             Clients.Digits.Write(target[..DigitCount], key);
             return;
@@ -29,7 +32,7 @@ internal static class CallKey
         var id = Lease(key);
         for (var i = 0; i < sizeof(int); i++, id >>= 7)
         {
-            target[i] = (byte)(id | MoreFollows);
+            target[i] = (byte)(id | ContinuationBit);
         }
 
         target[sizeof(int)] = (byte)id;

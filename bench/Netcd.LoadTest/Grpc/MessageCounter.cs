@@ -1,35 +1,35 @@
 namespace Netcd.LoadTest.Grpc;
 
-/// <summary>Counts the messages of a stream.</summary>
+/// <summary>Counts the length-prefixed gRPC messages of a stream.</summary>
 internal sealed class MessageCounter
 {
-    private const int HeadBytes = 5;
+    private const int HeaderBytes = 5;
 
-    private int _headLength;
-    private int _left; // While the head is read, what is known of the length.
+    private int _headerLength;
+    private int _remaining; // While the header is being read, the partial length.
 
-    /// <returns>How many messages end within the piece.</returns>
-    public int Take(ReadOnlySpan<byte> piece)
+    /// <returns>The number of messages that end in this chunk.</returns>
+    public int Feed(ReadOnlySpan<byte> chunk)
     {
         var count = 0;
-        while (!piece.IsEmpty)
+        while (!chunk.IsEmpty)
         {
-            if (_headLength < HeadBytes)
+            if (_headerLength < HeaderBytes)
             {
-                _left = _headLength == 0 ? 0 : (_left << 8) | piece[0]; // The first byte is a flag.
-                _headLength++;
-                piece = piece[1..];
+                _remaining = _headerLength == 0 ? 0 : (_remaining << 8) | chunk[0]; // The first byte is the compression flag.
+                _headerLength++;
+                chunk = chunk[1..];
             }
             else
             {
-                var taken = Math.Min(_left, piece.Length);
-                _left -= taken;
-                piece = piece[taken..];
+                var taken = Math.Min(_remaining, chunk.Length);
+                _remaining -= taken;
+                chunk = chunk[taken..];
             }
 
-            if (_headLength == HeadBytes && _left == 0)
+            if (_headerLength == HeaderBytes && _remaining == 0)
             {
-                _headLength = 0;
+                _headerLength = 0;
                 count++;
             }
         }

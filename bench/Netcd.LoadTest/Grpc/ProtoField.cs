@@ -1,6 +1,6 @@
 namespace Netcd.LoadTest.Grpc;
 
-/// <summary>Fields of a message of protocol buffers. Messages are put together once, so they may cost something.</summary>
+/// <summary>Encodes protobuf fields. Messages are built once, so this need not be fast.</summary>
 internal static class ProtoField
 {
     public static byte[] Bytes(int field, ReadOnlySpan<byte> value) =>

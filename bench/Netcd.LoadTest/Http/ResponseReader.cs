@@ -2,18 +2,18 @@ using System.Buffers.Text;
 
 namespace Netcd.LoadTest.Http;
 
-/// <summary>Finds status, body and end of one response after the other in bytes that arrive in any pieces.</summary>
-/// <remarks>It understands what the two servers send (a length or chunks) and nothing else of HTTP.</remarks>
+/// <summary>Parses consecutive HTTP responses incrementally: status, body and end of each.</summary>
+/// <remarks>Handles only what the two servers send: Content-Length or chunked encoding.</remarks>
 internal sealed class ResponseReader
 {
-    private const int HeadBytesMax = 2048;
+    private const int MaxHeadBytes = 2048;
 
-    private readonly byte[] _head = new byte[HeadBytesMax];
+    private readonly byte[] _head = new byte[MaxHeadBytes];
     private int _headLength;
-    private Place _place = Place.End;
-    private long _left;
+    private ParserState _state = ParserState.End;
+    private long _remaining;
 
-    private enum Place
+    private enum ParserState
     {
         Head,
         Body,
@@ -26,48 +26,48 @@ internal sealed class ResponseReader
 
     public int Status { get; private set; }
 
-    public bool IsComplete => _place == Place.End;
+    public bool IsComplete => _state == ParserState.End;
 
-    /// <summary>Whether the head of the next response has not been read to its end.</summary>
-    public bool IsInHead => _place is Place.Head or Place.End;
+    /// <summary>Whether the headers of the next response are still incomplete.</summary>
+    public bool IsInHeaders => _state is ParserState.Head or ParserState.End;
 
-    /// <summary>Takes at least one byte and returns how many; <paramref name="body"/> is what of them is content.</summary>
+    /// <summary>Consumes at least one byte and returns the count. <paramref name="body"/> receives those that belong to the body.</summary>
     public int Feed(ReadOnlySpan<byte> input, out ReadOnlySpan<byte> body)
     {
         body = default;
-        switch (_place)
+        switch (_state)
         {
-            case Place.End:
+            case ParserState.End:
                 _headLength = 0;
-                _place = Place.Head;
+                _state = ParserState.Head;
                 return FeedHead(input);
-            case Place.Head:
+            case ParserState.Head:
                 return FeedHead(input);
-            case Place.Body:
-            case Place.Chunk:
-                body = input[..(int)Math.Min(input.Length, _left)];
-                _left -= body.Length;
-                if (_left == 0)
+            case ParserState.Body:
+            case ParserState.Chunk:
+                body = input[..(int)Math.Min(input.Length, _remaining)];
+                _remaining -= body.Length;
+                if (_remaining == 0)
                 {
-                    _place = _place == Place.Body ? Place.End : Place.ChunkEnd;
+                    _state = _state == ParserState.Body ? ParserState.End : ParserState.ChunkEnd;
                 }
 
                 return body.Length;
-            case Place.ChunkSize:
+            case ParserState.ChunkSize:
                 return FeedChunkSize(input);
-            case Place.ChunkEnd:
-                return FeedLineEnd(input, next: Place.ChunkSize);
-            case Place.LastLine:
-                return FeedLineEnd(input, next: Place.End);
+            case ParserState.ChunkEnd:
+                return FeedLineEnd(input, next: ParserState.ChunkSize);
+            case ParserState.LastLine:
+                return FeedLineEnd(input, next: ParserState.End);
             default:
-                throw new InvalidOperationException($"{_place}");
+                throw new InvalidOperationException($"{_state}");
         }
     }
 
     private int FeedHead(ReadOnlySpan<byte> input)
     {
         var before = _headLength;
-        var copied = Math.Min(input.Length, HeadBytesMax - before);
+        var copied = Math.Min(input.Length, MaxHeadBytes - before);
         input[..copied].CopyTo(_head.AsSpan(before));
         _headLength += copied;
         var end = _head.AsSpan(0, _headLength).IndexOf("\r\n\r\n"u8);
@@ -76,23 +76,23 @@ internal sealed class ResponseReader
             return copied > 0 ? copied : throw new InvalidDataException("A response has an endless head.");
         }
 
-        TakeHead(_head.AsSpan(0, end + 2));
+        ParseHead(_head.AsSpan(0, end + 2));
         return end + 4 - before;
     }
 
-    private void TakeHead(ReadOnlySpan<byte> head)
+    private void ParseHead(ReadOnlySpan<byte> head)
     {
-        Status = Number(head["HTTP/1.1 ".Length..]);
+        Status = ParseInt(head["HTTP/1.1 ".Length..]);
         var length = head.IndexOf("Content-Length: "u8);
         if (length >= 0)
         {
-            _left = Number(head[(length + "Content-Length: ".Length)..]);
-            _place = _left == 0 ? Place.End : Place.Body;
+            _remaining = ParseInt(head[(length + "Content-Length: ".Length)..]);
+            _state = _remaining == 0 ? ParserState.End : ParserState.Body;
             return;
         }
 
-        _left = 0;
-        _place = head.IndexOf("Transfer-Encoding: chunked"u8) >= 0 ? Place.ChunkSize : Place.End;
+        _remaining = 0;
+        _state = head.IndexOf("Transfer-Encoding: chunked"u8) >= 0 ? ParserState.ChunkSize : ParserState.End;
     }
 
     private int FeedChunkSize(ReadOnlySpan<byte> input)
@@ -101,11 +101,11 @@ internal sealed class ResponseReader
         {
             if (input[i] == '\n')
             {
-                _place = _left == 0 ? Place.LastLine : Place.Chunk;
+                _state = _remaining == 0 ? ParserState.LastLine : ParserState.Chunk;
                 return i + 1;
             }
 
-            _left = input[i] == '\r' ? _left : (_left * 16) + HexDigit(input[i]);
+            _remaining = input[i] == '\r' ? _remaining : (_remaining * 16) + HexDigit(input[i]);
         }
 
         return input.Length;
@@ -113,14 +113,14 @@ internal sealed class ResponseReader
 
     private static int HexDigit(byte digit) => char.IsAsciiDigit((char)digit) ? digit - '0' : (digit | 0x20) - 'a' + 10;
 
-    private int FeedLineEnd(ReadOnlySpan<byte> input, Place next)
+    private int FeedLineEnd(ReadOnlySpan<byte> input, ParserState next)
     {
         var end = input.IndexOf((byte)'\n');
-        _place = end < 0 ? _place : next;
+        _state = end < 0 ? _state : next;
         return end < 0 ? input.Length : end + 1;
     }
 
-    private static int Number(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out int number, out _)
+    private static int ParseInt(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out int number, out _)
         ? number
         : throw new InvalidDataException("A response has no number where there must be one.");
 }

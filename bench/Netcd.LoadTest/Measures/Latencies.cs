@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Netcd.LoadTest.Measures;
 
-/// <summary>Durations of single requests, in the clock's ticks until they are asked for.</summary>
+/// <summary>Request latencies, stored as Stopwatch ticks.</summary>
 internal sealed class Latencies
 {
     private readonly List<long> _ticks = [];
@@ -24,8 +24,8 @@ internal sealed class Latencies
         _sorted = false;
     }
 
-    /// <summary>The duration that so many percent of the requests did not exceed; 100 is the longest.</summary>
-    public double Ms(double percent)
+    /// <summary>Returns a percentile in milliseconds. 100 gives the maximum.</summary>
+    public double PercentileMs(double percent)
     {
         if (_ticks.Count == 0)
         {

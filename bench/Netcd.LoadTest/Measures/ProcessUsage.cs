@@ -2,21 +2,21 @@ using System.Globalization;
 
 namespace Netcd.LoadTest.Measures;
 
-/// <summary>What a process has used so far, from <c>/proc</c>.</summary>
+/// <summary>Reads a process's resource usage from <c>/proc</c>.</summary>
 internal static class ProcessUsage
 {
-    private const int TicksPerSecond = 100; // USER_HZ, the same on every Linux machine of today.
+    private const int TicksPerSecond = 100; // USER_HZ, which is 100 on all current Linux machines.
 
-    /// <summary>User and system time of all its threads.</summary>
+    /// <summary>Returns the user and system CPU time of all threads.</summary>
     public static TimeSpan Cpu(int processId)
     {
         var text = File.ReadAllText($"/proc/{processId}/stat");
-        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // From the third field on, see proc(5).
+        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' '); // Starts at the third field; see proc(5).
         var ticks = Number(fields[11]) + Number(fields[12]);
         return TimeSpan.FromSeconds((double)ticks / TicksPerSecond);
     }
 
-    /// <summary>Its resident memory.</summary>
+    /// <summary>Returns the resident set size.</summary>
     public static long RssBytes(int processId) =>
         Number(File.ReadAllText($"/proc/{processId}/statm").Split(' ')[1]) * Environment.SystemPageSize;
 

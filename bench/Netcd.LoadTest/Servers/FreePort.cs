@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace Netcd.LoadTest.Servers;
 
-/// <summary>Ports of the loopback address that nobody uses at the moment, each given once.</summary>
+/// <summary>Finds unused loopback ports. Returns each port only once.</summary>
 internal static class FreePort
 {
-    private const int Last = 32767; // The kernel gives higher ones to clients, also while their server restarts.
+    private const int MaxPort = 32767; // Higher ports are ephemeral: a client could take one while its server restarts.
 
     private static int _next = Random.Shared.Next(10_000, 20_000);
 
@@ -20,9 +20,9 @@ internal static class FreePort
                 listener.Start();
                 return _next;
             }
-            catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse && _next < Last)
+            catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse && _next < MaxPort)
             {
-                // The next one may be free.
+                // Try the next port.
             }
         }
     }

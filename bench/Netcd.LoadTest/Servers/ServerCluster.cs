@@ -2,39 +2,39 @@ using Netcd.LoadTest.Http;
 
 namespace Netcd.LoadTest.Servers;
 
-/// <summary>Three members of one cluster on this machine.</summary>
+/// <summary>A three-member cluster on this machine.</summary>
 internal sealed class ServerCluster : IDisposable
 {
     private const int MemberCount = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Starts them and waits until each takes writes.</summary>
+    /// <summary>Starts the members and waits until each accepts writes.</summary>
     public ServerCluster(string command, string folder)
     {
-        Members = [.. MemberPlace.Of(MemberCount).Select(
-            place => new ServerProcess(command, Path.Combine(folder, place.Name), place))];
+        Members = [.. MemberSpec.ForCluster(MemberCount).Select(
+            spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec))];
         foreach (var member in Members)
         {
-            member.WaitUntilItWrites();
+            member.WaitUntilWritable();
         }
     }
 
-    public IReadOnlyList<ServerProcess> Members { get; }
+    public IReadOnlyList<BenchServer> Members { get; }
 
-    /// <summary>The member that leads now; there must be one.</summary>
-    public ServerProcess Leader => Running.First(IsLeader);
+    /// <summary>The current leader. Throws if there is none.</summary>
+    public BenchServer Leader => Running.First(IsLeader);
 
-    public ServerProcess Follower => Running.First(member => !IsLeader(member));
+    public BenchServer Follower => Running.First(member => !IsLeader(member));
 
-    /// <summary>User and system time of all running members so far.</summary>
+    /// <summary>The total user and system CPU time of the running members.</summary>
     public TimeSpan Cpu => TimeSpan.FromTicks(Running.Sum(member => member.Cpu.Ticks));
 
     public double RssMB => Running.Sum(member => member.RssMB);
 
-    private IEnumerable<ServerProcess> Running => Members.Where(member => member.IsRunning);
+    private IEnumerable<BenchServer> Running => Members.Where(member => member.IsRunning);
 
-    /// <summary>SIGTERM to all members at once. Returns when all have ended.</summary>
+    /// <summary>Sends SIGTERM to all members at once and waits until they have exited.</summary>
     public void Stop()
     {
         foreach (var member in Members)
@@ -44,11 +44,11 @@ internal sealed class ServerCluster : IDisposable
 
         foreach (var member in Members)
         {
-            member.WaitForEnd();
+            member.WaitForExit();
         }
     }
 
-    /// <summary>Starts all members again, on the same data.</summary>
+    /// <summary>Restarts all members on their existing data.</summary>
     public void Restart()
     {
         foreach (var member in Members)
@@ -57,10 +57,10 @@ internal sealed class ServerCluster : IDisposable
         }
     }
 
-    /// <summary>Returns as soon as a write succeeds at any member.</summary>
-    public void WaitUntilOneWrites()
+    /// <summary>Blocks until a write succeeds on any member.</summary>
+    public void WaitUntilAnyWritable()
     {
-        while (!Running.Any(static member => member.TryWrite(Patience)))
+        while (!Running.Any(static member => member.TryWrite(WriteTimeout)))
         {
             Thread.Sleep(millisecondsTimeout: 1);
         }
@@ -74,9 +74,9 @@ internal sealed class ServerCluster : IDisposable
         }
     }
 
-    private static bool IsLeader(ServerProcess member)
+    private static bool IsLeader(BenchServer member)
     {
-        using var client = new BlockingClient(member.Endpoint);
+        using var client = new BlockingHttpClient(member.Endpoint);
         return client.GetText("/v2/stats/self").Contains("\"StateLeader\"", StringComparison.Ordinal);
     }
 }

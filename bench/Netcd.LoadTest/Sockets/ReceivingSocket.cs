@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace Netcd.LoadTest.Sockets;
 
-/// <summary>One connection to a server, driven by what arrives on it.</summary>
+/// <summary>An event-driven client connection.</summary>
 /// <remarks>
-/// What arrives is handled on the one thread that waits for all sockets (see <c>Program</c>), so that thousands of
-/// connections cost no more than their system calls. Handlers must not block.
+/// Handlers run inline on the one thread that polls all sockets (see <c>Program</c>), so thousands of connections cost only their
+/// system calls. Handlers must not block.
 /// </remarks>
 internal abstract class ReceivingSocket : IDisposable
 {
@@ -14,14 +14,14 @@ internal abstract class ReceivingSocket : IDisposable
     private readonly SocketAsyncEventArgs _receive = new();
     private volatile bool _isDisposed;
 
-    /// <param name="server">Where to connect to.</param>
-    /// <param name="bufferBytes">How much to receive at once.</param>
-    /// <param name="from">The local address, if it matters.</param>
-    protected ReceivingSocket(IPEndPoint server, int bufferBytes, IPAddress? from = null)
+    /// <param name="server">The server's address.</param>
+    /// <param name="bufferBytes">The size of the receive buffer.</param>
+    /// <param name="localAddress">The local address to bind, or null for any.</param>
+    protected ReceivingSocket(IPEndPoint server, int bufferBytes, IPAddress? localAddress = null)
     {
-        if (from is not null)
+        if (localAddress is not null)
         {
-            _socket.Bind(new IPEndPoint(from, port: 0));
+            _socket.Bind(new IPEndPoint(localAddress, port: 0));
         }
 
         _socket.NoDelay = true;
@@ -29,14 +29,14 @@ internal abstract class ReceivingSocket : IDisposable
         _receive.SetBuffer(new byte[bufferBytes]);
         _receive.Completed += (_, _) =>
         {
-            if (Take())
+            if (HandleReceive())
             {
                 Receive();
             }
         };
     }
 
-    /// <summary>Whether the measurement is over: what still arrives is nobody's business.</summary>
+    /// <summary>Whether the measurement has finished. Data that arrives later is ignored.</summary>
     protected bool IsDisposed => _isDisposed;
 
     public void Dispose()
@@ -45,7 +45,7 @@ internal abstract class ReceivingSocket : IDisposable
         _socket.Dispose();
     }
 
-    /// <summary>Sends the first bytes and begins to listen.</summary>
+    /// <summary>Sends the first bytes and starts receiving.</summary>
     protected void Open(ReadOnlySpan<byte> bytes)
     {
         Send(bytes);
@@ -58,16 +58,16 @@ internal abstract class ReceivingSocket : IDisposable
         {
             _socket.Send(bytes);
         }
-        catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // Receiving tells of the connection's end too, and only once.
+            // The receive loop reports the closed connection, exactly once.
         }
     }
 
-    /// <summary>Some bytes are there, cut anywhere.</summary>
+    /// <summary>Called with received bytes, which may be split anywhere.</summary>
     protected abstract void OnReceived(ReadOnlySpan<byte> bytes);
 
-    /// <summary>The server ended the connection.</summary>
+    /// <summary>Called when the server has closed the connection.</summary>
     protected abstract void OnClosed();
 
     private void Receive()
@@ -76,7 +76,7 @@ internal abstract class ReceivingSocket : IDisposable
         {
             while (!_isDisposed && !_socket.ReceiveAsync(_receive))
             {
-                if (!Take())
+                if (!HandleReceive())
                 {
                     return;
                 }
@@ -84,12 +84,12 @@ internal abstract class ReceivingSocket : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The measurement is over.
+            // The measurement has finished.
         }
     }
 
-    /// <summary>Handles what was received; false when the connection is over.</summary>
-    private bool Take()
+    /// <summary>Handles a completed receive. Returns false if the connection is closed.</summary>
+    private bool HandleReceive()
     {
         if (_isDisposed)
         {

@@ -8,10 +8,10 @@ namespace Netcd.LoadTest.Workloads;
 /// <summary>Every workload in the order in which they run. bench/README.md describes each.</summary>
 internal static class AllWorkloads
 {
-    public static IEnumerable<Workload> Of(LoadTestOptions options)
+    public static IEnumerable<BenchWorkload> Create(LoadTestOptions options)
     {
         var duration = options.Duration;
-        var v2 = new V2Keys(valueBytes: 128);
+        var v2 = new V2KeyApi(valueBytes: 128);
         yield return new StartupWorkload(duration);
         foreach (var clientCount in new[] { 1, 64, 256 })
         {
@@ -26,17 +26,17 @@ internal static class AllWorkloads
 
         yield return Requests("qget64", clientCount: 64, () => Get("?quorum=true"));
         yield return Requests("list1k", clientCount: 4, ListThousand);
-        yield return new LargeListWorkload("list100k", new V2Keys(Contender.ValueBytes), duration);
+        yield return new LargeListWorkload("list100k", new V2KeyApi(BenchTarget.ValueBytes), duration);
         foreach (var (name, watcherCount) in new[] { ("watch1k", 1000), ("watch10k", 10_000) })
         {
             yield return new WatchWorkload(
-                name, watcherCount, (server, crowd) => new EventStream(server, crowd), duration);
+                name, watcherCount, (server, watchers) => new V2StreamWatcher(server, watchers), duration);
         }
 
         foreach (var (name, watcherCount) in new[] { ("poll1k", 1000), ("poll10k", 10_000) })
         {
             yield return new WatchWorkload(
-                name, watcherCount, (server, crowd) => new LongPoll(server, crowd, firstIndex: 0), duration);
+                name, watcherCount, (server, watchers) => new V2LongPollWatcher(server, watchers, firstIndex: 0), duration);
         }
 
         yield return new SlowWatchWorkload(duration);
@@ -62,19 +62,19 @@ internal static class AllWorkloads
         yield return new FailoverWorkload();
         yield return new RestartWorkload();
         yield return new CatchUpWorkload("catchup", v2, options.KeyCount);
-        foreach (var workload in V3Workloads.Of(options))
+        foreach (var workload in V3Workloads.Create(options))
         {
             yield return workload;
         }
 
-        KeyValueWorkload Requests(string name, int clientCount, Func<RequestTemplate> template) => new(
+        KeyValueWorkload Requests(string name, int clientCount, Func<V2RequestTemplate> template) => new(
             name, v2, (server, keys) => ClosedLoop.Run(server, clientCount, template, keys, duration));
     }
 
-    private static RequestTemplate Put() => RequestTemplate.Put(Contender.Prefix, Contender.ValueBytes);
+    private static V2RequestTemplate Put() => V2RequestTemplate.Put(BenchTarget.Prefix, BenchTarget.ValueBytes);
 
-    private static RequestTemplate Get(string query) => RequestTemplate.Get(Contender.Prefix, query);
+    private static V2RequestTemplate Get(string query) => V2RequestTemplate.Get(BenchTarget.Prefix, query);
 
-    private static RequestTemplate ListThousand() =>
-        RequestTemplate.Whole($"/v2/keys/{Contender.Prefix}/d0000?recursive=true");
+    private static V2RequestTemplate ListThousand() =>
+        V2RequestTemplate.FixedGet($"/v2/keys/{BenchTarget.Prefix}/d0000?recursive=true");
 }

@@ -6,20 +6,20 @@ using Netcd.LoadTest.Servers;
 namespace Netcd.LoadTest.Workloads;
 
 /// <summary>
-/// Reads and writes of 64 clients at a server without authentication and at one where each comes with a name and a
-/// password. The two are measured in turns, so that a machine that slows down meets both.
+/// Compares reads and writes by 64 clients with and without password authentication. The two servers are measured alternately, so that
+/// drift in machine speed affects both.
 /// </summary>
-internal sealed class AuthWorkload(TimeSpan duration) : Workload("auth64")
+internal sealed class AuthWorkload(TimeSpan duration) : BenchWorkload("auth64")
 {
     private const int Clients = 64;
     private const int Pairs = 3;
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var open = contender.StartPrepared();
-        using var guarded = Authentication.Start(contender);
+        using var noAuth = target.StartPrepared();
+        using var withAuth = V2AuthSetup.Start(target);
         var errors = 0L;
-        Rate(guarded, () => Get().As(Authentication.User)); // What is compiled late is compiled, as it is for the other.
+        Rate(withAuth, () => Get().WithBasicAuth(V2AuthSetup.User)); // Warm up the JIT, as was done for the other server.
         var (getAs, getShare, getCpu) = Compare(Get);
         var (putAs, putShare, putCpu) = Compare(Put);
         return new Measurement(
@@ -33,45 +33,45 @@ internal sealed class AuthWorkload(TimeSpan duration) : Workload("auth64")
             ],
             errors);
 
-        (double Rate, double Share, double MoreCpu) Compare(Func<RequestTemplate> template)
+        (double Rate, double Share, double MoreCpu) Compare(Func<V2RequestTemplate> template)
         {
             List<double> rates = [];
             List<double> shares = [];
-            List<double> moreCpu = [];
+            List<double> extraCpu = [];
             for (var i = 0; i < Pairs; i++)
             {
                 (double Rate, double Cpu) without = default;
                 if (i % 2 == 0)
                 {
-                    without = Rate(open, template);
+                    without = Rate(noAuth, template);
                 }
 
-                var with = Rate(guarded, () => template().As(Authentication.User));
+                var with = Rate(withAuth, () => template().WithBasicAuth(V2AuthSetup.User));
                 if (i % 2 != 0)
                 {
-                    without = Rate(open, template);
+                    without = Rate(noAuth, template);
                 }
 
                 rates.Add(with.Rate);
                 shares.Add(with.Rate / without.Rate);
-                moreCpu.Add(with.Cpu - without.Cpu);
+                extraCpu.Add(with.Cpu - without.Cpu);
             }
 
-            return (Comparison.Median(rates), Comparison.Median(shares), Comparison.Median(moreCpu));
+            return (WorkloadComparison.Median(rates), WorkloadComparison.Median(shares), WorkloadComparison.Median(extraCpu));
         }
 
-        // And the CPU of a request, in microseconds.
-        (double Rate, double Cpu) Rate(ServerProcess server, Func<RequestTemplate> template)
+        // Returns the request rate and the CPU time per request in microseconds.
+        (double Rate, double Cpu) Rate(BenchServer server, Func<V2RequestTemplate> template)
         {
             var cpu = server.Cpu;
             var result = ClosedLoop.Run(
-                server.Endpoint, Clients, template, KeyFeed.Random(Contender.PreparedKeys), duration);
+                server.Endpoint, Clients, template, KeySource.Random(BenchTarget.PreparedKeys), duration);
             errors += result.ErrorCount;
             return (result.RequestsPerSecond, (server.Cpu - cpu).TotalMicroseconds / result.Latencies.Count);
         }
     }
 
-    private static RequestTemplate Get() => RequestTemplate.Get(Contender.Prefix, query: "");
+    private static V2RequestTemplate Get() => V2RequestTemplate.Get(BenchTarget.Prefix, query: "");
 
-    private static RequestTemplate Put() => RequestTemplate.Put(Contender.Prefix, Contender.ValueBytes);
+    private static V2RequestTemplate Put() => V2RequestTemplate.Put(BenchTarget.Prefix, BenchTarget.ValueBytes);
 }

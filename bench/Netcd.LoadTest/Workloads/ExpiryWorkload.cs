@@ -6,45 +6,45 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>Many keys expire within one second, while paced PUTs are timed.</summary>
-internal sealed class ExpiryWorkload(int keyCount) : Workload("ttl")
+/// <summary>Measures fixed-rate PUTs while many keys expire within one second.</summary>
+internal sealed class ExpiryWorkload(int keyCount) : BenchWorkload("ttl")
 {
     private const int ValueBytes = 128;
-    private const int SetsPerSecondExpected = 10_000; // Slower than any machine on which this makes sense.
+    private const int SetsPerSecondExpected = 10_000; // A lower bound for any machine worth measuring.
 
-    private static readonly TimeSpan Lead = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan LeadTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxExpiryDelay = TimeSpan.FromSeconds(60);
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var server = contender.StartPrepared();
-        var due = DateTime.UtcNow + Lead + TimeSpan.FromSeconds((double)keyCount / SetsPerSecondExpected);
+        using var server = target.StartPrepared();
+        var due = DateTime.UtcNow + LeadTime + TimeSpan.FromSeconds((double)keyCount / SetsPerSecondExpected);
         var fill = ClosedLoop.Run(
-            server.Endpoint, clientCount: 64, () => RequestTemplate.PutWithTtl("ttl", ValueBytes),
+            server.Endpoint, clientCount: 64, () => V2RequestTemplate.PutWithTtl("ttl", ValueBytes),
             (template, key) => template.For(key, ttlSeconds: Math.Max((int)(due - DateTime.UtcNow).TotalSeconds, 1)),
-            KeyFeed.EachOnce(keyCount), TimeSpan.MaxValue);
+            KeySource.EachOnce(keyCount), TimeSpan.MaxValue);
 
         Thread.Sleep(Max(due - DateTime.UtcNow - TimeSpan.FromSeconds(2), TimeSpan.Zero));
-        using var puts = new PacedPuts(server.Endpoint);
+        using var puts = new FixedRateWriter(server.Endpoint);
         var cpuBefore = server.Cpu;
-        var isGone = WaitUntilGone(server, due + Limit);
+        var allExpired = WaitUntilExpired(server, due + MaxExpiryDelay);
         var late = DateTime.UtcNow - due;
         var cpu = server.Cpu - cpuBefore;
         puts.Stop();
         return new Measurement(
             [
                 new("all gone ms after due", late.TotalMilliseconds, Better.Lower),
-                new("longest PUT ms", puts.Latencies.Ms(percent: 100), Better.Lower),
+                new("longest PUT ms", puts.Latencies.PercentileMs(percent: 100), Better.Lower),
                 new("server CPU us/key", cpu.TotalMicroseconds / keyCount, Better.Lower),
                 new("RSS MB", server.RssMB, Better.Lower),
             ],
-            fill.ErrorCount + puts.ErrorCount + (isGone ? 0 : 1));
+            fill.ErrorCount + puts.ErrorCount + (allExpired ? 0 : 1));
     }
 
-    private bool WaitUntilGone(ServerProcess server, DateTime limit)
+    private bool WaitUntilExpired(BenchServer server, DateTime deadline)
     {
-        using var client = new BlockingClient(server.Endpoint);
-        while (DateTime.UtcNow < limit)
+        using var client = new BlockingHttpClient(server.Endpoint);
+        while (DateTime.UtcNow < deadline)
         {
             if (ExpireCount(client.GetText("/v2/stats/store")) >= keyCount)
             {

@@ -8,27 +8,27 @@ using Netcd.LoadTest.Servers;
 namespace Netcd.LoadTest.Workloads;
 
 /// <summary>
-/// kill -9 of the leader while an impatient client writes to each follower: how long until one of them succeeds, and
-/// whether all that was acknowledged is there.
+/// Kills the leader with SIGKILL while a client with a short timeout writes to each follower. Measures the time to the next successful
+/// write, and counts lost acknowledged writes.
 /// </summary>
-internal sealed class FailoverWorkload() : Workload("failover")
+internal sealed class FailoverWorkload() : BenchWorkload("failover")
 {
     private const int ValueBytes = 64;
 
-    private static readonly TimeSpan Before = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan After = TimeSpan.FromSeconds(6);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TimeBeforeKill = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeAfterKill = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(250);
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var cluster = contender.StartCluster();
+        using var cluster = target.StartCluster();
         var leader = cluster.Leader;
         var writers = cluster.Members.Where(member => member != leader)
             .Select((member, number) => new Writer(member.Endpoint, $"failover{number}")).ToArray();
-        Thread.Sleep(Before);
+        Thread.Sleep(TimeBeforeKill);
         var killed = Stopwatch.GetTimestamp();
         leader.Kill();
-        Thread.Sleep(After);
+        Thread.Sleep(TimeAfterKill);
         var first = writers.Min(writer => writer.StopAndFindFirstAfter(killed));
         var lost = writers.Sum(writer => writer.CountLost());
         return new Measurement(
@@ -39,7 +39,7 @@ internal sealed class FailoverWorkload() : Workload("failover")
             ErrorCount: 0);
     }
 
-    /// <summary>Writes one key after the other, each once.</summary>
+    /// <summary>Writes consecutive keys, each once.</summary>
     private sealed class Writer
     {
         private readonly IPEndPoint _server;
@@ -65,19 +65,19 @@ internal sealed class FailoverWorkload() : Workload("failover")
 
         public int CountLost()
         {
-            using var client = new BlockingClient(_server);
-            var template = RequestTemplate.Get(_prefix, "?quorum=true");
+            using var client = new BlockingHttpClient(_server);
+            var template = V2RequestTemplate.Get(_prefix, "?quorum=true");
             return _acknowledged.Count(write => client.Send(template.For(write.Key)) / 100 != 2);
         }
 
         private void Run()
         {
-            var template = RequestTemplate.Put(_prefix, ValueBytes);
+            var template = V2RequestTemplate.Put(_prefix, ValueBytes);
             for (var key = 0; !_stopped;)
             {
                 try
                 {
-                    using var client = new BlockingClient(_server, Patience);
+                    using var client = new BlockingHttpClient(_server, RequestTimeout);
                     for (var status = 200; !_stopped && status / 100 == 2; key++)
                     {
                         var sentAt = Stopwatch.GetTimestamp();
@@ -90,7 +90,7 @@ internal sealed class FailoverWorkload() : Workload("failover")
                 }
                 catch (SocketException)
                 {
-                    key++; // It may have been done; nobody was told.
+                    key++; // The outcome is unknown, so skip this key.
                 }
             }
         }

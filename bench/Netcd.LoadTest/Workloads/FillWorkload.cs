@@ -5,38 +5,38 @@ using Netcd.LoadTest.Servers;
 namespace Netcd.LoadTest.Workloads;
 
 /// <summary>
-/// 64 clients fill an empty store while paced PUTs are timed, beside snapshots too; then kill -9, and the time until the last key is
-/// back.
+/// Measures fixed-rate PUTs, including during snapshots, while 64 clients fill an empty store. Then sends SIGKILL and measures the time
+/// until the last key is readable again.
 /// </summary>
-internal sealed class FillWorkload(string name, IKeyApi api, int keyCount) : Workload(name)
+internal sealed class FillWorkload(string name, IKeyApi api, int keyCount) : BenchWorkload(name)
 {
     private const string Prefix = "fill";
 
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var server = api.Of(contender).Start();
-        api.WaitUntilItWrites(server);
-        using var puts = api.StartPacedPuts(server);
+        using var server = api.Resolve(target).Start();
+        api.WaitUntilWritable(server);
+        using var puts = api.StartFixedRatePuts(server);
         var rssBefore = server.RssMB;
         var cpuBefore = server.Cpu;
         var fill = api.Fill(server, Prefix, keyCount);
         var cpu = server.Cpu - cpuBefore;
         puts.Stop();
-        Thread.Sleep(Settle); // A snapshot may still be on its way, and a collector has garbage to collect.
+        Thread.Sleep(SettleTime); // Let a running snapshot and the garbage collector finish.
 
         var rssMB = server.RssMB;
         var diskMB = server.DiskMB;
         var killed = Stopwatch.GetTimestamp();
         server.KillAndRestart();
-        api.WaitForKey(server, Prefix, keyCount - 1, ofMember: false);
+        api.WaitForKey(server, Prefix, keyCount - 1, localRead: false);
         var recovery = Stopwatch.GetElapsedTime(killed);
         return new Measurement(
             [
                 new("requests/s", fill.RequestsPerSecond, Better.Higher),
                 new("server CPU us/request", cpu.TotalMicroseconds / keyCount, Better.Lower),
-                new($"longest {api.Put} ms", puts.Latencies.Ms(percent: 100), Better.Lower),
+                new($"longest {api.PutName} ms", puts.Latencies.PercentileMs(percent: 100), Better.Lower),
                 new("RSS MB", rssMB, Better.Lower),
                 new("memory bytes/key", (rssMB - rssBefore) * 1e6 / keyCount, Better.Lower),
                 new("disk MB", diskMB, Better.Lower),

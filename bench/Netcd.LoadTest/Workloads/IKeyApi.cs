@@ -3,35 +3,35 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>One of the two APIs, for workloads that write and read keys in the same way with either.</summary>
+/// <summary>Abstracts the v2 and v3 APIs for workloads that run the same way on both.</summary>
 internal interface IKeyApi
 {
-    /// <summary>How many clients fill a store.</summary>
+    /// <summary>The number of clients that fill a store.</summary>
     const int Clients = 64;
 
-    /// <summary>What its users call a write.</summary>
-    string Put { get; }
+    /// <summary>The API's name for a write.</summary>
+    string PutName { get; }
 
-    /// <summary>What they call the reading of many keys.</summary>
-    string List { get; }
+    /// <summary>The API's name for a multi-key read.</summary>
+    string ListName { get; }
 
-    /// <summary>The program with this API, and keys of it where it is prepared.</summary>
-    Contender Of(Contender contender);
+    /// <summary>Returns the variant of a target that enables this API and is prepared with its keys.</summary>
+    BenchTarget Resolve(BenchTarget target);
 
-    void WaitUntilItWrites(ServerProcess server);
+    void WaitUntilWritable(BenchServer server);
 
     /// <summary>Writes each key once.</summary>
-    ClosedLoopResult Fill(ServerProcess server, string prefix, int keyCount);
+    ClosedLoopResult Fill(BenchServer server, string prefix, int keyCount);
 
-    PacedPuts StartPacedPuts(ServerProcess server);
+    FixedRateWriter StartFixedRatePuts(BenchServer server);
 
-    /// <summary>One client reads all keys of a prefix, again and again.</summary>
-    ClosedLoopResult ListAll(ServerProcess server, string prefix, TimeSpan duration);
+    /// <summary>Reads all keys with a prefix repeatedly, from one client.</summary>
+    ClosedLoopResult ListAll(BenchServer server, string prefix, TimeSpan duration);
 
     /// <summary>Waits until a member has a key.</summary>
     /// <param name="server">The member.</param>
-    /// <param name="prefix">Of the key.</param>
-    /// <param name="key">Its number.</param>
-    /// <param name="ofMember">Whether the member's own copy will do, where the API can tell the difference.</param>
-    void WaitForKey(ServerProcess server, string prefix, int key, bool ofMember);
+    /// <param name="prefix">The key's prefix.</param>
+    /// <param name="key">The key's number.</param>
+    /// <param name="localRead">Whether a serializable (local) read is enough, if the API distinguishes.</param>
+    void WaitForKey(BenchServer server, string prefix, int key, bool localRead);
 }

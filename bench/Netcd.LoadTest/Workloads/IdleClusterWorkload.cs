@@ -3,20 +3,20 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>A cluster of three for which nobody has a request.</summary>
-internal sealed class IdleClusterWorkload() : Workload("cidle")
+/// <summary>Measures the CPU usage of an idle three-member cluster.</summary>
+internal sealed class IdleClusterWorkload() : BenchWorkload("cidle")
 {
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(60); // What a start compiles is done by then.
-    private static readonly TimeSpan Span = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(60); // Startup JIT compilation has finished by then.
+    private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(10);
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var cluster = contender.StartCluster();
-        Thread.Sleep(Settle);
+        using var cluster = target.StartCluster();
+        Thread.Sleep(SettleTime);
         var cpuBefore = cluster.Cpu;
-        Thread.Sleep(Span);
+        Thread.Sleep(MeasureTime);
         var cpu = cluster.Cpu - cpuBefore;
         return new Measurement(
-            [new("CPU of all ms/s", cpu.TotalMilliseconds / Span.TotalSeconds, Better.Lower)], ErrorCount: 0);
+            [new("CPU of all ms/s", cpu.TotalMilliseconds / MeasureTime.TotalSeconds, Better.Lower)], ErrorCount: 0);
     }
 }

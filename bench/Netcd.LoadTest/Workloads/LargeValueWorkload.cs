@@ -5,18 +5,18 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>One client overwrites one key with a large value, again and again.</summary>
-internal sealed class LargeValueWorkload() : Workload("large")
+/// <summary>One client repeatedly overwrites one key with a large value.</summary>
+internal sealed class LargeValueWorkload() : BenchWorkload("large")
 {
     private const int ValueBytes = 300_000;
     private const int Writes = 1000;
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var server = contender.Start();
-        server.WaitUntilItWrites();
-        using var client = new BlockingClient(server.Endpoint);
-        var put = RequestTemplate.PutOf("large", new string('v', ValueBytes));
+        using var server = target.Start();
+        server.WaitUntilWritable();
+        using var client = new BlockingHttpClient(server.Endpoint);
+        var put = V2RequestTemplate.BuildPut("large", new string('v', ValueBytes));
         var (errors, highestMB) = (0, 0.0);
         var cpuBefore = server.Cpu;
         var start = Stopwatch.GetTimestamp();

@@ -4,32 +4,32 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads;
 
-/// <summary>All three members are told to stop and, when they have ended, started again: how long until one takes a write.</summary>
-internal sealed class RestartWorkload() : Workload("restart")
+/// <summary>Stops all three members gracefully and restarts them. Measures the time until one accepts a write.</summary>
+internal sealed class RestartWorkload() : BenchWorkload("restart")
 {
-    private const int Restarts = 5; // An election takes a random time.
+    private const int Restarts = 5; // The election timeout is randomized.
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var cluster = contender.StartCluster();
+        using var cluster = target.StartCluster();
         var stops = new Latencies();
         var writes = new Latencies();
         for (var i = 0; i < Restarts; i++)
         {
-            var told = Stopwatch.GetTimestamp();
+            var signaled = Stopwatch.GetTimestamp();
             cluster.Stop();
             var started = Stopwatch.GetTimestamp();
             cluster.Restart();
-            cluster.WaitUntilOneWrites();
-            stops.Add(started - told);
+            cluster.WaitUntilAnyWritable();
+            stops.Add(started - signaled);
             writes.Add(Stopwatch.GetTimestamp() - started);
         }
 
         return new Measurement(
             [
-                new("ms to next write", writes.Ms(percent: 50), Better.Lower),
-                new("longest ms to next write", writes.Ms(percent: 100), Better.Lower),
-                new("longest ms to stop", stops.Ms(percent: 100), Better.Lower),
+                new("ms to next write", writes.PercentileMs(percent: 50), Better.Lower),
+                new("longest ms to next write", writes.PercentileMs(percent: 100), Better.Lower),
+                new("longest ms to stop", stops.PercentileMs(percent: 100), Better.Lower),
             ],
             ErrorCount: 0);
     }

@@ -4,10 +4,10 @@ using Google.Protobuf;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Cuts what is written into pieces of one size, and waits while too many are left to be sent. One thread.</summary>
+/// <summary>Splits its input into fixed-size chunks, and blocks while the channel is full (backpressure). Not thread-safe.</summary>
 internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationToken cancellationToken) : IBufferWriter<byte>
 {
-    private const int BlobBytes = 32 * 1024; // As etcd.
+    private const int BlobBytes = 32 * 1024; // As in etcd.
 
     private byte[] _buffer = new byte[2 * BlobBytes];
     private int _count;
@@ -23,18 +23,18 @@ internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationTo
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        MakeRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _buffer.AsMemory(_count);
     }
 
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        MakeRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _buffer.AsSpan(_count);
     }
 
-    /// <summary>Sends the last piece, which may be short.</summary>
-    /// <exception cref="OperationCanceledException">The client is gone.</exception>
+    /// <summary>Sends the last chunk, which may be shorter.</summary>
+    /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
     public void Flush()
     {
         if (_count > 0)
@@ -50,7 +50,7 @@ internal sealed class BlobWriter(ChannelWriter<ByteString> blobs, CancellationTo
         _count -= count;
     }
 
-    private void MakeRoom(int sizeHint)
+    private void EnsureCapacity(int sizeHint)
     {
         if (_buffer.Length - _count < Math.Max(sizeHint, 1))
         {

@@ -33,7 +33,7 @@ internal static class CallDeadline
     }
 
     /// <summary>Links <paramref name="aborted"/> to a timer for the deadline. Returns null if there is no deadline.</summary>
-    public static CancellationTokenSource? StartTimer(CallOrigin origin, CancellationToken aborted)
+    public static CancellationTokenSource? StartTimer(CallMetadata origin, CancellationToken aborted)
     {
         var left = origin.Deadline - DateTime.UtcNow;
         if (left.TotalMilliseconds >= int.MaxValue)

@@ -6,9 +6,9 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>The one path of every call, on every transport: decode, admit, execute, count, audit. Thread-safe.</summary>
-internal sealed class CallDispatcher(Member member, UserCalls users, RequestMemory memory, CallAudit? audit)
+internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemory memory, V3AuditLog? audit)
 {
-    private readonly StreamLeader _streamLeader = new(member);
+    private readonly StreamLeaderMonitor _streamLeader = new(member);
 
     public RequestMemory Memory => memory;
 
@@ -18,12 +18,12 @@ internal sealed class CallDispatcher(Member member, UserCalls users, RequestMemo
     {
         var (method, startedAt, code) = (call.Method, member.Clock.GetTimestamp(), StatusCode.Unknown);
         using var reservation = call.Memory = memory.Reserve();
-        method.Metrics.Begin();
+        method.Metrics.CountStarted();
         try
         {
             if (!method.HasRequestStream && !await call.ReceiveAsync(call.CancellationToken))
             {
-                throw Refusals.Malformed("the call has no request message");
+                throw RpcErrors.Malformed("the call has no request message");
             }
 
             await AdmitAsync(call);
@@ -42,7 +42,7 @@ internal sealed class CallDispatcher(Member member, UserCalls users, RequestMemo
         }
         finally
         {
-            member.V3.CallCounts.End(method.Metrics, (int)code, member.Clock.GetElapsedTime(startedAt));
+            member.V3.CallCounters.End(method.Metrics, (int)code, member.Clock.GetElapsedTime(startedAt));
             if (method.IsAudited)
             {
                 audit?.Write(call, code);
@@ -55,12 +55,12 @@ internal sealed class CallDispatcher(Member member, UserCalls users, RequestMemo
         var access = call.Method.AccessOf(call.Request);
         if (member.IsLearner && access != V3Access.AnyoneAtAnyMember)
         {
-            throw Refusals.NotForLearners();
+            throw RpcErrors.NotSupportedForLearner();
         }
 
-        if (call.Origin.NeedsLeader && member.Progress.Leader == MemberId.None)
+        if (call.Origin.RequiresLeader && member.Progress.Leader == MemberId.None)
         {
-            throw Refusals.NoLeader();
+            throw RpcErrors.NoLeader();
         }
 
         if (access is V3Access.Root or V3Access.RootLinearizable)

@@ -9,10 +9,10 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Lists the members of the cluster, adds, moves and removes them. Thread-safe.</summary>
+/// <summary>Implements the Cluster service: lists, adds, updates, promotes and removes members. Thread-safe.</summary>
 /// <remarks>
-/// As with the v2 API a new member has no vote until it has caught up, and then gets one by itself. A change that was asked for may
-/// still be made after its client is gone.
+/// As in the v2 API, a new member has no vote until it has caught up, and is then promoted automatically. A requested change may still
+/// be applied after the client has disconnected.
 /// </remarks>
 internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftRequests raft)
 {
@@ -23,85 +23,88 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
             await raft.WaitForReadIndexAsync(call);
         }
 
-        var answer = new MemberListResponse { Header = Header() };
-        answer.Members.AddRange(All());
-        return answer;
+        var response = new MemberListResponse { Header = Header() };
+        response.Members.AddRange(AllMembers());
+        return response;
     }
 
     public async ValueTask<IMessage> AddAsync(MemberAddRequest request, V3Call call)
     {
-        var urls = UrlsOf(request.PeerURLs);
-        var added = Done(request.IsLearner
+        var urls = ParseUrls(request.PeerURLs);
+        var added = MemberOrThrow(request.IsLearner
             ? await member.Changes.AddLearnerAsync(urls, call.CancellationToken)
             : await member.Changes.AddAsync(urls, isForced: false, call.CancellationToken));
-        var answer = new MemberAddResponse { Header = Header(), Member = Of(added) };
-        answer.Members.AddRange(All());
-        return answer;
+        var response = new MemberAddResponse { Header = Header(), Member = Of(added) };
+        response.Members.AddRange(AllMembers());
+        return response;
     }
 
     public async ValueTask<IMessage> RemoveAsync(MemberRemoveRequest request, V3Call call)
     {
-        Done(await member.Changes.RemoveAsync(new MemberId(request.ID), isForced: false, call.CancellationToken));
-        var answer = new MemberRemoveResponse { Header = Header() };
-        answer.Members.AddRange(All());
-        return answer;
+        MemberOrThrow(await member.Changes.RemoveAsync(new MemberId(request.ID), isForced: false, call.CancellationToken));
+        var response = new MemberRemoveResponse { Header = Header() };
+        response.Members.AddRange(AllMembers());
+        return response;
     }
 
     public async ValueTask<IMessage> UpdateAsync(MemberUpdateRequest request, V3Call call)
     {
-        Done(await member.Changes.UpdateAsync(
-            new MemberId(request.ID), UrlsOf(request.PeerURLs), isForced: false, call.CancellationToken));
-        var answer = new MemberUpdateResponse { Header = Header() };
-        answer.Members.AddRange(All());
-        return answer;
+        MemberOrThrow(await member.Changes.UpdateAsync(
+            new MemberId(request.ID), ParseUrls(request.PeerURLs), isForced: false, call.CancellationToken));
+        var response = new MemberUpdateResponse { Header = Header() };
+        response.Members.AddRange(AllMembers());
+        return response;
     }
 
-    /// <summary>A learner that has caught up is promoted unasked, so one that is still there has not.</summary>
+    /// <summary>
+    /// Reports on a promotion. A learner is promoted automatically once it has caught up, so a member that is still a learner is
+    /// behind.
+    /// </summary>
     public ValueTask<IMessage> PromoteAsync(MemberPromoteRequest request, V3Call call)
     {
         if (!member.Cluster.Members.TryGetValue(new MemberId(request.ID), out var known))
         {
-            throw Refusals.Of(new MembershipResult.Failed(MembershipFailure.IdNotFound));
+            throw RpcErrors.Of(new MembershipResult.Failed(MembershipFailure.IdNotFound));
         }
 
         if (known.IsLearner)
         {
-            throw Refusals.LearnerIsBehind();
+            throw RpcErrors.LearnerNotReady();
         }
 
-        // Scripts that add a learner ask for its vote until they are told that it has one.
+        // Succeed for a member that was promoted automatically: scripts that add a learner retry the promotion until it succeeds.
         if (!member.Cluster.Promoted.Contains(known.Id))
         {
-            throw Refusals.Of(new MembershipResult.Failed(MembershipFailure.NotLearner));
+            throw RpcErrors.Of(new MembershipResult.Failed(MembershipFailure.NotLearner));
         }
 
-        var answer = new MemberPromoteResponse { Header = Header() };
-        answer.Members.AddRange(All());
-        return new(answer);
+        var response = new MemberPromoteResponse { Header = Header() };
+        response.Members.AddRange(AllMembers());
+        return new(response);
     }
 
-    private static string[] UrlsOf(RepeatedField<string> urls) =>
-        urls.Count > 0 && urls.All(static url => GoUrl.MemberUrlProblem(url.Trim()).Length == 0)
+    private static string[] ParseUrls(RepeatedField<string> urls) =>
+        urls.Count > 0 && urls.All(static url => GoUrl.ValidateMemberUrl(url.Trim()).Length == 0)
             ? [.. urls.Select(static url => GoUrl.Canonical(url.Trim()))]
-            : throw Refusals.InvalidMemberUrls();
+            : throw RpcErrors.InvalidMemberUrls();
 
-    private static MemberRecord Done(MembershipResult result) => result switch
+    private static MemberRecord MemberOrThrow(MembershipResult result) => result switch
     {
         MembershipResult.Done done => done.Member,
-        MembershipResult.Failed failed => throw Refusals.Of(failed),
+        MembershipResult.Failed failed => throw RpcErrors.Of(failed),
         _ => throw new System.Diagnostics.UnreachableException($"A change of the membership ended as {result}."),
     };
 
-    /// <summary>Without a revision, as in etcd.</summary>
+    /// <summary>Creates a header without a revision, as etcd does.</summary>
     private ResponseHeader Header() => headers.At(revision: 0);
 
-    private IEnumerable<Messages.Member> All() => member.Cluster.Members.Values.Select(Of);
+    private IEnumerable<Messages.Member> AllMembers() => member.Cluster.Members.Values.Select(Of);
 
     private static Messages.Member Of(MemberRecord record)
     {
-        var answer = new Messages.Member { ID = record.Id.Value, Name = record.Name, IsLearner = record.IsLearner };
-        answer.PeerURLs.AddRange(record.PeerUrls);
-        answer.ClientURLs.AddRange(record.ClientUrls);
-        return answer;
+        var message = new Messages.Member { ID = record.Id.Value, Name = record.Name, IsLearner = record.IsLearner };
+        message.PeerURLs.AddRange(record.PeerUrls);
+        message.ClientURLs.AddRange(record.ClientUrls);
+        return message;
     }
 }

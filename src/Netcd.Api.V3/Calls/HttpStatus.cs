@@ -2,7 +2,7 @@ using Grpc.Core;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>What the status of a call is in HTTP, as etcd's gateway has it.</summary>
+/// <summary>Maps gRPC status codes to HTTP status codes, as etcd's gateway does.</summary>
 internal static class HttpStatus
 {
     public static int Of(StatusCode code) => code switch

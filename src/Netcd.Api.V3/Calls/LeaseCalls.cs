@@ -9,19 +9,19 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Grants leases, and has them live on or end. Thread-safe.</summary>
-internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, Quota quota)
+/// <summary>Implements the Lease service: grants, renews, revokes and lists leases. Thread-safe.</summary>
+internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, V3Quota quota)
 {
     public async ValueTask<IMessage> GrantAsync(LeaseGrantRequest request, V3Call call)
     {
         if (request.ID == 0)
         {
-            // Before it gets into the log, or each member would choose another one.
+            // Choose the ID before proposing. Otherwise each member would choose a different one.
             request = new LeaseGrantRequest { ID = Random.Shared.NextInt64(1, long.MaxValue), TTL = request.TTL };
         }
 
         using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
-        var granted = await raft.ProposeAsync<KeyResult.Granted>(EntryKind.LeaseGrant, request, call);
+        var granted = await raft.ProposeAsync<V3Result.Granted>(EntryKind.LeaseGrant, request, call);
         return new LeaseGrantResponse
         {
             Header = headers.At(granted.Revision),
@@ -32,7 +32,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
-        var done = await raft.ProposeAsync<KeyResult.Done>(EntryKind.LeaseRevoke, request, call);
+        var done = await raft.ProposeAsync<V3Result.Done>(EntryKind.LeaseRevoke, request, call);
         return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
 
@@ -41,8 +41,8 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     {
         await foreach (var (lease, result) in member.V3.LeaseTimes.RenewAllAsync(ReadLeasesAsync(call), call.CancellationToken))
         {
-            var time = result ?? throw Refusals.NoLeader();
-            var ttl = time.IsGone ? 0 : time.SecondsLeft; // A lease that is gone is no error.
+            var time = result ?? throw RpcErrors.NoLeader();
+            var ttl = time.IsNotFound ? 0 : time.SecondsLeft; // A lease that is gone is no error.
             await call.SendAndFlushAsync(new LeaseKeepAliveResponse { Header = headers.AtCurrentRevision(), ID = lease, TTL = ttl });
         }
 
@@ -55,32 +55,32 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         }
     }
 
-    /// <summary>A lease that is gone has a TTL of -1, and is no error.</summary>
+    /// <summary>Returns a lease's remaining TTL. A lease that does not exist yields a TTL of -1, not an error.</summary>
     public async ValueTask<IMessage> TimeToLiveAsync(LeaseTimeToLiveRequest request, V3Call call)
     {
-        var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw Refusals.NoLeader();
-        await LongWork.ToAnswer(time.Keys.Count, bytes: 0);
-        var answer = new LeaseTimeToLiveResponse
+        var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw RpcErrors.NoLeader();
+        await LongWork.ForResponse(time.Keys.Count, bytes: 0);
+        var response = new LeaseTimeToLiveResponse
         {
             Header = headers.AtCurrentRevision(),
             ID = request.ID,
             TTL = time.SecondsLeft,
             GrantedTTL = time.GrantedSeconds,
         };
-        answer.Keys.AddRange(time.Keys.Select(static key => ByteString.CopyFrom(key.Span)));
-        return answer;
+        response.Keys.AddRange(time.Keys.Select(static key => ByteString.CopyFrom(key.Span)));
+        return response;
     }
 
     public async ValueTask<IMessage> ListAsync(LeaseLeasesRequest request, V3Call call)
     {
         await raft.WaitForReadIndexAsync(call);
-        await LongWork.ToAnswer(member.V3.Revisions.Leases.Count, bytes: 0);
+        await LongWork.ForResponse(member.V3.Revisions.Leases.Count, bytes: 0);
         call.CancellationToken.ThrowIfCancellationRequested();
-        var answer = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
+        var response = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
         var leases = member.V3.LeaseClocks.IsRunning
             ? member.V3.LeaseClocks.List()
             : member.V3.Revisions.Leases.List().Select(static lease => lease.Id);
-        answer.Leases.AddRange(leases.Select(static id => new LeaseStatus { ID = id }));
-        return answer;
+        response.Leases.AddRange(leases.Select(static id => new LeaseStatus { ID = id }));
+        return response;
     }
 }

@@ -9,7 +9,7 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Tells how a member is doing, and looks after its alarms. Thread-safe.</summary>
+/// <summary>Implements the Maintenance service: status, hashes, alarms and leadership transfer. Thread-safe.</summary>
 internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, RaftRequests raft)
 {
     private const int AlarmsMax = 1024; // A client may name any member ID.
@@ -18,7 +18,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     {
         var progress = member.Progress;
         var size = member.V3.Revisions.ReadSize();
-        var answer = new StatusResponse
+        var response = new StatusResponse
         {
             Header = headers.AtCurrentRevision(),
             Version = member.Version.Server.ToString(),
@@ -32,59 +32,59 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         };
         if (progress.Leader == MemberId.None)
         {
-            answer.Errors.Add("etcdserver: no leader");
+            response.Errors.Add("etcdserver: no leader");
         }
 
-        answer.Errors.AddRange(member.V3.Revisions.Alarms.List(AlarmKind.None).Select(
+        response.Errors.AddRange(member.V3.Revisions.Alarms.List(AlarmKind.None).Select(
             static alarm => $"memberID:{alarm.Member} alarm:{alarm.Name} "));
-        return new(answer);
+        return new(response);
     }
 
     public async ValueTask<IMessage> HashKeysAsync(HashKVRequest request, V3Call call)
     {
-        await KeyWork.ToReadAll(member.V3.Revisions);
+        await KvWorkEstimate.ForFullScan(member.V3.Revisions);
         call.CancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         if (member.V3.Revisions.Hash(request.Revision, out var error) is not { } hash)
         {
-            throw Refusals.Of(error);
+            throw RpcErrors.Of(error);
         }
 
-        member.V3.KeyCounts.Times.HashedKeys(member.Clock.GetElapsedTime(startedAt));
-        var answer = new HashKVResponse
+        member.V3.MvccCounters.Times.RecordKeyHash(member.Clock.GetElapsedTime(startedAt));
+        var response = new HashKVResponse
         {
             Header = headers.At(hash.Revision),
             Hash = hash.Hash,
             CompactRevision = hash.Compacted,
         };
-        return answer;
+        return response;
     }
 
-    /// <summary>Sums up all that this member stores. Other members have the same sum at the same revision.</summary>
+    /// <summary>Hashes everything that this member stores. Other members have the same hash at the same revision.</summary>
     public async ValueTask<IMessage> HashAsync(HashRequest request, V3Call call)
     {
         var startedAt = member.Clock.GetTimestamp();
         var image = await member.V3.FreezeBackendAsync();
-        await KeyWork.ToReadAll(member.V3.Revisions);
+        await KvWorkEstimate.ForFullScan(member.V3.Revisions);
         call.CancellationToken.ThrowIfCancellationRequested();
         var hash = image.Hash();
-        member.V3.KeyCounts.Times.Hashed(member.Clock.GetElapsedTime(startedAt));
+        member.V3.MvccCounters.Times.RecordHash(member.Clock.GetElapsedTime(startedAt));
         return new HashResponse { Header = headers.AtCurrentRevision(), Hash = hash };
     }
 
-    /// <summary>Has no header, as in etcd.</summary>
+    /// <summary>Lists, raises or clears alarms. As in etcd, the response has no header.</summary>
     public async ValueTask<IMessage> AlarmAsync(AlarmRequest request, V3Call call)
     {
         IEnumerable<Alarm> alarms;
         if (request.Action == AlarmRequest.Types.AlarmAction.Get)
         {
-            // Not through the log, as in etcd: health checks ask for it, and members of older versions would stop there.
+            // Unlike etcd, do not go through the log: health checks call this, and members of older versions would stop at the entry.
             await raft.WaitForReadIndexAsync(call);
             alarms = member.V3.Revisions.Alarms.List((AlarmKind)request.Alarm);
         }
         else if (!Enum.IsDefined(request.Action))
         {
-            throw Refusals.InvalidAlarmAction(); // In the log it would end each etcd that applies it.
+            throw RpcErrors.InvalidAlarmAction(); // In the log, this request would crash every etcd member that applies it.
         }
         else if (request is { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: not (AlarmType.Nospace or AlarmType.Corrupt) })
         {
@@ -92,37 +92,39 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         }
         else if (request.Action == AlarmRequest.Types.AlarmAction.Activate && member.V3.AlarmNames.Count() >= AlarmsMax)
         {
-            throw Refusals.TooManyAlarms();
+            throw RpcErrors.TooManyAlarms();
         }
         else
         {
-            alarms = (await raft.ProposeAsync<KeyResult.Alarms>(EntryKind.Alarm, request, call)).List;
+            alarms = (await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List;
         }
 
-        var answer = new AlarmResponse();
-        answer.Alarms.AddRange(
+        var response = new AlarmResponse();
+        response.Alarms.AddRange(
             alarms.Select(static alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }));
-        return answer;
+        return response;
     }
 
-    /// <summary>Has another member lead. The answer has no header, as in etcd.</summary>
+    /// <summary>Transfers leadership to another member. As in etcd, the response has no header.</summary>
     public async ValueTask<IMessage> MoveLeaderAsync(MoveLeaderRequest request, V3Call call)
     {
-        var successor = new MemberId(request.TargetID);
+        var transferee = new MemberId(request.TargetID);
         if (member.Progress.Leader != member.Id)
         {
-            throw Refusals.NotTheLeader();
+            throw RpcErrors.NotLeader();
         }
 
-        if (!member.Cluster.Members.TryGetValue(successor, out var known) || known.IsLearner)
+        if (!member.Cluster.Members.TryGetValue(transferee, out var known) || known.IsLearner)
         {
-            throw Refusals.BadSuccessor();
+            throw RpcErrors.BadLeaderTransferee();
         }
 
-        return successor == member.Id || await member.HandOverToAsync(successor) ? new MoveLeaderResponse() : throw Refusals.HandOverLate();
+        return transferee == member.Id || await member.TransferLeadershipAsync(transferee)
+            ? new MoveLeaderResponse()
+            : throw RpcErrors.LeaderTransferTimedOut();
     }
 
-    /// <summary>There is nothing to do: what is deleted and compacted gives its place back by itself.</summary>
+    /// <summary>Does nothing: the space of deleted and compacted keys is reclaimed automatically.</summary>
     public static ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call) =>
         new(new DefragmentResponse());
 }

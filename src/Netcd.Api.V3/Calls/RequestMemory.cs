@@ -23,7 +23,7 @@ internal sealed class RequestMemory(long limitBytes)
     {
         if (_reservedBytes - fromBytes + toBytes > limitBytes)
         {
-            throw toBytes > limitBytes ? Refusals.RequestNeedsTooMuchMemory(toBytes, limitBytes) : Refusals.RequestMemoryInUse();
+            throw toBytes > limitBytes ? RpcErrors.RequestNeedsTooMuchMemory(toBytes, limitBytes) : RpcErrors.RequestMemoryInUse();
         }
 
         _reservedBytes += toBytes - fromBytes;

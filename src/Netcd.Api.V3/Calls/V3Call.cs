@@ -7,7 +7,7 @@ using Netcd.Wire;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>One call as its handler sees it, on any transport: the caller, the requests and the responses.</summary>
-internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport transport, CancellationToken cancellationToken)
+internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTransport transport, CancellationToken cancellationToken)
 {
     /// <summary>What a decoded message or list item takes at most, with its share of checks and results.</summary>
     private const long ItemBytes = 160;
@@ -18,7 +18,7 @@ internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport 
     public RequestMemory.Reservation? Memory { get; set; }
 
     /// <summary>The caller's address, certificate, credentials and deadline.</summary>
-    public CallOrigin Origin => origin;
+    public CallMetadata Origin => origin;
 
     /// <summary>Fires when the client disconnects or cancels, or the server ends the stream.</summary>
     public CancellationToken CancellationToken { get; set; } = cancellationToken;
@@ -44,7 +44,7 @@ internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport 
             return false;
         }
 
-        method.Metrics.Receive();
+        method.Metrics.CountReceived();
         try
         {
             var items = WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
@@ -54,7 +54,7 @@ internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport 
         }
         catch (Exception malformed) when (malformed is WireFormatException or InvalidProtocolBufferException)
         {
-            throw Refusals.Malformed(malformed.Message);
+            throw RpcErrors.Malformed(malformed.Message);
         }
     }
 
@@ -72,10 +72,10 @@ internal sealed class V3Call(V3Method method, CallOrigin origin, ICallTransport 
     {
         if (response.Length > int.MaxValue)
         {
-            throw Refusals.ResponseTooLarge(response.Length);
+            throw RpcErrors.ResponseTooLarge(response.Length);
         }
 
-        method.Metrics.Send();
+        method.Metrics.CountSent();
         return transport.SendAsync(response, CancellationToken);
     }
 

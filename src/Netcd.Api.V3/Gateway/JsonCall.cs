@@ -7,12 +7,12 @@ using Netcd.Http;
 namespace Netcd.Api.V3.Gateway;
 
 /// <summary>One call as a JSON POST. In a stream, each response is a line and an HTTP chunk of its own.</summary>
-internal sealed class JsonCall(HttpExchange exchange, V3Method method, JsonRequests requests) : ICallTransport
+internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRequests requests) : ICallTransport
 {
     private bool _hasHeaders;
     private bool _isInResponse;
 
-    public async ValueTask RunAsync(CallDispatcher dispatcher, CallOrigin origin)
+    public async ValueTask RunAsync(CallDispatcher dispatcher, CallMetadata origin)
     {
         using var timer = CallDeadline.StartTimer(origin, exchange.Aborted);
         try
@@ -69,7 +69,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, JsonReque
     private async ValueTask FlushPieceAsync()
     {
         await exchange.FlushAsync();
-        if (exchange.IsUnread)
+        if (exchange.IsResponseAborted)
         {
             throw new OperationCanceledException("The client is gone.");
         }

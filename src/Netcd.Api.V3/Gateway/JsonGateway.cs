@@ -21,7 +21,7 @@ internal sealed class JsonGateway : IHttpHandler
     private readonly int _bodyBytesMax;
     private readonly (byte[] Path, V3Method Method)[] _methods;
 
-    public JsonGateway(ApiCalls calls, V3Options options)
+    public JsonGateway(V3Handlers calls, V3Options options)
     {
         (_dispatcher, _messageBytesMax) = (calls.Dispatcher, options.MessageBytesMax);
         _bodyBytesMax = options.MessageBytesMax * 4; // Bytes may come as a list of numbers; base64 adds only a third.
@@ -33,10 +33,10 @@ internal sealed class JsonGateway : IHttpHandler
         var path = exchange.Path;
         var name = path.StartsWith("/v3beta/"u8) ? path["/v3beta/"u8.Length..] : path["/v3/"u8.Length..];
         var method = Find(name);
-        if (SocketHandshake.IsWantedBy(exchange))
+        if (WebSocketHandshake.IsUpgradeRequest(exchange))
         {
-            return SocketHandshake.TryBegin(exchange)
-                ? SocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax))
+            return WebSocketHandshake.TryAccept(exchange)
+                ? WebSocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax))
                 : ValueTask.CompletedTask;
         }
 
@@ -48,7 +48,7 @@ internal sealed class JsonGateway : IHttpHandler
         {
             TextPage.MethodNotAllowed(exchange, allow: default);
         }
-        else if (!RequestOrigin.TryRead(exchange, out var origin, out var problem))
+        else if (!GatewayMetadata.TryRead(exchange, out var origin, out var problem))
         {
             GatewayErrors.Refuse(exchange, problem);
         }
@@ -64,7 +64,7 @@ internal sealed class JsonGateway : IHttpHandler
     {
         if (Array.Exists(NotYet, start => name.StartsWith(start, StringComparison.Ordinal)))
         {
-            GatewayErrors.Refuse(exchange, Refusals.NotYet($"/v3/{name}").Status);
+            GatewayErrors.Refuse(exchange, RpcErrors.Unimplemented($"/v3/{name}").Status);
         }
         else
         {
@@ -88,15 +88,15 @@ internal sealed class JsonGateway : IHttpHandler
     private Status? ProblemOf(in RequestBody body) => body.Status switch
     {
         BodyStatus.Complete => null,
-        BodyStatus.TooLarge => Refusals.RequestTooLarge(body.Bytes.Length, _bodyBytesMax).Status,
+        BodyStatus.TooLarge => RpcErrors.RequestTooLarge(body.Bytes.Length, _bodyBytesMax).Status,
         _ => new Status(StatusCode.InvalidArgument, body.Error ?? "unexpected EOF"),
     };
 
-    private async ValueTask RunAsync(HttpExchange exchange, V3Method method, CallOrigin origin)
+    private async ValueTask RunAsync(HttpExchange exchange, V3Method method, CallMetadata origin)
     {
         if (method.HasSecret)
         {
-            exchange.KeepBodySecret();
+            exchange.MarkBodySecret();
         }
 
         var body = await exchange.ReadBodyAsync(_bodyBytesMax);
@@ -108,14 +108,14 @@ internal sealed class JsonGateway : IHttpHandler
 
         await SocketThread.LeaveAsync();
         using var memory = _dispatcher.Memory.Reserve();
-        JsonRequests requests;
+        GatewayRequests requests;
         try
         {
-            requests = new JsonRequests(method, body.Bytes.Span, _messageBytesMax, memory);
+            requests = new GatewayRequests(method, body.Bytes.Span, _messageBytesMax, memory);
         }
         catch (GatewayException malformed)
         {
-            GatewayErrors.Refuse(exchange, JsonRequests.StatusOf(malformed, method));
+            GatewayErrors.Refuse(exchange, GatewayRequests.StatusOf(malformed, method));
             return;
         }
         catch (RpcException rejected)

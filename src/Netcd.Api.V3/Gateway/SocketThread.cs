@@ -2,10 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>A wait for an HTTP/1.1 connection ends on the thread that serves the sockets of other clients and members, too.</summary>
+/// <summary>
+/// Moves work off the socket thread. An await on an HTTP/1.1 connection resumes on that thread, which also serves other clients and
+/// peers.
+/// </summary>
 internal static class SocketThread
 {
-    /// <summary>Goes on on the pool, where calls over gRPC run.</summary>
+    /// <summary>Continues on the thread pool, where gRPC calls run.</summary>
     public static ConfiguredTaskAwaitable LeaveAsync() => Task.CompletedTask.ConfigureAwait(
         Thread.CurrentThread.IsThreadPoolThread ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding);
 }

@@ -5,7 +5,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Server.Stats;
-using KeyRequestCodec = Netcd.Mvcc.Requests.KeyRequestCodec;
+using MvccRequestCodec = Netcd.Mvcc.Requests.MvccRequestCodec;
 
 namespace Netcd.Api.V3.Methods;
 
@@ -19,18 +19,18 @@ internal sealed class MethodTable
 
     private readonly Dictionary<string, V3Method> _byPath;
     private readonly ResponseHeaders _headers;
-    private readonly CallCounts _metrics;
+    private readonly V3CallCounters _metrics;
 
-    public MethodTable(ApiCalls calls, ResponseHeaders headers, CallCounts metrics)
+    public MethodTable(V3Handlers calls, ResponseHeaders headers, V3CallCounters metrics)
     {
         (_headers, _metrics) = (headers, metrics);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
         All =
         [
-            Keys("KV/Range", RangeAccess, KeyRequestCodec.DecodeRange, keys.RangeAsync, "kv/range"),
-            Keys("KV/Put", Anyone, KeyRequestCodec.DecodePut, keys.PutAsync, "kv/put"),
-            Keys("KV/DeleteRange", Anyone, KeyRequestCodec.DecodeDeleteRange, keys.DeleteRangeAsync, "kv/deleterange"),
-            Keys("KV/Txn", Anyone, KeyRequestCodec.DecodeTxn, keys.TxnAsync, "kv/txn"),
+            Keys("KV/Range", RangeAccess, MvccRequestCodec.DecodeRange, keys.RangeAsync, "kv/range"),
+            Keys("KV/Put", Anyone, MvccRequestCodec.DecodePut, keys.PutAsync, "kv/put"),
+            Keys("KV/DeleteRange", Anyone, MvccRequestCodec.DecodeDeleteRange, keys.DeleteRangeAsync, "kv/deleterange"),
+            Keys("KV/Txn", Anyone, MvccRequestCodec.DecodeTxn, keys.TxnAsync, "kv/txn"),
             Unary<CompactionRequest>("KV/Compact", RootLinearizable, keys.CompactAsync, "kv/compaction"),
 
             Streaming("Watch/Watch", Anyone, calls.Watches.RunAsync, "watch"),
@@ -81,7 +81,7 @@ internal sealed class MethodTable
         string name,
         Func<object?, V3Access> access,
         Func<ReadOnlyMemory<byte>, TRequest> decode,
-        Func<TRequest, V3Call, ValueTask<KeyResult>> handleAsync,
+        Func<TRequest, V3Call, ValueTask<V3Result>> handleAsync,
         string jsonPath)
         where TRequest : class
     {
@@ -107,6 +107,7 @@ internal sealed class MethodTable
         var parser = method.InputType.Parser.WithDiscardUnknownFields(discardUnknownFields: true);
         var type = method.IsClientStreaming ? "bidi_stream" : method.IsServerStreaming ? "server_stream" : "unary";
         return new V3Method(
-            method, jsonPaths, access, bytes => parser.ParseFrom(bytes.Span), handleAsync, _metrics.Of(V3Method.PathOf(method), type));
+            method, jsonPaths, access, bytes => parser.ParseFrom(bytes.Span), handleAsync,
+            _metrics.ForMethod(V3Method.PathOf(method), type));
     }
 }

@@ -1,6 +1,8 @@
 namespace Netcd.Api.V3.Methods;
 
-/// <summary>Who may make a request, and at which members. Root is the v2 API's, and is required only while v2 authentication is on.</summary>
+/// <summary>
+/// Who may make a request, and at which members. Root is the v2 API's, and is required only while v2 authentication is on.
+/// </summary>
 internal enum V3Access
 {
     /// <summary>Any client, at a voting member.</summary>

@@ -17,7 +17,7 @@ internal sealed record V3Method(
     Func<object?, V3Access> AccessOf,
     Func<ReadOnlyMemory<byte>, object> Decode,
     Func<object?, V3Call, ValueTask> HandleAsync,
-    MethodCounts Metrics)
+    GrpcMethodCounters Metrics)
 {
     /// <summary>The gRPC path, such as <c>/etcdserverpb.KV/Range</c>.</summary>
     public string Path { get; } = PathOf(Descriptor);

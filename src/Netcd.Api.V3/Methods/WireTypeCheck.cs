@@ -15,9 +15,9 @@ internal static class WireTypeCheck
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static int Check(MessageDescriptor type, ReadOnlySpan<byte> message, int depth)
     {
-        if (depth > 2 * KeyRequestCodec.TxnDepthMax) // Only transactions nest, with two messages for each level.
+        if (depth > 2 * MvccRequestCodec.TxnDepthMax) // Only transactions nest, with two messages for each level.
         {
-            throw Refusals.TooManyOperations();
+            throw RpcErrors.TooManyOperations();
         }
 
         var items = 0;

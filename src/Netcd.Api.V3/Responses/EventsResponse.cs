@@ -7,7 +7,7 @@ internal sealed class EventsResponse : V3Response
 {
     private const int EventTypeBytes = 2;
 
-    private readonly List<KeyChange> _changes;
+    private readonly List<MvccChange> _changes;
     private readonly bool _withPrevious;
     private byte[]? _head; // The fields before the events; null once they are written.
     private int _next;
@@ -18,7 +18,7 @@ internal sealed class EventsResponse : V3Response
     /// <param name="changes">The events of the watch.</param>
     /// <param name="part">The events of this response. Unless it reaches the end, the response is a fragment.</param>
     /// <param name="withPrevious">Whether events have <c>prev_kv</c>.</param>
-    public EventsResponse(ResponseHeaders headers, long revision, long watchId, List<KeyChange> changes, Range part, bool withPrevious)
+    public EventsResponse(ResponseHeaders headers, long revision, long watchId, List<MvccChange> changes, Range part, bool withPrevious)
     {
         (_changes, _withPrevious, _next) = (changes, withPrevious, part.Start.Value);
         var head = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax + (2 * FieldWriter.VarintFieldBytesMax)]);
@@ -36,8 +36,8 @@ internal sealed class EventsResponse : V3Response
     protected override int NextItemBytes => _head?.Length ?? FieldWriter.SizeOf(SizeOf(_changes[_next], _withPrevious));
 
     /// <summary>The size of an <c>mvccpb.Event</c>.</summary>
-    public static int SizeOf(in KeyChange change, bool withPrevious) =>
-        (change.Record.IsDeletion ? EventTypeBytes : 0)
+    public static int SizeOf(in MvccChange change, bool withPrevious) =>
+        (change.Record.IsTombstone ? EventTypeBytes : 0)
         + FieldWriter.SizeOf(KeyValueSizeOf(change))
         + (withPrevious && change.Previous is { } previous ? FieldWriter.SizeOf(previous.Stored.Length) : 0);
 
@@ -51,7 +51,7 @@ internal sealed class EventsResponse : V3Response
         }
 
         var change = _changes[_next++];
-        var isDelete = change.Record.IsDeletion;
+        var isDelete = change.Record.IsTombstone;
         writer.BeginMessage(field: 11, SizeOf(change, _withPrevious));
         writer.Varint(field: 1, isDelete ? 1u : 0u);
         writer.BeginMessage(field: 2, KeyValueSizeOf(change));
@@ -63,6 +63,6 @@ internal sealed class EventsResponse : V3Response
         }
     }
 
-    private static int KeyValueSizeOf(in KeyChange change) =>
-        change.Record.Stored.Length + (change.Record.IsDeletion ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);
+    private static int KeyValueSizeOf(in MvccChange change) =>
+        change.Record.Stored.Length + (change.Record.IsTombstone ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);
 }

@@ -16,7 +16,7 @@ internal sealed class KeyResponse : V3Response
     private KeyRun? _run; // The first run that is not sent completely.
     private int _nextKey;
 
-    public KeyResponse(ResponseHeaders headers, KeyResult result)
+    public KeyResponse(ResponseHeaders headers, V3Result result)
     {
         var revision = PrependBody(result);
         var header = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax]);
@@ -62,23 +62,23 @@ internal sealed class KeyResponse : V3Response
     }
 
     /// <summary>Prepends all fields but the header, and returns the header's revision.</summary>
-    private long PrependBody(KeyResult result)
+    private long PrependBody(V3Result result)
     {
         switch (result)
         {
-            case KeyResult.Found range:
+            case V3Result.Found range:
                 PrependVarint(field: 4, range.Count);
                 PrependVarint(field: 3, range.HasMore ? 1 : 0);
                 PrependKeys(field: 2, range.Keys, range.KeysOnly);
                 return range.Revision;
-            case KeyResult.Put put:
+            case V3Result.Put put:
                 PrependKeys(field: 2, put.Previous is { } previous ? [previous] : [], keysOnly: false);
                 return put.Revision;
-            case KeyResult.Deleted delete:
+            case V3Result.Deleted delete:
                 PrependKeys(field: 3, delete.Previous, keysOnly: false);
                 PrependVarint(field: 2, delete.Count);
                 return delete.Revision;
-            case KeyResult.Txn txn:
+            case V3Result.Txn txn:
                 for (var i = txn.Results.Length - 1; i >= 0; i--)
                 {
                     PrependOperation(txn.Results[i]);
@@ -92,14 +92,14 @@ internal sealed class KeyResponse : V3Response
     }
 
     /// <summary>Prepends a <c>ResponseOp</c>. As in etcd, its header has only a revision, and is empty for a nested transaction.</summary>
-    private void PrependOperation(KeyResult result)
+    private void PrependOperation(V3Result result)
     {
         var end = Length;
         var revision = PrependBody(result);
         var headerEnd = Length;
-        PrependVarint(field: 3, result is KeyResult.Txn ? 0 : revision);
+        PrependVarint(field: 3, result is V3Result.Txn ? 0 : revision);
         PrependMessageStart(field: 1, headerEnd);
-        PrependMessageStart(result switch { KeyResult.Found => 1, KeyResult.Put => 2, KeyResult.Deleted => 3, _ => 4 }, end);
+        PrependMessageStart(result switch { V3Result.Found => 1, V3Result.Put => 2, V3Result.Deleted => 3, _ => 4 }, end);
         PrependMessageStart(field: 3, end);
     }
 

@@ -10,7 +10,7 @@ using Netcd.Http.Tls;
 namespace Netcd.Api.V3.Rpc;
 
 /// <summary>Serves gRPC on Kestrel's HTTP/2: maps a request to a call, and its outcome to a status. Thread-safe.</summary>
-internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
+internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 {
     private const string ContentType = "application/grpc";
 
@@ -48,7 +48,7 @@ internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
         return Task.CompletedTask;
     }
 
-    private async Task RunAsync(HttpContext context, V3Method method, CallOrigin origin)
+    private async Task RunAsync(HttpContext context, V3Method method, CallMetadata origin)
     {
         // A unary call needs no timer: the client resets the stream at its deadline, and every wait has a timeout.
         var aborted = context.RequestAborted;
@@ -76,12 +76,12 @@ internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
         SetStatus(context.Response, status);
     }
 
-    private static CallOrigin OriginOf(HttpContext context, DateTime deadline)
+    private static CallMetadata OriginOf(HttpContext context, DateTime deadline)
     {
         var (headers, connection) = (context.Request.Headers, context.Connection);
-        return new CallOrigin
+        return new CallMetadata
         {
-            NeedsLeader = headers[CallOrigin.LeaderHeader] is [.., "true"],
+            RequiresLeader = headers[CallMetadata.LeaderHeader] is [.., "true"],
             Deadline = deadline,
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
             CommonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [],
@@ -95,7 +95,7 @@ internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
         var end = path.LastIndexOf('/');
         var service = end > 0 ? path[1..end] : "";
         var isKnown = calls.Methods.All.Any(method => method.Descriptor.Service.FullName == service);
-        return MissingServices.Contains(service) ? Refusals.NotYet(service).Status
+        return MissingServices.Contains(service) ? RpcErrors.Unimplemented(service).Status
             : new Status(
                 StatusCode.Unimplemented,
                 end <= 0 ? $"malformed method name: \"{path}\""
@@ -113,7 +113,8 @@ internal sealed class GrpcEndpoint(ApiCalls calls, V3Options options)
     private static void SetStatus(HttpResponse response, Status status)
     {
         var fields = response.HasStarted
-            ? ((IHttpResponseTrailersFeature)response.HttpContext.Features[typeof(IHttpResponseTrailersFeature)]!).Trailers // HTTP/2 has it.
+            // HTTP/2 has it.
+            ? ((IHttpResponseTrailersFeature)response.HttpContext.Features[typeof(IHttpResponseTrailersFeature)]!).Trailers
             : response.Headers;
         fields.GrpcStatus = status.StatusCode == StatusCode.OK ? "0" : $"{(int)status.StatusCode}";
         if (status.Detail.Length > 0)

@@ -30,7 +30,7 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
             try
             {
                 var received = Math.Min(read.Buffer.Length, length); // Not what is only announced.
-                buffered.Resize(length <= requestBytesMax ? 2 * received : throw Refusals.RequestTooLarge(length, requestBytesMax));
+                buffered.Resize(length <= requestBytesMax ? 2 * received : throw RpcErrors.RequestTooLarge(length, requestBytesMax));
             }
             catch (RpcException)
             {
@@ -50,12 +50,12 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
             body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
             if (excess > 0)
             {
-                throw Refusals.Malformed("the call has more than one request message");
+                throw RpcErrors.Malformed("the call has more than one request message");
             }
 
             if (read.IsCompleted)
             {
-                return isEmpty ? null : throw Refusals.Malformed("unexpected EOF");
+                return isEmpty ? null : throw RpcErrors.Malformed("unexpected EOF");
             }
         }
     }

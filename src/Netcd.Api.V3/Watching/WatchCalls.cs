@@ -6,42 +6,42 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>Serves watches to clients of gRPC and of the JSON gateway. Thread-safe.</summary>
+/// <summary>Implements the Watch service for gRPC and the JSON gateway. Thread-safe.</summary>
 internal sealed class WatchCalls(Member member, ResponseHeaders headers, V3Options options)
 {
-    private const int RequestsWaitingMax = 128;
+    private const int QueuedRequestsMax = 128;
 
-    private readonly WatchHistory _history = new(member.V3.Revisions, options);
+    private readonly WatchHistoryReader _history = new(member.V3.Revisions, options);
 
     /// <summary>Serves a watch stream until the client disconnects. The end of its requests does not cancel its watches.</summary>
     public async Task RunAsync(V3Call call)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
         var queue = Channel.CreateBounded<WatchRequest>(
-            new BoundedChannelOptions(RequestsWaitingMax) { SingleReader = true, SingleWriter = true });
-        var reading = ReadAsync(call.ReadAllAsync<WatchRequest>(ending.Token), queue.Writer, ending.Token);
+            new BoundedChannelOptions(QueuedRequestsMax) { SingleReader = true, SingleWriter = true });
+        var reading = ReadAsync(call.ReadAllAsync<WatchRequest>(cancellation.Token), queue.Writer, cancellation.Token);
         using var watches = new WatchSet(member.V3, options);
-        member.V3.KeyCounts.ChangeWatchStreams(1);
+        member.V3.MvccCounters.AddWatchStreams(1);
         try
         {
             await new WatchStream(
                 watches,
                 member.V3.Revisions,
                 _history,
-                new WatchAnswers(headers, member.V3.KeyCounts, watches, call, options.MessageBytesMax),
+                new WatchResponseSender(headers, member.V3.MvccCounters, watches, call, options.MessageBytesMax),
                 options,
                 member.Clock)
-                .RunAsync(queue.Reader, ending.Token);
+                .RunAsync(queue.Reader, cancellation.Token);
         }
         finally
         {
-            member.V3.KeyCounts.ChangeWatchStreams(-1);
-            await ending.CancelAsync();
+            member.V3.MvccCounters.AddWatchStreams(-1);
+            await cancellation.CancelAsync();
             await reading;
         }
     }
 
-    /// <summary>Never fails: the reader of the queue learns how the requests ended.</summary>
+    /// <summary>Copies the requests to the queue. Never throws: an exception goes to the reader of the queue.</summary>
     private static async Task ReadAsync(
         IAsyncEnumerable<WatchRequest> requests, ChannelWriter<WatchRequest> queue, CancellationToken cancellationToken)
     {
@@ -54,7 +54,7 @@ internal sealed class WatchCalls(Member member, ResponseHeaders headers, V3Optio
 
             queue.Complete();
         }
-#pragma warning disable CA1031 // It ends the stream, which would otherwise go on deaf.
+#pragma warning disable CA1031 // Any exception must close the stream, which would otherwise continue without reading requests.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

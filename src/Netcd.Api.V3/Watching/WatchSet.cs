@@ -6,36 +6,36 @@ using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>The watches of a stream, by ID and by their keys, and the new revisions that wait for them.</summary>
+/// <summary>The watches of a stream, indexed by ID and by key range, and the queue of new revisions for them.</summary>
 internal sealed class WatchSet : IDisposable
 {
-    private readonly KeyCounts _counts;
-    private readonly RevisionPulse _pulse;
+    private readonly MvccCounters _counts;
+    private readonly RevisionSignal _pulse;
     private readonly ChangeFeed _feed;
-    private readonly Dictionary<long, Watch> _byId = [];
-    private readonly RangeIndex<Watch> _byKeys = new();
-    private readonly HashSet<Watch> _behind = [];
-    private readonly List<HashSet<Watch>> _found = [];
-    private long _nextId; // Never goes back, as in etcd.
+    private readonly Dictionary<long, V3Watch> _byId = [];
+    private readonly IntervalTree<V3Watch> _byKeys = new();
+    private readonly HashSet<V3Watch> _unsynced = [];
+    private readonly List<HashSet<V3Watch>> _found = [];
+    private long _nextId; // Never decreases, as in etcd.
 
-    public WatchSet(V3Part member, V3Options options)
+    public WatchSet(V3Components member, V3Options options)
     {
-        (_counts, _pulse) = (member.KeyCounts, member.NewPulse());
-        _feed = new ChangeFeed(member.Revisions, options.WatchQueueBytesMax, _pulse.Beat);
+        (_counts, _pulse) = (member.MvccCounters, member.CreateWatchSignal());
+        _feed = new ChangeFeed(member.Revisions, options.WatchQueueBytesMax, _pulse.Notify);
     }
 
-    public IReadOnlyCollection<Watch> All => _byId.Values;
+    public IReadOnlyCollection<V3Watch> All => _byId.Values;
 
-    /// <summary>The watches that still read their own history.</summary>
-    public IReadOnlyCollection<Watch> Behind => _behind;
+    /// <summary>The watches that are still catching up from history.</summary>
+    public IReadOnlyCollection<V3Watch> Unsynced => _unsynced;
 
-    /// <summary>Ends when <see cref="TakeChanges"/> has more.</summary>
+    /// <summary>Completes when <see cref="TakeChanges"/> has new changes.</summary>
     public Task Changed => _pulse.Next;
 
     public FeedBatch TakeChanges() => _feed.Take();
 
-    /// <summary>The lowest ID that was not given yet and is not in use.</summary>
-    public long ChooseId()
+    /// <summary>Returns the next automatic watch ID, skipping IDs that are in use.</summary>
+    public long AllocateId()
     {
         while (_byId.ContainsKey(_nextId))
         {
@@ -47,47 +47,47 @@ internal sealed class WatchSet : IDisposable
 
     public bool Contains(long id) => _byId.ContainsKey(id);
 
-    public void Add(Watch watch)
+    public void Add(V3Watch watch)
     {
         _byId.Add(watch.Id, watch);
-        _counts.ChangeWatches(1);
+        _counts.AddWatches(1);
         if (_byKeys.Add(watch.Keys, watch))
         {
-            _feed.Follow(watch.Keys);
+            _feed.Subscribe(watch.Keys);
         }
     }
 
-    public void MakeBehind(Watch watch)
+    public void MarkUnsynced(V3Watch watch)
     {
-        watch.IsBehind = true;
-        _behind.Add(watch);
+        watch.IsUnsynced = true;
+        _unsynced.Add(watch);
     }
 
-    public void MakeLive(Watch watch)
+    public void MarkSynced(V3Watch watch)
     {
-        watch.IsBehind = false;
-        _behind.Remove(watch);
+        watch.IsUnsynced = false;
+        _unsynced.Remove(watch);
     }
 
-    public bool TryRemove(long id, [NotNullWhen(true)] out Watch? watch)
+    public bool TryRemove(long id, [NotNullWhen(true)] out V3Watch? watch)
     {
         if (!_byId.Remove(id, out watch))
         {
             return false;
         }
 
-        _counts.ChangeWatches(-1);
-        MakeLive(watch); // No more history is read for it.
+        _counts.AddWatches(-1);
+        MarkSynced(watch); // Stop reading history for it.
         if (_byKeys.Remove(watch.Keys, watch))
         {
-            _feed.Leave(watch.Keys);
+            _feed.Unsubscribe(watch.Keys);
         }
 
         return true;
     }
 
-    /// <summary>The watches that a key belongs to, by their ranges; valid until the next call.</summary>
-    public List<HashSet<Watch>> Find(ReadOnlySpan<byte> key)
+    /// <summary>Returns the watches that cover a key, grouped by range. The list is valid until the next call.</summary>
+    public List<HashSet<V3Watch>> Find(ReadOnlySpan<byte> key)
     {
         _found.Clear();
         _byKeys.Find(key, _found);

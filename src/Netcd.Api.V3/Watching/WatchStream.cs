@@ -7,74 +7,76 @@ using Netcd.Mvcc.Watching;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>All watches of one client's stream. One task serves them, so answers come in their order.</summary>
+/// <summary>Serves all watches of one client stream on a single task, so that responses stay in order.</summary>
 /// <remarks>
-/// Live watches share a queue of the revisions that concern them. A watch that begins in the past, or whose queue was full, is behind: it
-/// reads its own history until it has reached the others, and only a compaction can take that away.
+/// Synced watches share a queue of the revisions that affect them. A watch that starts at a past revision, or whose queue overflowed,
+/// is unsynced: it reads from history until it has caught up with the others. Only a compaction can prevent that.
 /// </remarks>
 internal sealed class WatchStream(
-    WatchSet watches, RevisionReader revisions, WatchHistory past, WatchAnswers answers, V3Options options, TimeProvider time)
+    WatchSet watches, MvccReader revisions, WatchHistoryReader historyReader, WatchResponseSender sender, V3Options options,
+    TimeProvider time)
 {
-    private const int RequestsAtOnceMax = 128; // A client that never stops asking must still hear of changes.
-    private const long NoCompaction = -1; // As a beginning it means: from now on, in etcd.
+    private const int RequestsPerIterationMax = 128; // A client that keeps sending requests must still receive events.
+    private const long NoCompaction = -1; // In etcd, this start revision means "from now on".
 
-    private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As an end it means: none.
+    private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As a range end, it means "no upper bound".
 
-    private readonly List<Watch> _told = []; // The watches that want something of the revision at hand.
-    private readonly Queue<Watch> _pass = []; // The watches that have not had their turn at the history yet.
-    private long _readsOfEach;
+    private readonly List<V3Watch> _withChanges = []; // The watches that have changes in the current revision.
+    private readonly Queue<V3Watch> _catchUpQueue = []; // The unsynced watches that have not yet read history in this pass.
+    private long _readsPerWatch;
     private long _queuedInPass;
-    private long _next = revisions.CurrentRevision + 1; // The first revision that live watches have not been told of.
-    private bool _owesProgress;
+    private long _nextRevision = revisions.CurrentRevision + 1; // The first revision not yet sent to the synced watches.
+    private bool _isProgressRequested;
 
-    /// <summary>Serves the stream until the client is gone.</summary>
-    /// <exception cref="OperationCanceledException">The client is gone.</exception>
+    /// <summary>Serves the stream until the client disconnects.</summary>
+    /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
     public async Task RunAsync(ChannelReader<WatchRequest> requests, CancellationToken cancellationToken)
     {
-        var asked = requests.WaitToReadAsync(cancellationToken).AsTask();
-        var interval = Task.Delay(options.ProgressInterval, time, cancellationToken); // One timer for all waits: it may stay until it is due.
+        var requestReady = requests.WaitToReadAsync(cancellationToken).AsTask();
+        // Share one timer among all waits, because a timer may stay alive until it fires.
+        var interval = Task.Delay(options.ProgressInterval, time, cancellationToken);
         while (true)
         {
-            var changed = watches.Changed; // Before the changes are taken, or one could be missed.
-            if (asked.IsCompleted)
+            var changed = watches.Changed; // Read this before taking the changes, or a wake-up could be lost.
+            if (requestReady.IsCompleted)
             {
-                var isOpen = await asked;
-                for (var i = 0; i < RequestsAtOnceMax && requests.TryRead(out var request); i++)
+                var isOpen = await requestReady;
+                for (var i = 0; i < RequestsPerIterationMax && requests.TryRead(out var request); i++)
                 {
                     await HandleAsync(request);
                 }
 
-                // A client that has no more requests still hears of changes.
-                asked = isOpen ? requests.WaitToReadAsync(cancellationToken).AsTask() : new TaskCompletionSource<bool>().Task;
+                // A client that has closed its request stream still receives events.
+                requestReady = isOpen ? requests.WaitToReadAsync(cancellationToken).AsTask() : new TaskCompletionSource<bool>().Task;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
             var batch = watches.TakeChanges();
-            await TellChangesAsync(batch);
+            await SendChangesAsync(batch);
 
-            // With a miss in each pass there would be no moment at which all watches are up to date, as a progress needs them.
-            await CatchUpAsync(inOneRound: _owesProgress && batch.FirstMissed is not null, cancellationToken);
+            // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
+            await CatchUpAsync(fullPass: _isProgressRequested && batch.FirstMissed is not null, cancellationToken);
 
-            // Progress and the flush belong to each round: beside a steady writer there may never be a round without changes.
-            if (_owesProgress && watches.Behind.Count == 0)
+            // Send progress and flush in every iteration: under steady writes, there may never be one without changes.
+            if (_isProgressRequested && watches.Unsynced.Count == 0)
             {
-                _owesProgress = false;
+                _isProgressRequested = false;
                 if (watches.All.All(IsUpToDate))
                 {
-                    await answers.ProgressOfAllAsync(_next - 1);
+                    await sender.SendStreamProgressAsync(_nextRevision - 1);
                 }
             }
 
             if (interval.IsCompleted)
             {
                 interval = Task.Delay(options.ProgressInterval, time, cancellationToken);
-                await TellProgressAsync();
+                await SendPeriodicProgressAsync();
             }
 
-            answers.Flush();
-            if (watches.Behind.Count == 0)
+            sender.Flush();
+            if (watches.Unsynced.Count == 0)
             {
-                await Task.WhenAny(changed, asked, interval);
+                await Task.WhenAny(changed, requestReady, interval);
             }
         }
     }
@@ -89,12 +91,12 @@ internal sealed class WatchStream(
             case WatchRequest.RequestUnionOneofCase.CancelRequest:
                 if (watches.TryRemove(request.CancelRequest.WatchId, out var cancelled))
                 {
-                    await answers.CancelledAsync(cancelled.Id, revisions.CurrentRevision);
+                    await sender.SendCanceledAsync(cancelled.Id, revisions.CurrentRevision);
                 }
 
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
-                _owesProgress = true; // Clients take the answer as: nothing up to its revision is still to come.
+                _isProgressRequested = true; // Clients take the response to mean that all events up to its revision have been sent.
                 break;
         }
     }
@@ -105,158 +107,164 @@ internal sealed class WatchStream(
         var keys = new KeyRange(request.Key.IsEmpty ? FirstKey : request.Key.Memory, request.RangeEnd.Memory);
         if (!keys.IsOneKey && !keys.IsOpen && keys.End.Span.SequenceCompareTo(keys.Key.Span) <= 0)
         {
-            await answers.RefusedAsync("mvcc: watcher range is empty", current);
+            await sender.SendRejectedAsync("mvcc: watcher range is empty", current);
             return;
         }
 
         if (request.WatchId != 0 && watches.Contains(request.WatchId))
         {
-            await answers.RefusedAsync("mvcc: duplicate watch ID provided on the WatchStream", current);
+            await sender.SendRejectedAsync("mvcc: duplicate watch ID provided on the WatchStream", current);
             return;
         }
 
         if (watches.All.Count >= options.WatchesPerStreamMax)
         {
-            await answers.RefusedAsync($"mvcc: too many watchers on the WatchStream (limit {options.WatchesPerStreamMax})", current);
+            await sender.SendRejectedAsync($"mvcc: too many watchers on the WatchStream (limit {options.WatchesPerStreamMax})", current);
             return;
         }
 
-        var id = request.WatchId == 0 ? watches.ChooseId() : request.WatchId;
-        var isFromNow = request.StartRevision == 0 || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        var watch = new Watch(id, keys, request);
+        var id = request.WatchId == 0 ? watches.AllocateId() : request.WatchId;
+        var isFromNow = request.StartRevision == 0
+            || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
+        var watch = new V3Watch(id, keys, request);
         watches.Add(watch);
-        current = revisions.CurrentRevision; // Anew: only later revisions are sure to be queued.
-        watch.Next = isFromNow ? current + 1 : request.StartRevision;
-        if (watch.Next <= current)
+        current = revisions.CurrentRevision; // Read it again: only later revisions are guaranteed to be queued.
+        watch.NextRevision = isFromNow ? current + 1 : request.StartRevision;
+        if (watch.NextRevision <= current)
         {
-            watches.MakeBehind(watch);
+            watches.MarkUnsynced(watch);
         }
 
-        await answers.CreatedAsync(id, current);
+        await sender.SendCreatedAsync(id, current);
     }
 
-    /// <summary>Brings some of the watches that are behind closer to the others. A pass through all of them may take many rounds.</summary>
-    private async Task CatchUpAsync(bool inOneRound, CancellationToken cancellationToken)
+    /// <summary>Advances some of the unsynced watches. A pass over all of them may take many loop iterations.</summary>
+    private async Task CatchUpAsync(bool fullPass, CancellationToken cancellationToken)
     {
-        if (_pass.Count == 0 || inOneRound)
+        if (_catchUpQueue.Count == 0 || fullPass)
         {
-            // More history than was queued: the gap shrinks in each pass, as long as the client keeps up with the writers.
-            (_readsOfEach, _queuedInPass) = (1 + (_queuedInPass / options.WatchRevisionsAtOnceMax), 0);
-            _pass.Clear();
-            foreach (var behind in watches.Behind)
+            // Read more history than was queued, so that the gap shrinks in each pass as long as the client keeps up with the writers.
+            (_readsPerWatch, _queuedInPass) = (1 + (_queuedInPass / options.WatchBatchRevisionsMax), 0);
+            _catchUpQueue.Clear();
+            foreach (var unsynced in watches.Unsynced)
             {
-                _pass.Enqueue(behind);
+                _catchUpQueue.Enqueue(unsynced);
             }
         }
 
-        for (var left = inOneRound ? _pass.Count : options.WatchesCaughtUpAtOnceMax; left > 0 && _pass.TryDequeue(out var watch); left--)
+        for (var left = fullPass
+            ? _catchUpQueue.Count
+            : options.WatchesPerCatchUpMax; left > 0 && _catchUpQueue.TryDequeue(out var watch); left--)
         {
-            for (var i = 0; i < _readsOfEach && watch.IsBehind; i++)
+            for (var i = 0; i < _readsPerWatch && watch.IsUnsynced; i++)
             {
-                await TellHistoryAsync(watch, cancellationToken);
+                await SendHistoryAsync(watch, cancellationToken);
             }
         }
     }
 
-    /// <summary>Tells one watch what happened before the place where the others are.</summary>
-    private async Task TellHistoryAsync(Watch watch, CancellationToken cancellationToken)
+    /// <summary>Sends one batch of history to an unsynced watch, up to the position of the synced watches.</summary>
+    private async Task SendHistoryAsync(V3Watch watch, CancellationToken cancellationToken)
     {
-        answers.Flush(); // The watches of other streams may come first.
-        if (await past.ReadAsync(watch, cancellationToken) is not { } history)
+        sender.Flush(); // The read may have to wait for the watches of other streams.
+        if (await historyReader.ReadAsync(watch, cancellationToken) is not { } history)
         {
-            await EndCompactedAsync(watch);
+            await CancelCompactedAsync(watch);
             return;
         }
 
-        // What the others are told next is told to this one with them.
+        // Leave out the revisions that the synced watches have yet to receive: this watch receives those with them.
         var changes = history.Changes
-            .Where(change => change.Record.Revision.Main < _next && watch.Takes(change.Record.IsDeletion))
+            .Where(change => change.Record.Revision.Main < _nextRevision && watch.Accepts(change.Record.IsTombstone))
             .ToList();
-        watch.Next = Math.Min(history.Next, _next);
-        if (watch.Next == _next)
+        watch.NextRevision = Math.Min(history.Next, _nextRevision);
+        if (watch.NextRevision == _nextRevision)
         {
-            watches.MakeLive(watch);
+            watches.MarkSynced(watch);
         }
 
         if (changes.Count > 0)
         {
-            await answers.EventsAsync(watch, changes, history.Revision);
+            await sender.SendEventsAsync(watch, changes, history.Revision);
         }
     }
 
-    /// <summary>Tells the live watches what is queued.</summary>
-    private async Task TellChangesAsync(FeedBatch batch)
+    /// <summary>Sends the queued changes to the synced watches.</summary>
+    private async Task SendChangesAsync(FeedBatch batch)
     {
         foreach (var changes in batch.Revisions)
         {
             var revision = changes[0].Record.Revision.Main;
             foreach (var change in changes)
             {
-                foreach (var ofRange in watches.Find(change.Record.Key))
+                foreach (var rangeWatches in watches.Find(change.Record.Key))
                 {
-                    Sort(change, revision, ofRange);
+                    Dispatch(change, revision, rangeWatches);
                 }
             }
 
-            foreach (var watch in _told)
+            foreach (var watch in _withChanges)
             {
-                await answers.EventsAsync(watch, watch.Changes, revision);
+                await sender.SendEventsAsync(watch, watch.Changes, revision);
                 watch.Changes.Clear();
             }
 
-            _told.Clear();
+            _withChanges.Clear();
         }
 
-        _next = batch.Next;
+        _nextRevision = batch.Next;
         _queuedInPass += batch.Revisions.Count;
-        if (batch.FirstMissed is { } missed && missed < _next)
+        if (batch.FirstMissed is { } missed && missed < _nextRevision)
         {
-            foreach (var watch in watches.All.Where(watch => !watch.IsBehind && watch.Next < _next))
+            foreach (var watch in watches.All.Where(watch => !watch.IsUnsynced && watch.NextRevision < _nextRevision))
             {
-                watch.Next = Math.Max(watch.Next, missed);
-                watches.MakeBehind(watch);
+                watch.NextRevision = Math.Max(watch.NextRevision, missed);
+                watches.MarkUnsynced(watch);
             }
         }
     }
 
-    /// <summary>Notes a change for all live watches that want it.</summary>
-    private void Sort(KeyChange change, long revision, HashSet<Watch> ofRange)
+    /// <summary>Adds a change to each synced watch that accepts it.</summary>
+    private void Dispatch(MvccChange change, long revision, HashSet<V3Watch> rangeWatches)
     {
-        foreach (var watch in ofRange)
+        foreach (var watch in rangeWatches)
         {
-            if (watch.IsBehind || watch.Next > revision || !watch.Takes(change.Record.IsDeletion))
+            if (watch.IsUnsynced || watch.NextRevision > revision || !watch.Accepts(change.Record.IsTombstone))
             {
                 continue;
             }
 
             if (watch.Changes.Count == 0)
             {
-                _told.Add(watch);
+                _withChanges.Add(watch);
             }
 
             watch.Changes.Add(change);
         }
     }
 
-    private async Task EndCompactedAsync(Watch watch)
+    private async Task CancelCompactedAsync(V3Watch watch)
     {
         watches.TryRemove(watch.Id, out _);
-        await answers.CompactedAsync(watch.Id, revisions.CompactedRevision);
+        await sender.SendCompactedAsync(watch.Id, revisions.CompactedRevision);
     }
 
-    /// <summary>Clients go on from the revision of a progress: one before the start of a watch would have them see events twice.</summary>
-    private bool IsUpToDate(Watch watch) => !watch.IsBehind && watch.Next <= _next;
+    /// <summary>
+    /// Returns whether progress may be reported for a watch. Clients resume from the reported revision, so one before the watch's start
+    /// would make them see events twice.
+    /// </summary>
+    private bool IsUpToDate(V3Watch watch) => !watch.IsUnsynced && watch.NextRevision <= _nextRevision;
 
-    private async Task TellProgressAsync()
+    private async Task SendPeriodicProgressAsync()
     {
         foreach (var watch in watches.All.Where(watch => watch.WantsProgress && IsUpToDate(watch)))
         {
-            if (!watch.WasTold)
+            if (!watch.HasSentEvents)
             {
-                await answers.ProgressAsync(watch.Id, _next - 1);
+                await sender.SendProgressAsync(watch.Id, _nextRevision - 1);
             }
 
-            watch.WasTold = false;
+            watch.HasSentEvents = false;
         }
     }
 }

@@ -3,19 +3,22 @@ using Netcd.Http;
 
 namespace Netcd.Api.Audit;
 
-/// <summary>What the audit log will say of one request; it travels with the exchange while audit is on.</summary>
+/// <summary>The audit record of one request. It is attached to the exchange while auditing is on.</summary>
 internal sealed class AuditEntry(AuditLog log)
 {
     private bool _isWritten;
 
-    /// <summary>The user whose password was verified; null for none.</summary>
+    /// <summary>The user whose password was verified; null if there is none.</summary>
     public string? User { get; set; }
 
-    /// <summary>The user whose password was refused or not verified: too many waited, or the client was gone; null for none.</summary>
+    /// <summary>
+    /// The user whose password was rejected, or not verified because the queue was full or the client disconnected; null if there is
+    /// none.
+    /// </summary>
     public string? RefusedUser { get; set; }
 
-    /// <summary>The client was gone before it got an answer; the log then has the status 0.</summary>
-    public bool IsUnanswered { get; set; }
+    /// <summary>Whether the client disconnected before it got a response. The status is then logged as 0.</summary>
+    public bool IsAborted { get; set; }
 
     public bool Recursive { get; private set; }
 
@@ -23,24 +26,24 @@ internal sealed class AuditEntry(AuditLog log)
 
     public bool Quorum { get; private set; }
 
-    /// <summary>The error number of the keys API; 0 for none.</summary>
+    /// <summary>The v2 error code; 0 if there is none.</summary>
     public int ErrorCode { get; private set; }
 
-    /// <summary>The store's index that was answered; 0 for none.</summary>
+    /// <summary>The store index in the response; 0 if there is none.</summary>
     public ulong Index { get; private set; }
 
-    /// <summary>Null while no audit log is kept.</summary>
+    /// <summary>Returns the entry of a request, or null if auditing is off.</summary>
     public static AuditEntry? Of(HttpExchange exchange) => exchange.Tag as AuditEntry;
 
-    /// <summary>Takes what a request asks for besides its path, but never a value.</summary>
-    public void Take(KeysRequest request) =>
+    /// <summary>Records the options of a request, but never a value.</summary>
+    public void RecordOptions(V2Request request) =>
         (Recursive, Wait, Quorum) = (request.Recursive, request.Wait, request.Quorum);
 
-    public void Took(ulong index) => Index = index;
+    public void RecordIndex(ulong index) => Index = index;
 
-    public void Failed(int errorCode, ulong index) => (ErrorCode, Index) = (errorCode, index);
+    public void RecordError(int errorCode, ulong index) => (ErrorCode, Index) = (errorCode, index);
 
-    /// <summary>Writes it, once.</summary>
+    /// <summary>Writes the entry to the log. Idempotent.</summary>
     public void Write(HttpExchange exchange)
     {
         if (!_isWritten)

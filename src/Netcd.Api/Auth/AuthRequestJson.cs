@@ -7,15 +7,15 @@ using Netcd.Server.Auth;
 
 namespace Netcd.Api.Auth;
 
-/// <summary>What a request body says about a user.</summary>
+/// <summary>The JSON body of a request that creates or updates a user.</summary>
 internal sealed record UserRequest
 {
     public string Name { get; private init; } = "";
 
-    /// <summary>The password as it stands in the body; empty if not given.</summary>
+    /// <summary>The password as it appears in the body, still escaped; empty if absent.</summary>
     private ReadOnlyMemory<byte> RawPassword { get; init; }
 
-    /// <summary>Default if not given or null.</summary>
+    /// <summary>A default array if the field is absent or null.</summary>
     public ImmutableArray<string> Roles { get; private init; }
 
     /// <inheritdoc cref="Roles"/>
@@ -24,51 +24,55 @@ internal sealed record UserRequest
     /// <inheritdoc cref="Roles"/>
     public ImmutableArray<string> Revoke { get; private init; }
 
-    /// <summary>False if the body is not the JSON of a user; what follows the first value does not count.</summary>
+    /// <summary>Parses the body. Returns false if it is not the JSON of a user. Ignores anything after the first value.</summary>
     public static bool TryRead(
         RequestBody body, [NotNullWhen(true)] out UserRequest? request, [NotNullWhen(false)] out string? problem) =>
-        AuthRequestJson.TryRead(body, new UserRequest(), Take, out request, out problem);
+        AuthRequestJson.TryRead(body, new UserRequest(), WithField, out request, out problem);
 
-    /// <summary>The password, empty if not given; to be wiped by the caller. The body has to be there still.</summary>
+    /// <summary>
+    /// Decodes the password, which is empty if absent. The body must still be valid, and the caller must zero the result.
+    /// </summary>
     public byte[] DecodePassword() => GoJsonString.DecodeSecret(RawPassword.Span);
 
-    private static UserRequest Take(UserRequest known, string field, GoJsonValue value) => field switch
+    private static UserRequest WithField(UserRequest current, string field, GoJsonValue value) => field switch
     {
-        "user" => known with { Name = AuthRequestJson.Text(value, known.Name) },
-        "password" => known with { RawPassword = AuthRequestJson.RawText(value, known.RawPassword) },
-        "roles" => known with { Roles = AuthRequestJson.Texts(value) },
-        "grant" => known with { Grant = AuthRequestJson.Texts(value) },
-        "revoke" => known with { Revoke = AuthRequestJson.Texts(value) },
-        _ => known,
+        "user" => current with { Name = AuthRequestJson.Text(value, current.Name) },
+        "password" => current with { RawPassword = AuthRequestJson.RawText(value, current.RawPassword) },
+        "roles" => current with { Roles = AuthRequestJson.Texts(value) },
+        "grant" => current with { Grant = AuthRequestJson.Texts(value) },
+        "revoke" => current with { Revoke = AuthRequestJson.Texts(value) },
+        _ => current,
     };
 }
 
-/// <summary>What a request body says about a role.</summary>
+/// <summary>Parses the JSON body of a request that creates or updates a role.</summary>
 internal static class RoleRequest
 {
     /// <inheritdoc cref="UserRequest.TryRead"/>
     public static bool TryRead(
         RequestBody body, [NotNullWhen(true)] out AuthRole? request, [NotNullWhen(false)] out string? problem) =>
-        AuthRequestJson.TryRead(body, new AuthRole { Name = "" }, Take, out request, out problem);
+        AuthRequestJson.TryRead(body, new AuthRole { Name = "" }, WithField, out request, out problem);
 
-    private static AuthRole Take(AuthRole known, string field, GoJsonValue value) => field switch
+    private static AuthRole WithField(AuthRole current, string field, GoJsonValue value) => field switch
     {
-        "role" => known with { Name = AuthRequestJson.Text(value, known.Name) },
-        "permissions" => known with { Permissions = AuthRequestJson.Permissions(value, known.Permissions) ?? known.Permissions },
-        "grant" => known with { Grant = AuthRequestJson.Permissions(value, known.Grant) },
-        "revoke" => known with { Revoke = AuthRequestJson.Permissions(value, known.Revoke) },
-        _ => known,
+        "role" => current with { Name = AuthRequestJson.Text(value, current.Name) },
+        "permissions" => current with { Permissions = AuthRequestJson.Permissions(value, current.Permissions) ?? current.Permissions },
+        "grant" => current with { Grant = AuthRequestJson.Permissions(value, current.Grant) },
+        "revoke" => current with { Revoke = AuthRequestJson.Permissions(value, current.Revoke) },
+        _ => current,
     };
 }
 
-/// <summary>Decodes JSON into fields as Go's decoder does: names in any case, unknown ones passed over, the last one counts.</summary>
+/// <summary>
+/// Decodes JSON into fields as Go's decoder does: names are case-insensitive, unknown fields are skipped, and the last occurrence wins.
+/// </summary>
 internal static class AuthRequestJson
 {
-    /// <summary>etcd's words for a body that is no good; where a limit of netcd's own is passed, they name it.</summary>
+    /// <summary>Parses a body. Reports an invalid body in etcd's words, and names the limit if one of netcd's own is exceeded.</summary>
     public static bool TryRead<T>(
         RequestBody body,
         T empty,
-        Func<T, string, GoJsonValue, T> take,
+        Func<T, string, GoJsonValue, T> withField,
         [NotNullWhen(true)] out T? request,
         [NotNullWhen(false)] out string? problem)
         where T : class
@@ -78,7 +82,7 @@ internal static class AuthRequestJson
         problem = body.Status switch
         {
             BodyStatus.Complete => null,
-            BodyStatus.TooLarge => BodyProblem.Of(body, AuthAnswer.BodyBytesMax),
+            BodyStatus.TooLarge => RequestBodyError.Of(body, V2AuthResponse.BodyBytesMax),
             _ => Invalid,
         };
         if (problem is not null)
@@ -88,7 +92,7 @@ internal static class AuthRequestJson
 
         try
         {
-            request = Fields(GoJsonParser.ParseFirst(body.Bytes), empty, take);
+            request = ReadFields(GoJsonParser.ParseFirst(body.Bytes), empty, withField);
             return true;
         }
         catch (Exception malformed) when (malformed is GoJsonSyntaxException or FormatException)
@@ -98,38 +102,38 @@ internal static class AuthRequestJson
         }
     }
 
-    /// <summary>Null in JSON leaves a text as it was.</summary>
-    public static string Text(GoJsonValue value, string known) => value.Kind switch
+    /// <summary>Reads a string. JSON null keeps the current value.</summary>
+    public static string Text(GoJsonValue value, string current) => value.Kind switch
     {
         GoJsonKind.String => value.Text,
-        GoJsonKind.Null => known,
-        _ => throw NotOfThisType(value),
+        GoJsonKind.Null => current,
+        _ => throw UnexpectedKind(value),
     };
 
     /// <inheritdoc cref="Text"/>
-    public static ReadOnlyMemory<byte> RawText(GoJsonValue value, ReadOnlyMemory<byte> known) => value.Kind switch
+    public static ReadOnlyMemory<byte> RawText(GoJsonValue value, ReadOnlyMemory<byte> current) => value.Kind switch
     {
         GoJsonKind.String => value.RawText,
-        GoJsonKind.Null => known,
-        _ => throw NotOfThisType(value),
+        GoJsonKind.Null => current,
+        _ => throw UnexpectedKind(value),
     };
 
     public static ImmutableArray<string> Texts(GoJsonValue value) => value.Kind switch
     {
-        GoJsonKind.Array => [.. value.Items.Select(item => Text(item, known: ""))],
+        GoJsonKind.Array => [.. value.Items.Select(item => Text(item, current: ""))],
         GoJsonKind.Null => default,
-        _ => throw NotOfThisType(value),
+        _ => throw UnexpectedKind(value),
     };
 
-    /// <summary>An object adds to what was given before.</summary>
-    public static KeyPermissions? Permissions(GoJsonValue value, KeyPermissions? known) => value.Kind == GoJsonKind.Null
+    /// <summary>Reads permissions. An object is merged into the current value.</summary>
+    public static KeyPermissions? Permissions(GoJsonValue value, KeyPermissions? current) => value.Kind == GoJsonKind.Null
         ? null
-        : Fields(
+        : ReadFields(
             value,
-            known ?? KeyPermissions.None,
+            current ?? KeyPermissions.None,
             static (before, field, inner) => field == "kv" ? Keys(inner, before) : before);
 
-    private static KeyPermissions Keys(GoJsonValue value, KeyPermissions before) => Fields(
+    private static KeyPermissions Keys(GoJsonValue value, KeyPermissions before) => ReadFields(
         value,
         before,
         static (known, field, list) => field switch
@@ -139,13 +143,13 @@ internal static class AuthRequestJson
             _ => known,
         });
 
-    private static T Fields<T>(GoJsonValue value, T empty, Func<T, string, GoJsonValue, T> take) => value.Kind switch
+    private static T ReadFields<T>(GoJsonValue value, T empty, Func<T, string, GoJsonValue, T> withField) => value.Kind switch
     {
         GoJsonKind.Object => value.Members.Aggregate(
-            empty, (known, member) => take(known, GoFieldName.Fold(member.Key), member.Value)),
+            empty, (known, member) => withField(known, GoFieldName.Fold(member.Key), member.Value)),
         GoJsonKind.Null => empty,
-        _ => throw NotOfThisType(value),
+        _ => throw UnexpectedKind(value),
     };
 
-    private static FormatException NotOfThisType(GoJsonValue value) => new($"a {value.KindName} is not expected here");
+    private static FormatException UnexpectedKind(GoJsonValue value) => new($"a {value.KindName} is not expected here");
 }

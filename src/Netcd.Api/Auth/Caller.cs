@@ -2,10 +2,10 @@ using Netcd.Server.Auth;
 
 namespace Netcd.Api.Auth;
 
-/// <summary>The user that a request is from, as far as it is known.</summary>
-/// <param name="Status">What became of the log-in, if there was one.</param>
-/// <param name="User">The user; null if the log-in failed or there was none.</param>
-/// <param name="IsAnonymous">No credentials were shown.</param>
+/// <summary>The identity behind a request, if known.</summary>
+/// <param name="Status">The result of the login, if there was one.</param>
+/// <param name="User">The user; null if the login failed or there was none.</param>
+/// <param name="IsAnonymous">Whether the request had no credentials.</param>
 internal readonly record struct Caller(LoginStatus Status, AuthUser? User, bool IsAnonymous)
 {
     public static readonly Caller Anonymous = new(LoginStatus.Refused, User: null, IsAnonymous: true);

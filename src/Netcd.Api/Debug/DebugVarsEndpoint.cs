@@ -10,7 +10,7 @@ using Netcd.Server;
 
 namespace Netcd.Api.Debug;
 
-/// <summary>Serves <c>/debug/vars</c>: the command line, the use of memory and the state of consensus.</summary>
+/// <summary>Serves <c>/debug/vars</c>: the command line, memory statistics and the Raft status.</summary>
 internal sealed class DebugVarsEndpoint(Member member, ImmutableArray<string> commandLine)
 {
     public void Handle(HttpExchange exchange)
@@ -26,7 +26,7 @@ internal sealed class DebugVarsEndpoint(Member member, ImmutableArray<string> co
         json.Raw("{\n\"cmdline\": "u8);
         json.Texts(commandLine);
         json.Raw(",\n\"file_descriptor_limit\": "u8);
-        json.Number(ProcessFigures.OpenFilesMax());
+        json.Number(ProcessStatistics.OpenFilesMax());
         json.Raw(",\n\"memstats\": "u8);
         WriteMemory(ref json);
         json.Raw(",\n\"raft.status\": "u8);
@@ -35,7 +35,7 @@ internal sealed class DebugVarsEndpoint(Member member, ImmutableArray<string> co
         json.Flush();
     }
 
-    /// <summary>Those of Go's figures that the .NET runtime has as well, under Go's names.</summary>
+    /// <summary>Writes the Go memory statistics that have a .NET equivalent, under Go's names.</summary>
     private static void WriteMemory(ref GoJsonWriter json)
     {
         var memory = GC.GetGCMemoryInfo();
@@ -59,7 +59,7 @@ internal sealed class DebugVarsEndpoint(Member member, ImmutableArray<string> co
     private void WriteRaftStatus(ref GoJsonWriter json)
     {
         var progress = member.Progress;
-        var isLeader = progress.Role == Role.Leader;
+        var isLeader = progress.Role == RaftRole.Leader;
         json.Raw("{\"id\":"u8);
         json.Text(member.Id.ToString());
         json.Raw(",\"term\":"u8);

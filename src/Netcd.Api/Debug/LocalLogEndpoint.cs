@@ -7,7 +7,7 @@ using Netcd.Http.Responses;
 
 namespace Netcd.Api.Debug;
 
-/// <summary>Serves <c>/config/local/log</c>: sets the level from which on this member logs.</summary>
+/// <summary>Serves <c>/config/local/log</c>, which sets this member's minimum log level.</summary>
 internal sealed class LocalLogEndpoint(Action<LogLevel> setLevel, ILogger logger)
 {
     private const int BodyBytesMax = 64 * 1024;
@@ -23,20 +23,20 @@ internal sealed class LocalLogEndpoint(Action<LogLevel> setLevel, ILogger logger
         var body = await exchange.ReadBodyAsync(BodyBytesMax);
         if (body.Status == BodyStatus.TooLarge)
         {
-            JsonMessage.Write(exchange, statusCode: 400, BodyProblem.Of(body, BodyBytesMax)!);
+            JsonErrorResponse.Write(exchange, statusCode: 400, RequestBodyError.Of(body, BodyBytesMax)!);
         }
         else if (body.Status != BodyStatus.Complete || !TryReadName(body.Bytes, out var name))
         {
-            JsonMessage.Write(exchange, statusCode: 400, "Invalid json body");
+            JsonErrorResponse.Write(exchange, statusCode: 400, "Invalid json body");
         }
-        else if (LevelOf(name) is not { } level)
+        else if (ParseLevel(name) is not { } level)
         {
-            JsonMessage.Write(exchange, statusCode: 400, "Invalid log level " + name);
+            JsonErrorResponse.Write(exchange, statusCode: 400, "Invalid log level " + name);
         }
         else
         {
             setLevel(level);
-            Log.LogLevelSet(logger, level);
+            ApiLog.LogLevelSet(logger, level);
             exchange.StatusCode = 204;
         }
     }
@@ -70,8 +70,8 @@ internal sealed class LocalLogEndpoint(Action<LogLevel> setLevel, ILogger logger
         }
     }
 
-    /// <summary>etcd's names, short names and numbers; null for anything else. Notice has no level of its own here.</summary>
-    private static LogLevel? LevelOf(string name) => name.ToUpperInvariant() switch
+    /// <summary>Parses etcd's level names, abbreviations and numbers; returns null for anything else. NOTICE maps to Information.</summary>
+    private static LogLevel? ParseLevel(string name) => name.ToUpperInvariant() switch
     {
         "CRITICAL" or "C" => LogLevel.Critical,
         "ERROR" or "E" or "0" => LogLevel.Error,

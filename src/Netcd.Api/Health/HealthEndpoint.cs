@@ -13,7 +13,7 @@ namespace Netcd.Api.Health;
 /// </summary>
 internal sealed class HealthEndpoint
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Member _member;
     private readonly ILogger _logger;
@@ -57,20 +57,22 @@ internal sealed class HealthEndpoint
     {
         var alarm = _member.V3.AlarmNames.FirstOrDefault(name => !query.Excluded.Contains(name));
         var isHealthy = alarm is null
-            && (query.IsSerializable ? !_member.Completion.IsCompleted : await _member.IsHealthyAsync(Patience, CancellationToken.None));
+            && (query.IsSerializable
+                ? !_member.Completion.IsCompleted
+                : await _member.IsHealthyAsync(CheckTimeout, CancellationToken.None));
         if (isHealthy)
         {
-            _member.Store.Get(KeyPath.Root); // etcd asks with a read of the root, which its statistics count.
+            _member.Store.Get(KeyPath.Root); // etcd checks by reading the root, and its statistics count that read.
         }
-        else if (!_wasUnhealthy) // Once, not at every poll of a monitor.
+        else if (!_wasUnhealthy) // Log once, not on every poll.
         {
             if (alarm is null)
             {
-                Log.Unhealthy(_logger);
+                ApiLog.Unhealthy(_logger);
             }
             else
             {
-                Log.UnhealthyByAlarm(_logger, alarm);
+                ApiLog.UnhealthyByAlarm(_logger, alarm);
             }
         }
 

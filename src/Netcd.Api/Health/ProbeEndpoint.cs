@@ -6,12 +6,12 @@ using Netcd.Server;
 namespace Netcd.Api.Health;
 
 /// <summary>
-/// Serves <c>/livez</c> and <c>/readyz</c> as etcd does from 3.5 on: several checks, each with a path of its own below, of which
-/// <c>?exclude=name</c> leaves one out and <c>?verbose</c> shows all.
+/// Serves <c>/livez</c> and <c>/readyz</c> as etcd 3.5 and later do. Each runs several checks, which also have their own subpaths.
+/// <c>?exclude=name</c> skips a check, and <c>?verbose</c> lists all results.
 /// </summary>
 internal sealed class ProbeEndpoint
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _name;
     private readonly ProbeMetrics _metrics;
@@ -20,21 +20,21 @@ internal sealed class ProbeEndpoint
     private ProbeEndpoint(string name, ProbeMetrics metrics, params IReadOnlyList<Check> checks) =>
         (_name, _metrics, _checks) = (name, metrics, checks);
 
-    /// <summary>Whether the process works at all; a restart may help if not.</summary>
+    /// <summary>Creates the liveness probe. If it fails, a restart may help.</summary>
     public static ProbeEndpoint Live(Member member, ProbeMetrics metrics) => new(
-        "livez", metrics, new Check("serializable_read", () => ReadAsync(member)));
+        "livez", metrics, new Check("serializable_read", () => CheckSerializableReadAsync(member)));
 
-    /// <summary>Whether the member does what clients want; they are better sent to another one if not.</summary>
+    /// <summary>Creates the readiness probe. If it fails, clients should use another member.</summary>
     public static ProbeEndpoint Ready(Member member, ProbeMetrics metrics) => new(
         "readyz",
         metrics,
         new Check("data_corruption", () => ValueTask.FromResult(FindCorruption(member))),
-        new Check("serializable_read", () => ReadAsync(member)),
-        new Check("linearizable_read", () => ReadFromQuorumAsync(member)),
+        new Check("serializable_read", () => CheckSerializableReadAsync(member)),
+        new Check("linearizable_read", () => CheckLinearizableReadAsync(member)),
         new Check("non_learner", () => ValueTask.FromResult(member.IsLearner ? "this member has not caught up with the others yet" : null)),
-        new Check("disk_space", () => ValueTask.FromResult(member.RefusesWrites ? "writes are refused until there is space" : null)));
+        new Check("disk_space", () => ValueTask.FromResult(member.RejectsWrites ? "writes are refused until there is space" : null)));
 
-    /// <summary>Answers if the path is this endpoint's, or that of one of its checks.</summary>
+    /// <summary>Handles the request if its path is that of this probe or of one of its checks.</summary>
     public async ValueTask<bool> TryHandleAsync(HttpExchange exchange)
     {
         var path = $"/{_name}";
@@ -43,8 +43,8 @@ internal sealed class ProbeEndpoint
             return false;
         }
 
-        var below = Encoding.UTF8.GetString(exchange.Path)[path.Length..];
-        var checks = below.Length == 0 ? _checks : [.. _checks.Where(check => below == $"/{check.Name}")];
+        var subpath = Encoding.UTF8.GetString(exchange.Path)[path.Length..];
+        var checks = subpath.Length == 0 ? _checks : [.. _checks.Where(check => subpath == $"/{check.Name}")];
         if (checks.Count == 0)
         {
             return false;
@@ -57,22 +57,22 @@ internal sealed class ProbeEndpoint
         }
 
         var (isVerbose, _, excluded) = ProbeQuery.Parse(exchange.RawQuery);
-        await AnswerAsync(exchange, checks.Where(check => below.Length > 0 || !excluded.Contains(check.Name)), isVerbose);
+        await RespondAsync(exchange, checks.Where(check => subpath.Length > 0 || !excluded.Contains(check.Name)), isVerbose);
         return true;
     }
 
-    private async Task AnswerAsync(HttpExchange exchange, IEnumerable<Check> checks, bool isVerbose)
+    private async Task RespondAsync(HttpExchange exchange, IEnumerable<Check> checks, bool isVerbose)
     {
-        var (report, isGood) = (new StringBuilder(), true);
+        var (report, allPassed) = (new StringBuilder(), true);
         foreach (var check in checks)
         {
             var problem = await check.FindProblemAsync();
             report.Append(problem is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {problem}\n");
-            _metrics.Checked(_name, check.Name, problem is null);
-            isGood &= problem is null;
+            _metrics.Record(_name, check.Name, problem is null);
+            allPassed &= problem is null;
         }
 
-        if (!isGood)
+        if (!allPassed)
         {
             TextPage.Write(exchange, statusCode: 503, Encoding.UTF8.GetBytes(report.ToString()));
             return;
@@ -85,14 +85,15 @@ internal sealed class ProbeEndpoint
 
     private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT" : null;
 
-    private static ValueTask<string?> ReadAsync(Member member) =>
+    private static ValueTask<string?> CheckSerializableReadAsync(Member member) =>
         ValueTask.FromResult(member.Completion.IsCompleted ? "etcdserver: server stopped" : null);
 
-    private static async ValueTask<string?> ReadFromQuorumAsync(Member member)
+    private static async ValueTask<string?> CheckLinearizableReadAsync(Member member)
     {
         try
         {
-            var failed = await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask().WaitAsync(Patience, member.Clock);
+            var failed = await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask().WaitAsync(
+                CheckTimeout, member.Clock);
             return failed?.Cause;
         }
         catch (TimeoutException)
@@ -101,7 +102,7 @@ internal sealed class ProbeEndpoint
         }
     }
 
-    /// <param name="Name">As in the paths and reports of etcd.</param>
-    /// <param name="FindProblemAsync">What is wrong; null if nothing is.</param>
+    /// <param name="Name">The name in etcd's paths and reports.</param>
+    /// <param name="FindProblemAsync">Returns the reason for a failure, or null if the check passes.</param>
     private sealed record Check(string Name, Func<ValueTask<string?>> FindProblemAsync);
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Api.Health;
 
-/// <summary>Counts the checks of <c>/livez</c> and <c>/readyz</c>, under the names that etcd has for them. Thread-safe.</summary>
+/// <summary>Counts the checks of <c>/livez</c> and <c>/readyz</c>, under etcd's metric names. Thread-safe.</summary>
 internal sealed class ProbeMetrics(Meter meter)
 {
     private readonly Gauge<long> _latest = meter.CreateGauge<long>(
@@ -11,9 +11,9 @@ internal sealed class ProbeMetrics(Meter meter)
     private readonly Counter<long> _all = meter.CreateCounter<long>(
         "etcd_server_healthchecks_total", unit: null, "The total number of each kind of healthcheck.");
 
-    public void Checked(string probe, string check, bool isGood)
+    public void Record(string probe, string check, bool passed)
     {
-        _latest.Record(isGood ? 1 : 0, new("name", check), new("type", probe));
-        _all.Add(1, new("name", check), new("status", isGood ? "success" : "error"), new("type", probe));
+        _latest.Record(passed ? 1 : 0, new("name", check), new("type", probe));
+        _all.Add(1, new("name", check), new("status", passed ? "success" : "error"), new("type", probe));
     }
 }

@@ -5,40 +5,40 @@ using Netcd.Store.Watching;
 
 namespace Netcd.Api.Keys;
 
-/// <summary>What a watch with <c>?hints=true</c> is told beyond etcd's answers, so that its client knows where it stands.</summary>
+/// <summary>netcd's extensions for a watch with <c>?hints=true</c>, which tell the client the state of its watch.</summary>
 /// <remarks>
-/// An idle stream gets an empty line every so often, which readers of JSON pass over. A refusal names the first index from
-/// which a watch can begin. A stream that is ended because its client is slow says so in a last line.
+/// An idle stream gets a periodic empty line as a keep-alive, which JSON readers skip. An error includes the first index at which a
+/// watch can start. A stream that is closed because its client is slow says so in its last line.
 /// </remarks>
 internal sealed class WatchHints(TimeProvider time)
 {
-    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>Writes why a watch can't begin, and where it could.</summary>
-    public static void Refuse(HttpExchange exchange, WatchResult.Refused refused)
+    /// <summary>Writes why a watch cannot start, and the first index at which it could.</summary>
+    public static void WriteError(HttpExchange exchange, V2WatchResult.Refused refused)
     {
-        KeysAnswer.AddErrorHeaders(exchange, (int)refused.Error.Code, refused.Error.Index);
-        KeysAnswer.AddNumber(exchange, "X-Netcd-First-Index"u8, refused.FirstIndex);
-        ClientJson.WriteError(exchange.Body, refused.Error, refused.FirstIndex);
+        V2ResponseWriter.AddErrorHeaders(exchange, (int)refused.Error.Code, refused.Error.Index);
+        V2ResponseWriter.AddNumber(exchange, "X-Netcd-First-Index"u8, refused.FirstIndex);
+        V2ResponseJson.WriteError(exchange.Body, refused.Error, refused.FirstIndex);
     }
 
-    /// <summary>The last line of a stream some of whose events are missing.</summary>
-    public static void TellOverflow(HttpExchange exchange, ulong lastIndex) => ClientJson.WriteError(
+    /// <summary>Writes the last line of a stream that has lost events.</summary>
+    public static void WriteOverflow(HttpExchange exchange, ulong lastIndex) => V2ResponseJson.WriteError(
         exchange.Body,
-        (int)Store.StoreErrorCode.HistoryCleared,
+        (int)Store.V2StoreErrorCode.HistoryCleared,
         "The event in requested index is outdated and cleared",
         "the events were not read fast enough; watch again from firstIndex on"u8,
         lastIndex,
         firstIndex: lastIndex + 1);
 
-    /// <summary>Waits for the next event, and shows in the meantime that the connection is alive.</summary>
-    public async ValueTask<StoreEvent?> NextAsync(HttpExchange exchange, Watcher watcher)
+    /// <summary>Waits for the next event, sending keep-alive lines in the meantime.</summary>
+    public async ValueTask<StoreEvent?> NextAsync(HttpExchange exchange, V2Watcher watcher)
     {
         var next = watcher.NextAsync(CancellationToken.None).AsTask();
         while (!next.IsCompleted)
         {
             using var idle = new CancellationTokenSource();
-            if (await Task.WhenAny(next, Task.Delay(IdleTimeMax, time, idle.Token)) != next)
+            if (await Task.WhenAny(next, Task.Delay(KeepAliveInterval, time, idle.Token)) != next)
             {
                 exchange.Write("\n"u8);
                 await exchange.FlushAsync();

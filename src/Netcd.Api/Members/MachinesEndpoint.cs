@@ -5,7 +5,7 @@ using Netcd.Server;
 
 namespace Netcd.Api.Members;
 
-/// <summary>Serves <c>/v2/machines</c>: the client URLs of all members as one line of text.</summary>
+/// <summary>Serves <c>/v2/machines</c>: the client URLs of all members, as one line of text.</summary>
 internal sealed class MachinesEndpoint(Member member)
 {
     public void Handle(HttpExchange exchange)

@@ -5,10 +5,10 @@ using Netcd.Server.Membership;
 
 namespace Netcd.Api.Members;
 
-/// <summary>The forms in which the client port and the peer port list members.</summary>
+/// <summary>Writes member lists in the JSON formats of the client port and the peer port.</summary>
 internal static class MembersJson
 {
-    /// <summary>All members for clients, ascending by ID.</summary>
+    /// <summary>Writes all members for clients, in ascending order of ID.</summary>
     public static void WriteList(IBufferWriter<byte> output, IEnumerable<MemberRecord> members)
     {
         var json = new GoJsonWriter(output);
@@ -25,7 +25,7 @@ internal static class MembersJson
         json.Flush();
     }
 
-    /// <summary>One member for clients.</summary>
+    /// <summary>Writes one member for clients.</summary>
     public static void WriteOne(IBufferWriter<byte> output, MemberRecord member)
     {
         var json = new GoJsonWriter(output);
@@ -34,7 +34,7 @@ internal static class MembersJson
         json.Flush();
     }
 
-    /// <summary>All members for other members: the ID is a number here, and what is empty is left out.</summary>
+    /// <summary>Writes all members for peers. Here the ID is a number, and empty fields are omitted.</summary>
     public static void WriteForPeers(IBufferWriter<byte> output, IEnumerable<MemberRecord> members)
     {
         var json = new GoJsonWriter(output);

@@ -3,7 +3,7 @@ using Netcd.Server.Proposals;
 
 namespace Netcd.Api.Members;
 
-/// <summary>The words of etcd for why the membership was not changed.</summary>
+/// <summary>etcd's error messages for failed membership changes.</summary>
 internal static class MembershipErrors
 {
     public static string CauseOf(MembershipFailure failure) => failure switch
@@ -21,6 +21,6 @@ internal static class MembershipErrors
         MembershipFailure.TimedOut => ProposalResult.TimedOut.Cause,
         MembershipFailure.Stopped => ProposalResult.Stopped.Cause,
         MembershipFailure.NoSpace => ProposalResult.NoSpace.Cause,
-        _ => throw new ArgumentOutOfRangeException(nameof(failure), failure, "A failure without words."),
+        _ => throw new ArgumentOutOfRangeException(nameof(failure), failure, "The failure has no message."),
     };
 }

@@ -3,24 +3,25 @@ using Netcd.Server.Stats;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>The families of etcd's gRPC server.</summary>
+/// <summary>The metric families of etcd's gRPC server.</summary>
 internal static class GrpcMetrics
 {
     /// <summary>
-    /// What dashboards add up is there from the start, or without the v3 API: a panel then shows 0, and not that it has no data.
+    /// The methods that dashboards aggregate. Their series exist from the start, even without the v3 API, so that panels show 0 instead
+    /// of "no data".
     /// </summary>
-    private static readonly (string Path, string Type)[] Expected =
+    private static readonly (string Path, string Type)[] PreregisteredMethods =
     [
         ("/etcdserverpb.Lease/LeaseKeepAlive", "bidi_stream"),
         ("/etcdserverpb.KV/Range", "unary"),
         ("/etcdserverpb.Watch/Watch", "bidi_stream"),
     ];
 
-    public static void Add(Meter meter, CallCounts calls)
+    public static void Add(Meter meter, V3CallCounters calls)
     {
-        foreach (var (path, type) in Expected)
+        foreach (var (path, type) in PreregisteredMethods)
         {
-            calls.Of(path, type);
+            calls.ForMethod(path, type);
         }
 
         meter.CreateObservableCounter(
@@ -34,7 +35,8 @@ internal static class GrpcMetrics
             () => calls.Methods.SelectMany(static method => method.Handled.Select(
                 ended => new Measurement<long>(ended.Count, [new("grpc_code", ended.Code), .. TagsOf(method)]))),
             unit: null, "Total number of RPCs completed on the server, regardless of success or failure.");
-        AddCounter("grpc_server_msg_received_total", static method => method.Received, "Total number of RPC stream messages received on the server.");
+        AddCounter("grpc_server_msg_received_total", static method => method.Received,
+            "Total number of RPC stream messages received on the server.");
         AddCounter("grpc_server_msg_sent_total", static method => method.Sent, "Total number of gRPC stream messages sent by the server.");
         AddCounter("grpc_server_started_total", static method => method.Started, "Total number of RPCs started on the server.");
 
@@ -47,10 +49,10 @@ internal static class GrpcMetrics
         calls.ObserveDuration = (method, duration) => durations.Record(
             duration.TotalSeconds, new("grpc_method", method.Method), new("grpc_service", method.Service), new("grpc_type", method.Type));
 
-        void AddCounter(string name, Func<MethodCounts, long> read, string help) => meter.CreateObservableCounter(
+        void AddCounter(string name, Func<GrpcMethodCounters, long> read, string help) => meter.CreateObservableCounter(
             name, () => calls.Methods.Select(method => new Measurement<long>(read(method), TagsOf(method))), unit: null, help);
     }
 
-    private static KeyValuePair<string, object?>[] TagsOf(MethodCounts method) =>
+    private static KeyValuePair<string, object?>[] TagsOf(GrpcMethodCounters method) =>
         [new("grpc_method", method.Method), new("grpc_service", method.Service), new("grpc_type", method.Type)];
 }

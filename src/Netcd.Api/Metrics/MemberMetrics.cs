@@ -3,26 +3,26 @@ using Netcd.Server.Instruments;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>What <c>/metrics</c> shows of a member beside what its instruments have measured.</summary>
+/// <summary>Registers the member's series that <c>/metrics</c> shows in addition to its instruments' measurements.</summary>
 internal static class MemberMetrics
 {
     private static readonly KeyValuePair<string, object?>[][] WithoutLabels = [[]];
 
     public static void Add(MeterReader reader, Member member)
     {
-        reader.Expect(DiskInstruments.Batches, () => WithoutLabels);
-        reader.Expect(DiskInstruments.Syncs, () => WithoutLabels);
-        reader.Expect(
+        reader.DeclareSeries(DiskInstruments.Batches, () => WithoutLabels);
+        reader.DeclareSeries(DiskInstruments.Syncs, () => WithoutLabels);
+        reader.DeclareSeries(
             PeerInstruments.RoundTrips, () => member.Statistics.Peers.Select(peer => new[] { PeerInstruments.To(peer.Member) }));
         if (member.V3.IsServed)
         {
-            foreach (var name in RevisionTimes.Names)
+            foreach (var name in MvccHistograms.Names)
             {
-                reader.Expect(name, () => WithoutLabels);
+                reader.DeclareSeries(name, () => WithoutLabels);
             }
         }
 
-        GrpcMetrics.Add(reader.Meter, member.V3.CallCounts);
+        GrpcMetrics.Add(reader.Meter, member.V3.CallCounters);
         ProcessMetrics.Add(reader.Meter);
     }
 }

@@ -2,11 +2,11 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>Adds up all that the instruments of one meter measure, from the beginning on. Thread-safe.</summary>
-/// <remarks>The meter is that of one server and not of the process, which may hold several.</remarks>
+/// <summary>Aggregates all measurements of one meter's instruments since startup. Thread-safe.</summary>
+/// <remarks>The meter belongs to one server, not to the process, which may host several.</remarks>
 public sealed class MeterReader : IDisposable
 {
-    /// <summary>The name by which others listen to the same instruments.</summary>
+    /// <summary>The meter name that other listeners subscribe to.</summary>
     public const string Name = "netcd";
 
     private readonly Lock _gate = new();
@@ -17,35 +17,35 @@ public sealed class MeterReader : IDisposable
     {
         _listener.InstrumentPublished = (instrument, _) => Add(instrument);
         _listener.SetMeasurementEventCallback<long>(
-            static (_, value, labels, family) => ((MetricFamily)family!).Take(value, labels));
+            static (_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.SetMeasurementEventCallback<double>(
-            static (_, value, labels, family) => ((MetricFamily)family!).Take(value, labels));
+            static (_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.Start();
     }
 
-    /// <summary>To make instruments of, each with a name that no other has. They measure whole numbers or doubles.</summary>
+    /// <summary>The meter to create instruments on. Their names must be unique, and their values long or double.</summary>
     public Meter Meter { get; } = new(Name);
 
     /// <summary>
-    /// Has a family show the series with these labels and no others, whether something was measured for them or not. Without
-    /// that it has a series for whatever was measured.
+    /// Makes a family export exactly the series with these labels, whether or not they have measurements. By default, a family exports
+    /// each series that has been measured.
     /// </summary>
-    public void Expect(string family, Func<IEnumerable<KeyValuePair<string, object?>[]>> labels)
+    public void DeclareSeries(string family, Func<IEnumerable<KeyValuePair<string, object?>[]>> labels)
     {
         lock (_gate)
         {
-            _families[family].Expected = labels;
+            _families[family].DeclaredLabels = labels;
         }
     }
 
-    /// <summary>Writes what was measured until now, by name.</summary>
-    public void Write(MetricsText text)
+    /// <summary>Writes the current values of all families, sorted by name.</summary>
+    public void Write(PrometheusTextWriter text)
     {
         lock (_gate)
         {
             foreach (var family in _families.Values)
             {
-                family.ForgetObserved();
+                family.ClearObserved();
             }
 
             _listener.RecordObservableInstruments();

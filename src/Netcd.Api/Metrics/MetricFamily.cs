@@ -6,10 +6,10 @@ namespace Netcd.Api.Metrics;
 internal sealed class MetricFamily(Instrument instrument)
 {
     private readonly Lock _gate = new();
-    private MetricSeries[] _series = []; // Never changed but replaced, so that measuring takes no lock.
+    private MetricSeries[] _series = []; // Copy-on-write, so that recording takes no lock.
 
-    /// <summary>The labels of the series to show; null for those that something was measured for.</summary>
-    public Func<IEnumerable<KeyValuePair<string, object?>[]>>? Expected { get; set; }
+    /// <summary>The labels of the series to export; null to export those that have been measured.</summary>
+    public Func<IEnumerable<KeyValuePair<string, object?>[]>>? DeclaredLabels { get; set; }
 
     private string Type => instrument switch
     {
@@ -19,10 +19,12 @@ internal sealed class MetricFamily(Instrument instrument)
         _ => throw new NotSupportedException($"{instrument.GetType()} has no form in /metrics."),
     };
 
-    public void Take(double value, ReadOnlySpan<KeyValuePair<string, object?>> labels) => SeriesOf(labels).Take(value);
+    public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> labels) => SeriesOf(labels).Record(value);
 
-    /// <summary>Before an instrument is asked anew: it may no longer have all that it told before.</summary>
-    public void ForgetObserved()
+    /// <summary>
+    /// Clears the series of an observable instrument before it is polled again, because it may no longer report all of them.
+    /// </summary>
+    public void ClearObserved()
     {
         if (instrument.IsObservable)
         {
@@ -30,13 +32,13 @@ internal sealed class MetricFamily(Instrument instrument)
         }
     }
 
-    public void Write(MetricsText text)
+    public void Write(PrometheusTextWriter text)
     {
-        var shown = Expected?.Invoke().Select(labels => SeriesOf(labels)) ?? Volatile.Read(ref _series);
+        var shown = DeclaredLabels?.Invoke().Select(labels => SeriesOf(labels)) ?? Volatile.Read(ref _series);
         MetricSeries[] sorted = [.. shown.OrderBy(series => series.Labels, StringComparer.Ordinal)];
         if (sorted.Length == 0)
         {
-            return; // As Prometheus' own client leaves out what has no series yet.
+            return; // The Prometheus client also omits a family without series.
         }
 
         text.Family(instrument.Name, instrument.Description ?? "", Type);
@@ -49,12 +51,12 @@ internal sealed class MetricFamily(Instrument instrument)
     private MetricSeries SeriesOf(ReadOnlySpan<KeyValuePair<string, object?>> labels) =>
         Find(Volatile.Read(ref _series), labels) ?? Add(labels);
 
-    /// <summary>They are few, so looking at one after the other is the fastest.</summary>
+    /// <summary>Finds a series by linear search, which is fastest for so few.</summary>
     private static MetricSeries? Find(MetricSeries[] all, ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
         foreach (var series in all)
         {
-            if (series.Has(labels))
+            if (series.Matches(labels))
             {
                 return series;
             }
@@ -67,15 +69,15 @@ internal sealed class MetricFamily(Instrument instrument)
     {
         lock (_gate)
         {
-            if (Find(_series, labels) is { } addedJustNow)
+            if (Find(_series, labels) is { } existing)
             {
-                return addedJustNow;
+                return existing;
             }
 
             MetricSeries added = instrument switch
             {
-                Histogram<double> { Advice.HistogramBucketBoundaries: { } bounds } => new DurationSeries(labels, [.. bounds]),
-                Counter<long> => new TotalSeries(labels),
+                Histogram<double> { Advice.HistogramBucketBoundaries: { } bounds } => new HistogramSeries(labels, [.. bounds]),
+                Counter<long> => new CounterSeries(labels),
                 _ => new ObservedSeries(labels),
             };
             Volatile.Write(ref _series, [.. _series, added]);

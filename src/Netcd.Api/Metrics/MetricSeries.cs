@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>What an instrument has measured for one combination of labels. Thread-safe.</summary>
+/// <summary>The measurements of an instrument for one combination of labels. Thread-safe.</summary>
 internal abstract class MetricSeries(ReadOnlySpan<KeyValuePair<string, object?>> labels)
 {
-    private readonly object?[] _values = ValuesOf(labels); // An instrument names its labels always in the same order.
+    private readonly object?[] _values = ValuesOf(labels); // An instrument always passes its labels in the same order.
 
-    /// <summary>The labels as they stand between the braces; empty for none.</summary>
+    /// <summary>The formatted labels, without braces; empty if there are none.</summary>
     public string Labels { get; } = TextOf(labels);
 
-    public bool Has(ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    public bool Matches(ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
         if (labels.Length != _values.Length)
         {
@@ -28,9 +28,9 @@ internal abstract class MetricSeries(ReadOnlySpan<KeyValuePair<string, object?>>
         return true;
     }
 
-    public abstract void Take(double value);
+    public abstract void Record(double value);
 
-    public abstract void Write(MetricsText text, string name);
+    public abstract void Write(PrometheusTextWriter text, string name);
 
     private static object?[] ValuesOf(ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
@@ -55,22 +55,22 @@ internal abstract class MetricSeries(ReadOnlySpan<KeyValuePair<string, object?>>
     }
 }
 
-/// <summary>How often something happened.</summary>
-internal sealed class TotalSeries(ReadOnlySpan<KeyValuePair<string, object?>> labels) : MetricSeries(labels)
+/// <summary>A counter series.</summary>
+internal sealed class CounterSeries(ReadOnlySpan<KeyValuePair<string, object?>> labels) : MetricSeries(labels)
 {
     private long _total;
 
-    public override void Take(double value) => Interlocked.Add(ref _total, (long)value);
+    public override void Record(double value) => Interlocked.Add(ref _total, (long)value);
 
-    public override void Write(MetricsText text, string name) => text.Sample(name, Labels, Interlocked.Read(ref _total));
+    public override void Write(PrometheusTextWriter text, string name) => text.Sample(name, Labels, Interlocked.Read(ref _total));
 }
 
-/// <summary>What was found when somebody last looked.</summary>
+/// <summary>A series that holds the last observed value.</summary>
 internal sealed class ObservedSeries(ReadOnlySpan<KeyValuePair<string, object?>> labels) : MetricSeries(labels)
 {
     private double _value;
 
-    public override void Take(double value) => Volatile.Write(ref _value, value);
+    public override void Record(double value) => Volatile.Write(ref _value, value);
 
-    public override void Write(MetricsText text, string name) => text.Sample(name, Labels, Volatile.Read(ref _value));
+    public override void Write(PrometheusTextWriter text, string name) => text.Sample(name, Labels, Volatile.Read(ref _value));
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>What every program that speaks to Prometheus tells of its own process.</summary>
+/// <summary>The standard Prometheus process metrics.</summary>
 public static class ProcessMetrics
 {
     public static void Add(Meter meter)
@@ -12,15 +12,15 @@ public static class ProcessMetrics
             "process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds,
             unit: "s", "Total user and system CPU time spent in seconds.");
         meter.CreateObservableGauge(
-            "process_max_fds", ProcessFigures.OpenFilesMax, unit: null, "Maximum number of open file descriptors.");
+            "process_max_fds", ProcessStatistics.OpenFilesMax, unit: null, "Maximum number of open file descriptors.");
         meter.CreateObservableGauge(
-            "process_open_fds", ProcessFigures.OpenFiles, unit: null, "Number of open file descriptors.");
+            "process_open_fds", ProcessStatistics.OpenFiles, unit: null, "Number of open file descriptors.");
         meter.CreateObservableGauge(
-            "process_resident_memory_bytes", ProcessFigures.ResidentBytes, unit: "By", "Resident memory size in bytes.");
+            "process_resident_memory_bytes", ProcessStatistics.ResidentBytes, unit: "By", "Resident memory size in bytes.");
         meter.CreateObservableGauge(
-            "process_start_time_seconds", ProcessFigures.StartSeconds,
+            "process_start_time_seconds", ProcessStatistics.StartSeconds,
             unit: "s", "Start time of the process since unix epoch in seconds.");
         meter.CreateObservableGauge(
-            "process_virtual_memory_bytes", ProcessFigures.VirtualBytes, unit: "By", "Virtual memory size in bytes.");
+            "process_virtual_memory_bytes", ProcessStatistics.VirtualBytes, unit: "By", "Virtual memory size in bytes.");
     }
 }

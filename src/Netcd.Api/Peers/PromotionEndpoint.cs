@@ -7,12 +7,12 @@ using Netcd.Server;
 namespace Netcd.Api.Peers;
 
 /// <summary>
-/// Serves <c>/members/promote/</c>, where members of etcd 3.4 ask the leader to give a learner a vote. A netcd that leads
-/// does so unasked as soon as the learner has caught up, so one that is still a learner has not.
+/// Serves <c>/members/promote/</c>, where etcd 3.4 members ask the leader to promote a learner. A netcd leader promotes a learner
+/// automatically once it has caught up, so a member that is still a learner is behind.
 /// </summary>
 internal sealed class PromotionEndpoint(Member member, ClusterIdHeader clusterId)
 {
-    /// <summary>Where this endpoint stands; what follows in a request's path names a member, in decimal.</summary>
+    /// <summary>The path prefix of this endpoint. The rest of the path is a member ID in decimal.</summary>
     public static ReadOnlySpan<byte> Prefix => "/members/promote/"u8;
 
     public void Handle(HttpExchange exchange)

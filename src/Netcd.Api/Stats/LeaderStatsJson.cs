@@ -6,7 +6,7 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Api.Stats;
 
-/// <summary>The body of <c>/v2/stats/leader</c>: how appends to each follower go.</summary>
+/// <summary>Writes the body of <c>/v2/stats/leader</c>: append latency and counts for each follower.</summary>
 internal static class LeaderStatsJson
 {
     public static void Write(IBufferWriter<byte> output, LeaderStatistics statistics)
@@ -17,7 +17,7 @@ internal static class LeaderStatsJson
         json.Raw(",\"followers\":{"u8);
         var separator = ""u8;
 
-        // Go sorts the keys of a map as text.
+        // Go sorts map keys as strings.
         foreach (var follower in statistics.Followers.OrderBy(follower => follower.Member.ToString(), StringComparer.Ordinal))
         {
             json.Raw(separator);
@@ -33,15 +33,15 @@ internal static class LeaderStatsJson
     {
         json.Text(follower.Member.ToString());
         json.Raw(":{\"latency\":{\"current\":"u8);
-        PutFloat(ref json, follower.CurrentMs);
+        WriteFloat(ref json, follower.CurrentMs);
         json.Raw(",\"average\":"u8);
-        PutFloat(ref json, follower.AverageMs);
+        WriteFloat(ref json, follower.AverageMs);
         json.Raw(",\"standardDeviation\":"u8);
-        PutFloat(ref json, follower.StandardDeviationMs);
+        WriteFloat(ref json, follower.StandardDeviationMs);
         json.Raw(",\"minimum\":"u8);
-        PutFloat(ref json, follower.MinimumMs);
+        WriteFloat(ref json, follower.MinimumMs);
         json.Raw(",\"maximum\":"u8);
-        PutFloat(ref json, follower.MaximumMs);
+        WriteFloat(ref json, follower.MaximumMs);
         json.Raw("},\"counts\":{\"fail\":"u8);
         json.Number(follower.FailCount);
         json.Raw(",\"success\":"u8);
@@ -49,6 +49,6 @@ internal static class LeaderStatsJson
         json.Raw("}}"u8);
     }
 
-    private static void PutFloat(ref GoJsonWriter json, double value) =>
+    private static void WriteFloat(ref GoJsonWriter json, double value) =>
         json.Raw(Encoding.ASCII.GetBytes(GoFloat.FormatJson(value)));
 }

@@ -8,12 +8,12 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Api.Stats;
 
-/// <summary>The body of <c>/v2/stats/self</c>.</summary>
+/// <summary>Writes the body of <c>/v2/stats/self</c>.</summary>
 internal static class SelfStatsJson
 {
     private const long NsPerTick = 100;
 
-    /// <summary>Writes the statistics with times on the clocks of <paramref name="zone"/>, as etcd uses its local one.</summary>
+    /// <summary>Writes the statistics with times in <paramref name="zone"/>. etcd uses its local time zone.</summary>
     public static void Write(IBufferWriter<byte> output, SelfStatistics statistics, TimeZoneInfo zone)
     {
         var json = new GoJsonWriter(output);
@@ -38,17 +38,17 @@ internal static class SelfStatsJson
         json.Flush();
     }
 
-    /// <summary>A role as etcd names it in statistics.</summary>
-    public static string NameOf(Role role) => role switch
+    /// <summary>Returns etcd's name for a Raft role.</summary>
+    public static string NameOf(RaftRole role) => role switch
     {
-        Role.Follower => "StateFollower",
-        Role.PreCandidate => "StatePreCandidate",
-        Role.Candidate => "StateCandidate",
-        Role.Leader => "StateLeader",
+        RaftRole.Follower => "StateFollower",
+        RaftRole.PreCandidate => "StatePreCandidate",
+        RaftRole.Candidate => "StateCandidate",
+        RaftRole.Leader => "StateLeader",
         _ => throw new ArgumentOutOfRangeException(nameof(role), role, "A role without a name."),
     };
 
-    /// <summary>What went one way; etcd leaves the rates out when they are zero.</summary>
+    /// <summary>Writes the traffic in one direction. Like etcd, omits rates that are zero.</summary>
     private static void Write(ref GoJsonWriter json, ReadOnlySpan<byte> direction, AppendTraffic traffic)
     {
         json.Raw(",\""u8);
@@ -61,17 +61,17 @@ internal static class SelfStatsJson
     }
 
     private static void WriteRate(
-        ref GoJsonWriter json, ReadOnlySpan<byte> direction, ReadOnlySpan<byte> rest, double rate)
+        ref GoJsonWriter json, ReadOnlySpan<byte> direction, ReadOnlySpan<byte> suffix, double rate)
     {
         if (rate != 0)
         {
             json.Raw(",\""u8);
             json.Raw(direction);
-            json.Raw(rest);
+            json.Raw(suffix);
             json.Raw(Encoding.ASCII.GetBytes(GoFloat.FormatJson(rate)));
         }
     }
 
-    private static string Format(DateTimeOffset moment, TimeZoneInfo zone) =>
-        GoTime.Format((moment.UtcTicks - DateTime.UnixEpoch.Ticks) * NsPerTick, zone);
+    private static string Format(DateTimeOffset time, TimeZoneInfo zone) =>
+        GoTime.Format((time.UtcTicks - DateTime.UnixEpoch.Ticks) * NsPerTick, zone);
 }

@@ -7,17 +7,17 @@ using Netcd.Server.Tracing;
 namespace Netcd.Api.Tracing;
 
 /// <summary>
-/// The span of a request for keys, members, users or roles: in the trace that its client names, or else in one of its own. Never
-/// what stands in a query or a body, so neither values nor credentials.
+/// Creates the tracing span of a request for keys, members, users or roles. The span joins the client's trace if there is one. It never
+/// includes the query or the body, so neither values nor credentials appear.
 /// </summary>
 internal static class RequestSpan
 {
-    private const int PathBytesMax = 1024; // A key may have megabytes.
+    private const int PathBytesMax = 1024; // A key may be megabytes long.
 
-    /// <summary>Whether somebody may want to have it.</summary>
-    public static bool IsWanted(HttpExchange exchange) => Spans.Source.HasListeners() && exchange.Path.StartsWith("/v2/"u8);
+    /// <summary>Returns whether the request is a v2 request and the activity source has listeners.</summary>
+    public static bool IsEnabled(HttpExchange exchange) => ServerActivitySource.Source.HasListeners() && exchange.Path.StartsWith("/v2/"u8);
 
-    /// <summary>Null if nobody wants it.</summary>
+    /// <summary>Starts the span. Returns null if no listener samples it.</summary>
     public static Activity? Begin(HttpExchange exchange)
     {
         var method = exchange.Method == RequestMethod.Other ? "_OTHER" : Encoding.ASCII.GetString(exchange.MethodText);
@@ -27,7 +27,7 @@ internal static class RequestSpan
         ActivityContext.TryParse(
             Encoding.ASCII.GetString(exchange.Header("Traceparent"u8)), Encoding.ASCII.GetString(exchange.Header("Tracestate"u8)),
             isRemote: true, out var parent);
-        return Spans.Source.StartActivity($"{method} {route}", ActivityKind.Server, parent, tags:
+        return ServerActivitySource.Source.StartActivity($"{method} {route}", ActivityKind.Server, parent, tags:
         [
             new("http.request.method", method),
             new("http.route", route),
@@ -37,7 +37,7 @@ internal static class RequestSpan
         ]);
     }
 
-    /// <summary>To be called when it was answered.</summary>
+    /// <summary>Records the status. Call it after the response is written.</summary>
     public static void End(Activity? span, HttpExchange exchange)
     {
         span?.SetTag("http.response.status_code", exchange.StatusCode);

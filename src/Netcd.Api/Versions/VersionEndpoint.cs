@@ -5,7 +5,7 @@ using Netcd.Server;
 
 namespace Netcd.Api.Versions;
 
-/// <summary>Serves <c>/version</c>: which etcd this member stands in for, and what the cluster agreed on.</summary>
+/// <summary>Serves <c>/version</c>: the etcd version that this member reports, and the cluster version.</summary>
 internal sealed class VersionEndpoint(Member member)
 {
     public void Handle(HttpExchange exchange)

@@ -3,14 +3,14 @@ using Netcd.Client.Connections;
 
 namespace Netcd.Client.Auth;
 
-/// <summary>Users, roles, and whether requests need a password. Thread-safe.</summary>
+/// <summary>Manages users and roles, and enables or disables authentication. Thread-safe.</summary>
 /// <remarks>
-/// All methods throw <see cref="NetcdException"/> if a member refuses, and <see cref="ClusterUnavailableException"/> if none
-/// answers.
+/// All methods throw <see cref="NetcdException"/> if a member rejects the request, and <see cref="ClusterUnavailableException"/> if no
+/// member responds.
 /// </remarks>
 public sealed class AuthClient
 {
-    private const string Switch = "/v2/auth/enable";
+    private const string EnablePath = "/v2/auth/enable";
     private const string UsersPath = "/v2/auth/users";
     private const string RolesPath = "/v2/auth/roles";
 
@@ -18,95 +18,99 @@ public sealed class AuthClient
 
     internal AuthClient(ClusterConnection cluster) => _cluster = cluster;
 
-    /// <summary>Whether authentication is on.</summary>
+    /// <summary>Returns whether authentication is enabled.</summary>
     public async Task<bool> IsEnabledAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, Switch), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, root => root.GetProperty("enabled").GetBoolean());
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, EnablePath), cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => root.GetProperty("enabled").GetBoolean());
     }
 
-    /// <summary>Turns authentication on; there must be a user <c>root</c>.</summary>
+    /// <summary>Enables authentication. The user <c>root</c> must exist.</summary>
     public Task EnableAsync(CancellationToken cancellationToken = default) =>
-        DoAsync(new Question(HttpMethod.Put, Switch), cancellationToken);
+        ExecuteAsync(new ClusterRequest(HttpMethod.Put, EnablePath), cancellationToken);
 
-    /// <summary>Turns authentication off: everybody may do everything.</summary>
+    /// <summary>Disables authentication, which gives every client full access.</summary>
     public Task DisableAsync(CancellationToken cancellationToken = default) =>
-        DoAsync(new Question(HttpMethod.Delete, Switch), cancellationToken);
+        ExecuteAsync(new ClusterRequest(HttpMethod.Delete, EnablePath), cancellationToken);
 
-    /// <summary>All users with their roles.</summary>
+    /// <summary>Lists all users with their roles.</summary>
     public async Task<IReadOnlyList<User>> ListUsersAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, UsersPath), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, root => Items(root, "users").Select(ReadUser).ToArray());
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, UsersPath), cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => Items(root, "users").Select(ReadUser).ToArray());
     }
 
-    /// <summary>One user.</summary>
+    /// <summary>Gets a user.</summary>
     public async Task<User> GetUserAsync(string name, CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, Of(UsersPath, name)), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, ReadUser);
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, PathOf(UsersPath, name)), cancellationToken).ConfigureAwait(
+            false);
+        return JsonRequests.Read(json, ReadUser);
     }
 
     /// <summary>Creates a user.</summary>
     public Task CreateUserAsync(string name, string password, IReadOnlyList<string> roles, CancellationToken cancellationToken = default) =>
         PutUserAsync(name, password, [("roles", roles)], cancellationToken);
 
-    /// <summary>Gives a user another password.</summary>
+    /// <summary>Changes a user's password.</summary>
     public Task ChangePasswordAsync(string name, string password, CancellationToken cancellationToken = default) =>
         PutUserAsync(name, password, [], cancellationToken);
 
-    /// <summary>Gives a user roles, and takes others away.</summary>
+    /// <summary>Grants and revokes roles of a user.</summary>
     public Task ChangeUserRolesAsync(
         string name, IReadOnlyList<string> grant, IReadOnlyList<string> revoke, CancellationToken cancellationToken = default) =>
         PutUserAsync(name, password: null, [("grant", grant), ("revoke", revoke)], cancellationToken);
 
     /// <summary>Deletes a user.</summary>
     public Task DeleteUserAsync(string name, CancellationToken cancellationToken = default) =>
-        DoAsync(new Question(HttpMethod.Delete, Of(UsersPath, name)), cancellationToken);
+        ExecuteAsync(new ClusterRequest(HttpMethod.Delete, PathOf(UsersPath, name)), cancellationToken);
 
-    /// <summary>All roles.</summary>
+    /// <summary>Lists all roles.</summary>
     public async Task<IReadOnlyList<Role>> ListRolesAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, RolesPath), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, root => Items(root, "roles").Select(ReadRole).ToArray());
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, RolesPath), cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => Items(root, "roles").Select(ReadRole).ToArray());
     }
 
-    /// <summary>One role.</summary>
+    /// <summary>Gets a role.</summary>
     public async Task<Role> GetRoleAsync(string name, CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, Of(RolesPath, name)), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, ReadRole);
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, PathOf(RolesPath, name)), cancellationToken).ConfigureAwait(
+            false);
+        return JsonRequests.Read(json, ReadRole);
     }
 
-    /// <summary>Creates a role that may read and write what is said.</summary>
+    /// <summary>Creates a role with the given read and write permissions.</summary>
     public Task CreateRoleAsync(Role role, CancellationToken cancellationToken = default) =>
         PutRoleAsync(role.Name, [("permissions", role)], cancellationToken);
 
-    /// <summary>Gives a role permissions, and takes others away. The names of the two are not looked at.</summary>
+    /// <summary>
+    /// Grants and revokes permissions of a role. The names in <paramref name="grant"/> and <paramref name="revoke"/> are ignored.
+    /// </summary>
     public Task ChangeRoleAsync(string name, Role grant, Role revoke, CancellationToken cancellationToken = default) =>
         PutRoleAsync(name, [("grant", grant), ("revoke", revoke)], cancellationToken);
 
     /// <summary>Deletes a role.</summary>
     public Task DeleteRoleAsync(string name, CancellationToken cancellationToken = default) =>
-        DoAsync(new Question(HttpMethod.Delete, Of(RolesPath, name)), cancellationToken);
+        ExecuteAsync(new ClusterRequest(HttpMethod.Delete, PathOf(RolesPath, name)), cancellationToken);
 
-    private static string Of(string path, string name) => $"{path}/{Uri.EscapeDataString(name)}";
+    private static string PathOf(string path, string name) => $"{path}/{Uri.EscapeDataString(name)}";
 
     private static JsonElement.ArrayEnumerator Items(JsonElement root, string name) =>
         root.GetProperty(name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray() : default;
 
-    /// <summary>The roles of a user are whole roles where it is read, and names where it was written.</summary>
+    /// <summary>Parses a user. Its roles are objects in the response to a read, and names in the response to a write.</summary>
     private static User ReadUser(JsonElement json) => new(
-        AnswerJson.Text(json, "user"),
+        JsonRequests.Text(json, "user"),
         json.TryGetProperty("roles", out var roles) && roles.ValueKind == JsonValueKind.Array
             ? [.. roles.EnumerateArray().Select(role =>
-                role.ValueKind == JsonValueKind.String ? role.GetString() ?? "" : AnswerJson.Text(role, "role"))]
+                role.ValueKind == JsonValueKind.String ? role.GetString() ?? "" : JsonRequests.Text(role, "role"))]
             : []);
 
     private static Role ReadRole(JsonElement json)
     {
         var keys = json.GetProperty("permissions").GetProperty("kv");
-        return new Role(AnswerJson.Text(json, "role"), AnswerJson.Texts(keys, "read"), AnswerJson.Texts(keys, "write"));
+        return new Role(JsonRequests.Text(json, "role"), JsonRequests.Texts(keys, "read"), JsonRequests.Texts(keys, "write"));
     }
 
     private static void WriteList(Utf8JsonWriter json, string name, IReadOnlyList<string> items)
@@ -123,7 +127,7 @@ public sealed class AuthClient
     private Task PutUserAsync(
         string name, string? password, (string Field, IReadOnlyList<string> Roles)[] lists, CancellationToken cancellationToken) =>
         PutAsync(
-            Of(UsersPath, name),
+            PathOf(UsersPath, name),
             json =>
             {
                 json.WriteString("user", name);
@@ -144,7 +148,7 @@ public sealed class AuthClient
 
     private Task PutRoleAsync(string name, (string Field, Role Keys)[] parts, CancellationToken cancellationToken) =>
         PutAsync(
-            Of(RolesPath, name),
+            PathOf(RolesPath, name),
             json =>
             {
                 json.WriteString("role", name);
@@ -160,15 +164,15 @@ public sealed class AuthClient
             },
             cancellationToken);
 
-    private Task PutAsync(string target, Action<Utf8JsonWriter> writeFields, CancellationToken cancellationToken) => DoAsync(
-        new Question(HttpMethod.Put, target) { Content = AnswerJson.Write(writeFields), ContentType = Question.Json },
+    private Task PutAsync(string target, Action<Utf8JsonWriter> writeFields, CancellationToken cancellationToken) => ExecuteAsync(
+        new ClusterRequest(HttpMethod.Put, target) { Content = JsonRequests.Write(writeFields), ContentType = ClusterRequest.Json },
         cancellationToken);
 
-    private async Task DoAsync(Question question, CancellationToken cancellationToken)
+    private async Task ExecuteAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
-        using var none = await AskAsync(question, cancellationToken).ConfigureAwait(false);
+        using var ignored = await SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    private Task<JsonDocument?> AskAsync(Question question, CancellationToken cancellationToken) =>
-        AnswerJson.AskAsync(_cluster, question, cancellationToken);
+    private Task<JsonDocument?> SendAsync(ClusterRequest request, CancellationToken cancellationToken) =>
+        JsonRequests.SendAsync(_cluster, request, cancellationToken);
 }

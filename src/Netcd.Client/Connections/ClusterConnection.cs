@@ -2,72 +2,74 @@ using System.Net;
 
 namespace Netcd.Client.Connections;
 
-/// <summary>Asks one member after another until one answers, beginning with the one that answered last.</summary>
+/// <summary>Sends requests with failover: tries each endpoint until one responds, starting with the one that responded last.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ClusterConnection : IDisposable
 {
-    private const int PieceLengthMax = 65536;
+    private const int ReadBufferBytesMax = 65536;
 
     private static readonly string[] KeptHeaders = ["X-Etcd-Index", "X-Raft-Index", "X-Raft-Term", "X-Etcd-Cluster-Id"];
 
     private readonly NetcdClientOptions _options;
     private readonly HttpMessageInvoker _http;
-    private readonly Login? _login;
-    private readonly CancellationTokenSource _disposed = new(); // The pool of connections ends only those on which nobody waits.
+    private readonly BasicAuthHeader? _login;
+    // Cancels requests in flight: disposing of the connection pool closes only idle connections.
+    private readonly CancellationTokenSource _disposed = new();
     private volatile EndpointOrder _endpoints;
 
     public ClusterConnection(NetcdClientOptions options)
     {
         _options = options;
         _endpoints = EndpointOrder.Of(options.Endpoints);
-        _login = options.UserName is { } name ? new Login(name, options.Password ?? "") : null;
-        var sockets = Sockets.Create(options);
+        _login = options.UserName is { } name ? new BasicAuthHeader(name, options.Password ?? "") : null;
+        var sockets = SocketsHandlerFactory.Create(options);
         _http = new HttpMessageInvoker(options.Wrap?.Invoke(sockets) ?? sockets);
     }
 
-    /// <summary>The client URLs that are asked, the one that answered last first.</summary>
+    /// <summary>The client URLs in the order they are tried, starting with the one that responded last.</summary>
     public IReadOnlyList<Uri> Endpoints
     {
-        get => [.. _endpoints.InTurn()];
-        set => _endpoints = EndpointOrder.Of(value).StartingWith(_endpoints.InTurn().First());
+        get => [.. _endpoints.InOrder()];
+        set => _endpoints = EndpointOrder.Of(value).StartingWith(_endpoints.InOrder().First());
     }
 
-    /// <summary>Makes one request, at a second member too if the first cannot have seen it or only reads.</summary>
-    /// <exception cref="ClusterUnavailableException">No member answered.</exception>
-    /// <exception cref="OperationCanceledException">
-    /// The caller wants no answer any more. The exception within tells how far the request came.
-    /// </exception>
-    public async Task<Answer> SendAsync(Question question, CancellationToken cancellationToken)
+    /// <summary>
+    /// Sends a request. Fails over to the next member if the request is a read, or if the failed member cannot have received it.
+    /// </summary>
+    /// <exception cref="ClusterUnavailableException">No member responded.</exception>
+    /// <exception cref="OperationCanceledException">The caller canceled. The inner exception describes how far the request got.</exception>
+    public async Task<ClusterResponse> SendAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
         var failures = new List<EndpointFailure>();
-        Uri[] endpoints = [.. _endpoints.InTurn()];
+        Uri[] endpoints = [.. _endpoints.InOrder()];
         foreach (var endpoint in endpoints)
         {
-            using var limit = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token, _disposed.Token);
+            using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token, _disposed.Token);
             try
             {
-                using var response = await BeginAsync(endpoint, question, patience.Token).ConfigureAwait(false);
-                var answer = new Answer(
+                using var response = await SendStreamingAsync(endpoint, request, linked.Token).ConfigureAwait(false);
+                var reply = new ClusterResponse(
                     endpoint,
                     response.StatusCode,
                     HeadersOf(response),
-                    await ReadAsync(response.Content, limit, patience.Token).ConfigureAwait(false));
-                if (!IsUnserved(answer))
+                    await ReadBodyAsync(response.Content, timeout, linked.Token).ConfigureAwait(false));
+                if (!IsUnavailable(reply))
                 {
                     _endpoints = _endpoints.StartingWith(endpoint);
-                    return answer;
+                    return reply;
                 }
 
-                var refusal = ErrorJson.Read(answer.Body).Message;
-                failures.Add(Failure(endpoint, new HttpRequestException($"{(int)answer.Status} {refusal}".TrimEnd(), inner: null, answer.Status)));
+                var errorMessage = ErrorJson.Read(reply.Body).Message;
+                failures.Add(Failure(
+                    endpoint, new HttpRequestException($"{(int)reply.Status} {errorMessage}".TrimEnd(), inner: null, reply.Status)));
             }
             catch (OperationCanceledException cancelled) when (cancellationToken.IsCancellationRequested)
             {
-                failures.AddRange(endpoints.Skip(failures.Count).Select(late => Late(
-                    late, late == endpoint ? "no answer until the time was over" : "not asked before the time was over")));
+                failures.AddRange(endpoints.Skip(failures.Count).Select(late => TimedOut(
+                    late, late == endpoint ? "no answer before the timeout" : "not tried before the timeout")));
                 throw new OperationCanceledException(
-                    cancelled.Message, new ClusterUnavailableException(failures, mayBeDone: question.IsChange), cancellationToken);
+                    cancelled.Message, new ClusterUnavailableException(failures, mayBeDone: request.IsWrite), cancellationToken);
             }
             catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
@@ -75,9 +77,9 @@ internal sealed class ClusterConnection : IDisposable
                 failures.Add(Failure(endpoint, failure));
             }
 
-            if (question.IsChange && !IsUnsent(failures[^1].Exception))
+            if (request.IsWrite && !IsUnsent(failures[^1].Exception))
             {
-                PassOver(endpoint);
+                SkipEndpoint(endpoint);
                 throw new ClusterUnavailableException(failures, mayBeDone: true);
             }
         }
@@ -85,23 +87,23 @@ internal sealed class ClusterConnection : IDisposable
         throw new ClusterUnavailableException(failures, mayBeDone: false);
     }
 
-    /// <summary>Makes one request at one member, whose answer is read as it comes and may take for ever.</summary>
-    /// <exception cref="HttpRequestException">It does not answer.</exception>
-    /// <exception cref="ObjectDisposedException">The client was disposed of.</exception>
-    public async Task<HttpResponseMessage> BeginAsync(Uri endpoint, Question question, CancellationToken cancellationToken)
+    /// <summary>Sends a request to one member. The response is streamed and has no timeout.</summary>
+    /// <exception cref="HttpRequestException">The member did not respond.</exception>
+    /// <exception cref="ObjectDisposedException">The client has been disposed.</exception>
+    public async Task<HttpResponseMessage> SendStreamingAsync(Uri endpoint, ClusterRequest question, CancellationToken cancellationToken)
     {
         ThrowIfDisposed();
-        var file = SocketFile.PathOf(endpoint);
+        var file = UnixSocketEndpoint.PathOf(endpoint);
 
-        // As it is: the class Uri would change keys with dots or escapes in them.
+        // Disable canonicalization, which would alter keys that contain dots or escapes.
         var target = new Uri(
-            (file is null ? endpoint.OriginalString.TrimEnd('/') : SocketFile.UrlOf(endpoint, file)) + question.Target,
+            (file is null ? endpoint.OriginalString.TrimEnd('/') : UnixSocketEndpoint.UrlOf(endpoint, file)) + question.Target,
             new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         using var request = new HttpRequestMessage(question.Method, target);
         if (file is not null)
         {
             request.Options.Set(NetcdClientOptions.SocketFile, file);
-            request.Headers.Host = SocketFile.Host;
+            request.Headers.Host = UnixSocketEndpoint.Host;
         }
 
         if (question.Content is { } content)
@@ -118,18 +120,18 @@ internal sealed class ClusterConnection : IDisposable
         return await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Says of which member a failure of <see cref="BeginAsync"/> is.</summary>
-    public ClusterUnavailableException Explain(Uri endpoint, Exception failure) => new([Failure(endpoint, failure)], mayBeDone: false);
+    /// <summary>Wraps a failure of <see cref="SendStreamingAsync"/> in an exception that names the endpoint.</summary>
+    public ClusterUnavailableException WrapFailure(Uri endpoint, Exception failure) => new([Failure(endpoint, failure)], mayBeDone: false);
 
-    /// <summary>Begins with another member next time.</summary>
-    public void PassOver(Uri endpoint) => _endpoints = _endpoints.StartingAfter(endpoint);
+    /// <summary>Makes the next request start with another endpoint.</summary>
+    public void SkipEndpoint(Uri endpoint) => _endpoints = _endpoints.StartingAfter(endpoint);
 
     /// <summary>
-    /// Begins with another member next time if this one is frozen or has lost the others, and another one is well. False if it stays.
+    /// Switches to another endpoint if this member hangs or has no leader, and another member has one. Returns whether it switched.
     /// </summary>
-    public async Task<bool> LeaveIfCutOffAsync(Uri endpoint, CancellationToken cancellationToken)
+    public async Task<bool> FailOverIfIsolatedAsync(Uri endpoint, CancellationToken cancellationToken)
     {
-        Uri[] others = [.. _endpoints.InTurn().Where(other => other != endpoint)];
+        Uri[] others = [.. _endpoints.InOrder().Where(other => other != endpoint)];
         if (others.Length == 0 || await HasLeaderAsync(endpoint, cancellationToken).ConfigureAwait(false))
         {
             return false;
@@ -147,11 +149,11 @@ internal sealed class ClusterConnection : IDisposable
         return false;
     }
 
-    /// <summary>Cancelled also when the client is disposed of.</summary>
-    public CancellationTokenSource LinkToEnd(CancellationToken cancellationToken) =>
+    /// <summary>Creates a linked token source that is also canceled when the client is disposed.</summary>
+    public CancellationTokenSource LinkToDisposal(CancellationToken cancellationToken) =>
         CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposed.Token);
 
-    /// <exception cref="ObjectDisposedException">The client was disposed of.</exception>
+    /// <exception cref="ObjectDisposedException">The client has been disposed.</exception>
     public void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdClient));
 
     public void Dispose()
@@ -176,11 +178,12 @@ internal sealed class ClusterConnection : IDisposable
 
     private async Task<bool> HasLeaderAsync(Uri endpoint, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var response = await BeginAsync(endpoint, new Question(HttpMethod.Get, "/v2/members/leader"), patience.Token).ConfigureAwait(false);
+            using var response = await SendStreamingAsync(endpoint, new ClusterRequest(HttpMethod.Get, "/v2/members/leader"), linked.Token)
+                .ConfigureAwait(false);
             return response.StatusCode < HttpStatusCode.InternalServerError;
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException
@@ -190,56 +193,62 @@ internal sealed class ClusterConnection : IDisposable
         }
     }
 
-    /// <summary>The whole of an answer. Its time begins anew with each piece: a big directory may take long on its way, but not rest.</summary>
-    private async Task<byte[]> ReadAsync(HttpContent content, CancellationTokenSource limit, CancellationToken patience)
+    /// <summary>
+    /// Reads the whole body. The timeout restarts with each chunk, so a large directory may take long to transfer but must not stall.
+    /// </summary>
+    private async Task<byte[]> ReadBodyAsync(HttpContent content, CancellationTokenSource timeout, CancellationToken cancellationToken)
     {
         using var body = new MemoryStream();
-        var answer = await content.ReadAsStreamAsync(patience).ConfigureAwait(false);
-        await using (answer.ConfigureAwait(false))
+        var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        await using (stream.ConfigureAwait(false))
         {
-            var piece = new byte[Math.Clamp(content.Headers.ContentLength ?? PieceLengthMax, 1, PieceLengthMax)];
-            while (await answer.ReadAsync(piece, patience).ConfigureAwait(false) is > 0 and var length)
+            var buffer = new byte[Math.Clamp(content.Headers.ContentLength ?? ReadBufferBytesMax, 1, ReadBufferBytesMax)];
+            while (await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var length)
             {
-                body.Write(piece, 0, length);
-                limit.CancelAfter(_options.RequestTimeout);
+                body.Write(buffer, 0, length);
+                timeout.CancelAfter(_options.RequestTimeout);
             }
         }
 
         return body.ToArray();
     }
 
-    /// <summary>A proxy without a member behind it, or a member that knows no leader: another one may do better.</summary>
-    private static bool IsUnserved(Answer answer) =>
-        answer.Status is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable;
+    /// <summary>
+    /// Returns whether to try another endpoint: this one is a proxy without a reachable member, or a member without a leader.
+    /// </summary>
+    private static bool IsUnavailable(ClusterResponse response) =>
+        response.Status is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable;
 
-    /// <summary>Whether the connection failed before the member took anything from it.</summary>
+    /// <summary>Returns whether the connection failed before the member could receive the request.</summary>
     private static bool IsUnsent(Exception failure) => IsCertificateRefused(failure) || failure switch
     {
         HttpRequestException refused => refused.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError,
-        OperationCanceledException tooLate => tooLate.InnerException is TimeoutException, // It has one if no connection was made in time.
+        OperationCanceledException canceled => canceled.InnerException is TimeoutException, // The inner exception marks a connect timeout.
         _ => false,
     };
 
-    /// <summary>Whether the member did not like the certificate of this client, which TLS 1.3 says in the place of an answer.</summary>
+    /// <summary>
+    /// Returns whether the member rejected the client certificate. With TLS 1.3, the alert arrives in place of the response.
+    /// </summary>
     private static bool IsCertificateRefused(Exception failure) =>
         failure.GetBaseException().Message is var reason
         && reason.Contains(" alert ", StringComparison.Ordinal)
         && (reason.Contains("certificate", StringComparison.Ordinal) || reason.Contains("unknown ca", StringComparison.Ordinal));
 
-    private static EndpointFailure Late(Uri endpoint, string reason) => new(endpoint, reason, new TimeoutException(reason));
+    private static EndpointFailure TimedOut(Uri endpoint, string reason) => new(endpoint, reason, new TimeoutException(reason));
 
     private EndpointFailure Failure(Uri endpoint, Exception failure) => new(
         endpoint,
         failure switch
         {
             OperationCanceledException { InnerException: TimeoutException } =>
-                $"no connection within {Sockets.ConnectTimeoutOf(_options).TotalSeconds:0.###} s",
+                $"no connection within {SocketsHandlerFactory.ConnectTimeoutOf(_options).TotalSeconds:0.###} s",
             OperationCanceledException => $"no answer within {_options.RequestTimeout.TotalSeconds:0.###} s",
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
                 $"no secure connection: {failure.GetBaseException().Message}",
             HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }
-                when SocketFile.PathOf(endpoint) is null => failure.Message, // It names the address, too.
+                when UnixSocketEndpoint.PathOf(endpoint) is null => failure.Message, // This message includes the address.
             _ => failure.GetBaseException().Message,
         },
         failure);

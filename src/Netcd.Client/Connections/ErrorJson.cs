@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Netcd.Client.Connections;
 
-/// <summary>A refusal as members write it, in either of etcd's two forms.</summary>
+/// <summary>An error response body, in either of etcd's two formats.</summary>
 internal readonly record struct ErrorJson(NetcdErrorCode Code, string Message, string Cause, ulong Index)
 {
-    /// <summary>What is no such JSON becomes the message as it is, cut to a line.</summary>
+    /// <summary>Parses an error body. If it is not such JSON, its first line becomes the message.</summary>
     public static ErrorJson Read(byte[] body)
     {
         try

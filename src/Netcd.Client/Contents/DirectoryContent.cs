@@ -5,28 +5,29 @@ using Netcd.Client.Watching;
 
 namespace Netcd.Client.Contents;
 
-/// <summary>All keys with a value below a directory, as a watch has shown them so far. Immutable.</summary>
+/// <summary>A snapshot of all keys with values under a directory, maintained from a watch. Immutable.</summary>
 public sealed class DirectoryContent
 {
-    /// <summary>Nothing, which is what a directory that does not exist has in it.</summary>
-    public static readonly DirectoryContent Empty = new(ImmutableSortedDictionary.Create<string, KeyNode>(StringComparer.Ordinal), index: 0);
+    /// <summary>The empty content, which is also that of a directory that does not exist.</summary>
+    public static readonly DirectoryContent Empty = new(
+        ImmutableSortedDictionary.Create<string, KeyNode>(StringComparer.Ordinal), index: 0);
 
     private DirectoryContent(ImmutableSortedDictionary<string, KeyNode> keys, ulong index) => (Keys, Index) = (keys, index);
 
-    /// <summary>The keys by their whole path, sorted by it. A refresh of a key that expires is not shown.</summary>
+    /// <summary>The keys, indexed and sorted by full path. TTL refreshes are not reflected.</summary>
     public ImmutableSortedDictionary<string, KeyNode> Keys { get; }
 
-    /// <summary>The index of the last change that is in it.</summary>
+    /// <summary>The index of the last change that is included.</summary>
     public ulong Index { get; }
 
     /// <summary>
-    /// What is in a directory now, and again after each change, until the enumeration ends: through time-outs, restarts and
-    /// changes of the leader.
+    /// Yields the current content of a directory, and the new content after each change, until the enumeration stops. Continues across
+    /// timeouts, restarts and leader changes.
     /// </summary>
-    /// <param name="client">Of the cluster that has it.</param>
-    /// <param name="directory">It need not exist.</param>
-    /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="NetcdException">The cluster refuses: the user may not read it, for example.</exception>
+    /// <param name="client">The client of the cluster.</param>
+    /// <param name="directory">The directory, which need not exist.</param>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="NetcdException">The cluster rejected the request, for example because the user lacks read permission.</exception>
     public static async IAsyncEnumerable<DirectoryContent> WatchAsync(
         NetcdClient client, string directory, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -40,14 +41,14 @@ public sealed class DirectoryContent
         }
     }
 
-    /// <summary>The content after one more change of a recursive watch.</summary>
-    /// <param name="change">The next one.</param>
+    /// <summary>Returns the content after applying a change from a recursive watch.</summary>
+    /// <param name="change">The next change.</param>
     public DirectoryContent After(KeyChange change) => change switch
     {
         KeyResync resync => new DirectoryContent(
             Empty.Keys.AddRange(ValuesIn(resync.Node).Select(node => KeyValuePair.Create(node.Key, node))), change.Index),
-        KeyChanged { Event: var happened } => new DirectoryContent(After(happened), change.Index),
-        _ => throw new ArgumentException($"{change.GetType()} is no change of a watch.", nameof(change)),
+        KeyChanged { Event: var keyEvent } => new DirectoryContent(After(keyEvent), change.Index),
+        _ => throw new ArgumentException($"{change.GetType()} is not a known kind of change.", nameof(change)),
     };
 
     private static IEnumerable<KeyNode> ValuesIn(KeyNode? node) => node switch
@@ -57,10 +58,10 @@ public sealed class DirectoryContent
         _ => node.Nodes.SelectMany(ValuesIn),
     };
 
-    private ImmutableSortedDictionary<string, KeyNode> After(KeyEvent happened)
+    private ImmutableSortedDictionary<string, KeyNode> After(KeyEvent keyEvent)
     {
-        var node = happened.Node;
-        if (happened.Action is KeyAction.Delete or KeyAction.CompareAndDelete or KeyAction.Expire)
+        var node = keyEvent.Node;
+        if (keyEvent.Action is KeyAction.Delete or KeyAction.CompareAndDelete or KeyAction.Expire)
         {
             return node.IsDirectory
                 ? Keys.RemoveRange(Keys.Keys.Where(key => key.StartsWith($"{node.Key}/", StringComparison.Ordinal)))
@@ -68,7 +69,7 @@ public sealed class DirectoryContent
         }
 
         return node.IsDirectory
-            ? Keys.Remove(node.Key) // A directory can take the place of a key.
+            ? Keys.Remove(node.Key) // A directory can replace a key.
             : Keys.SetItem(node.Key, node);
     }
 }

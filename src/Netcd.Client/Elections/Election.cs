@@ -4,58 +4,60 @@ using Netcd.Client.Keeping;
 
 namespace Netcd.Client.Elections;
 
-/// <summary>Finds one leader among many processes. Thread-safe.</summary>
+/// <summary>Elects one leader among many processes. Thread-safe.</summary>
 /// <remarks>
-/// The one who came first leads until it hands over, ends, or is silent for the time to live; then the next one does. As with a
-/// lock, a leader that pauses can go on for a moment after another was elected; <see cref="Leadership.Term"/> tells them apart.
+/// The first candidate leads until it resigns, exits, or fails to refresh its key within the TTL. Then the next one leads. As with a
+/// lock, a paused leader may keep running briefly after another has been elected; <see cref="Leadership.Term"/> distinguishes them.
 /// </remarks>
 public sealed class Election
 {
-    /// <summary>After which time without a sign of life another candidate leads, unless it is said otherwise.</summary>
+    /// <summary>The default TTL: how long a leader may go without a refresh before another candidate takes over.</summary>
     public static readonly TimeSpan DefaultTimeToLive = TimeSpan.FromSeconds(15);
 
     private readonly NetcdClient _client;
     private readonly string _directory;
-    private readonly WaitingLine _line;
+    private readonly WaiterQueue _queue;
 
-    /// <summary>The election in a directory.</summary>
-    /// <param name="client">Of the cluster that keeps it.</param>
-    /// <param name="directory">A directory that belongs to the election alone, such as <c>/elections/reports</c>.</param>
-    /// <param name="timeToLive">After which time without a sign of life another leads, at least 1 s; null for the default.</param>
+    /// <summary>Creates an election that is stored in a directory.</summary>
+    /// <param name="client">The client of the cluster.</param>
+    /// <param name="directory">A directory used only by this election, such as <c>/elections/reports</c>.</param>
+    /// <param name="timeToLive">
+    /// How long a leader may go without a refresh before another takes over, at least 1 s; null for the default.
+    /// </param>
     public Election(NetcdClient client, string directory, TimeSpan? timeToLive = null)
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentException.ThrowIfNullOrEmpty(directory);
         (_client, _directory) = (client, directory);
-        _line = new WaitingLine(client, directory, TimeToLive.Checked(timeToLive ?? DefaultTimeToLive));
+        _queue = new WaiterQueue(client, directory, TtlValidator.Validate(timeToLive ?? DefaultTimeToLive));
     }
 
-    /// <summary>Waits until this process leads, also while the cluster is out of reach.</summary>
-    /// <param name="candidate">What others see of it, such as its address.</param>
-    /// <param name="cancellationToken">Ends the candidature.</param>
-    /// <exception cref="NetcdException">The cluster refuses: the user may not write there, for example.</exception>
+    /// <summary>Waits until this process is the leader. Keeps waiting while the cluster is unreachable.</summary>
+    /// <param name="candidate">The value that others see for this candidate, such as its address.</param>
+    /// <param name="cancellationToken">Cancels the campaign.</param>
+    /// <exception cref="NetcdException">The cluster rejected the request, for example because the user lacks write permission.</exception>
     public async Task<Leadership> CampaignAsync(string candidate, CancellationToken cancellationToken = default) =>
-        new(await _line.WaitForTurnAsync(candidate, cancellationToken).ConfigureAwait(false));
+        new(await _queue.AcquireAsync(candidate, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>The leader by the word of a majority; null if there is none.</summary>
-    /// <param name="cancellationToken">Ends the question.</param>
-    /// <exception cref="NetcdException">The cluster refuses or does not answer.</exception>
+    /// <summary>Gets the current leader with a quorum read; null if there is none.</summary>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <exception cref="NetcdException">The cluster rejected the request or did not respond.</exception>
     public async Task<Leader?> FindLeaderAsync(CancellationToken cancellationToken = default) =>
-        Leader.Of(await _line.FindFirstAsync(cancellationToken).ConfigureAwait(false));
+        Leader.Of(await _queue.FindFirstAsync(cancellationToken).ConfigureAwait(false));
 
-    /// <summary>The present leader and each further one, until the enumeration ends; null while there is none.</summary>
-    /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="NetcdException">The cluster refuses.</exception>
+    /// <summary>Yields the current leader and each later one, until the enumeration stops. Yields null when there is no leader.</summary>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="NetcdException">The cluster rejected the request.</exception>
     public async IAsyncEnumerable<Leader?> WatchLeaderAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        Leader? shown = null;
+        Leader? previous = null;
         var isFirst = true;
         await foreach (var content in DirectoryContent.WatchAsync(_client, _directory, cancellationToken).ConfigureAwait(false))
         {
-            var leader = Leader.Of(WaitingLine.First(content.Keys.Values));
-            if (isFirst || leader != shown)
+            var leader = Leader.Of(WaiterQueue.First(content.Keys.Values));
+            if (isFirst || leader != previous)
             {
-                (isFirst, shown) = (false, leader);
+                (isFirst, previous) = (false, leader);
                 yield return leader;
             }
         }

@@ -2,22 +2,24 @@ using Netcd.Client.Keeping;
 
 namespace Netcd.Client.Elections;
 
-/// <summary>The time in which this process leads. It lasts until it is disposed of, or lost. Thread-safe.</summary>
+/// <summary>This process's leadership of an election. Lasts until it is disposed or lost. Thread-safe.</summary>
 public sealed class Leadership : IAsyncDisposable
 {
-    private readonly KeptKey _key;
+    private readonly KeepAliveKey _key;
 
-    internal Leadership(KeptKey key) => _key = key;
+    internal Leadership(KeepAliveKey key) => _key = key;
 
-    /// <summary>A number that is greater for each further leader: what a leader changes can refuse one of the past by it.</summary>
+    /// <summary>A number that increases with each new leader. Use it as a fencing token to reject writes from a former leader.</summary>
     public ulong Term => _key.CreatedIndex;
 
-    /// <summary>Whether nobody else can lead at this moment, also after a pause of the process or a sleep of the machine.</summary>
-    public bool IsLeader => _key.IsThere;
+    /// <summary>
+    /// Whether this process is certain to be the leader right now. Remains correct after a process pause or machine sleep.
+    /// </summary>
+    public bool IsLeader => _key.IsAlive;
 
-    /// <summary>Cancelled when somebody else may lead: it was not refreshed in time, or is handed over.</summary>
+    /// <summary>Canceled when another process may be the leader: the key was not refreshed in time, or this process resigned.</summary>
     public CancellationToken Lost => _key.Lost;
 
-    /// <summary>Hands over: the next candidate leads at once. To be called when the work of a leader has ended.</summary>
+    /// <summary>Resigns, so that the next candidate takes over immediately. Call it after the leader's work has stopped.</summary>
     public ValueTask DisposeAsync() => _key.DisposeAsync();
 }

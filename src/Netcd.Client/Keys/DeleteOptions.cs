@@ -1,17 +1,17 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>Under which condition a key is deleted, and whether a directory is.</summary>
+/// <summary>Conditions and options for deleting a key or directory.</summary>
 public sealed record DeleteOptions
 {
     /// <summary>Whether an empty directory may be deleted.</summary>
     public bool Directory { get; init; }
 
-    /// <summary>Whether a directory may be deleted with all that is in it.</summary>
+    /// <summary>Whether a directory may be deleted with all its contents.</summary>
     public bool Recursive { get; init; }
 
-    /// <summary>Deletes only if the key has this value, which must not be empty; null for any.</summary>
+    /// <summary>Deletes the key only if it has this value, which must not be empty; null for no condition.</summary>
     public string? PreviousValue { get; init; }
 
-    /// <summary>Deletes only if this is the <see cref="KeyNode.ModifiedIndex"/> of the key; 0 for any.</summary>
+    /// <summary>Deletes the key only if this is its <see cref="KeyNode.ModifiedIndex"/>; 0 for no condition.</summary>
     public ulong PreviousIndex { get; init; }
 }

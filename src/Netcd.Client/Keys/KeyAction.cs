@@ -1,29 +1,29 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>What was done to a key.</summary>
+/// <summary>The operation that was performed on a key.</summary>
 public enum KeyAction
 {
-    /// <summary>Read.</summary>
+    /// <summary>The key was read.</summary>
     Get,
 
-    /// <summary>Created or replaced.</summary>
+    /// <summary>The key was created or replaced.</summary>
     Set,
 
-    /// <summary>Created, where there was none.</summary>
+    /// <summary>The key was created and did not exist before.</summary>
     Create,
 
-    /// <summary>Given another value or time to live.</summary>
+    /// <summary>The key's value or TTL was changed.</summary>
     Update,
 
-    /// <summary>Given another value, since it was as expected.</summary>
+    /// <summary>The key's value was changed by a successful compare-and-swap.</summary>
     CompareAndSwap,
 
-    /// <summary>Deleted.</summary>
+    /// <summary>The key was deleted.</summary>
     Delete,
 
-    /// <summary>Deleted, since it was as expected.</summary>
+    /// <summary>The key was deleted by a successful compare-and-delete.</summary>
     CompareAndDelete,
 
-    /// <summary>Removed, since its time to live was over.</summary>
+    /// <summary>The key was removed because its TTL expired.</summary>
     Expire,
 }

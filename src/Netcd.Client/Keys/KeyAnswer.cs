@@ -2,33 +2,33 @@ using Netcd.Client.Connections;
 
 namespace Netcd.Client.Keys;
 
-/// <summary>What a member answered to a request about keys.</summary>
+/// <summary>The response to a keys request.</summary>
 public sealed record KeyAnswer
 {
-    /// <summary>What was done, and to what.</summary>
+    /// <summary>The action and the affected key.</summary>
     public required KeyEvent Event { get; init; }
 
     /// <summary>The key: <see cref="KeyEvent.Node"/> of <see cref="Event"/>.</summary>
     public KeyNode Node => Event.Node;
 
-    /// <summary>The index of the store when it answered. A watch that begins after it misses nothing.</summary>
+    /// <summary>The store index at the time of the response. A watch that starts after this index misses no event.</summary>
     public ulong StoreIndex { get; init; }
 
-    /// <summary>How far the log of the cluster is committed, as far as the member knows.</summary>
+    /// <summary>The Raft commit index known to the member.</summary>
     public ulong RaftIndex { get; init; }
 
-    /// <summary>The term of the leader.</summary>
+    /// <summary>The current Raft term.</summary>
     public ulong RaftTerm { get; init; }
 
-    /// <summary>The answer as it came: JSON.</summary>
+    /// <summary>The raw JSON body of the response.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
-    internal static KeyAnswer Of(Answer answer) => new()
+    internal static KeyAnswer Of(ClusterResponse response) => new()
     {
-        Event = KeyEventReader.Read(answer.Body),
-        StoreIndex = answer.StoreIndex,
-        RaftIndex = answer.RaftIndex,
-        RaftTerm = answer.RaftTerm,
-        Json = answer.Body,
+        Event = KeyEventReader.Read(response.Body),
+        StoreIndex = response.StoreIndex,
+        RaftIndex = response.RaftIndex,
+        RaftTerm = response.RaftTerm,
+        Json = response.Body,
     };
 }

@@ -1,14 +1,14 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>Something that was done to a key. Immutable.</summary>
+/// <summary>An operation that was performed on a key. Immutable.</summary>
 public sealed record KeyEvent
 {
-    /// <summary>What was done.</summary>
+    /// <summary>The operation.</summary>
     public required KeyAction Action { get; init; }
 
-    /// <summary>The key after it.</summary>
+    /// <summary>The key after the operation.</summary>
     public required KeyNode Node { get; init; }
 
-    /// <summary>The key before it; null if there was none.</summary>
+    /// <summary>The key before the operation; null if it did not exist.</summary>
     public KeyNode? PreviousNode { get; init; }
 }

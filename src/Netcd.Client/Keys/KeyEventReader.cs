@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Netcd.Client.Keys;
 
-/// <summary>Reads events and nodes from a member's JSON, in one pass.</summary>
+/// <summary>Parses events and nodes from response JSON in a single pass.</summary>
 internal static class KeyEventReader
 {
     /// <exception cref="NetcdException">The JSON is not an event.</exception>
@@ -10,7 +10,7 @@ internal static class KeyEventReader
     {
         try
         {
-            // Listings of any depth are read; the stack of Netcd.Client holds some thousand levels.
+            // Allow deeply nested listings. The recursive parser has stack space for a few thousand levels.
             var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = 4096 });
             reader.Read();
             var (action, node, previous) = (default(string), default(KeyNode), default(KeyNode));
@@ -37,12 +37,12 @@ internal static class KeyEventReader
                 }
             }
 
-            // An answer without its node is what noValueOnSuccess asks for.
+            // With noValueOnSuccess, the response has no node.
             return new KeyEvent { Action = ActionOf(action), Node = node ?? new KeyNode { Key = "" }, PreviousNode = previous };
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
         {
-            throw new NetcdException("The answer is no JSON of the keys API; is the endpoint a client URL?", malformed);
+            throw new NetcdException("The response is not JSON from the keys API; is the endpoint a client URL?", malformed);
         }
     }
 
@@ -109,7 +109,7 @@ internal static class KeyEventReader
             IsDirectory = isDirectory,
             CreatedIndex = created,
             ModifiedIndex = modified,
-            TimeToLive = expiration is null ? null : timeToLive ?? TimeSpan.Zero, // A member leaves out a zero.
+            TimeToLive = expiration is null ? null : timeToLive ?? TimeSpan.Zero, // Members omit a TTL of zero.
             Expiration = expiration,
             Nodes = nodes ?? [],
         };
@@ -140,6 +140,6 @@ internal static class KeyEventReader
         "delete" => KeyAction.Delete,
         "compareAndDelete" => KeyAction.CompareAndDelete,
         "expire" => KeyAction.Expire,
-        _ => throw new FormatException($"'{action}' is no action of the keys API"),
+        _ => throw new FormatException($"'{action}' is not an action of the keys API"),
     };
 }

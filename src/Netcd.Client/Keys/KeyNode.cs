@@ -1,29 +1,29 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>A key or a directory as a member showed it. Immutable.</summary>
+/// <summary>A key or directory, as returned by a member. Immutable.</summary>
 public sealed record KeyNode
 {
-    /// <summary>The whole path, such as <c>/app/colour</c>; <c>/</c> for the root.</summary>
+    /// <summary>The full path, such as <c>/app/colour</c>; <c>/</c> for the root.</summary>
     public required string Key { get; init; }
 
     /// <summary>The value; null for a directory, and for a key that an event removed.</summary>
     public string? Value { get; init; }
 
-    /// <summary>Whether it holds other keys and has no value.</summary>
+    /// <summary>Whether this is a directory, which contains other keys and has no value.</summary>
     public bool IsDirectory { get; init; }
 
-    /// <summary>The index of the change that created it.</summary>
+    /// <summary>The index of the change that created the key.</summary>
     public ulong CreatedIndex { get; init; }
 
-    /// <summary>The index of its last change, for <see cref="WriteOptions.PreviousIndex"/>.</summary>
+    /// <summary>The index of the key's last change, for use in <see cref="WriteOptions.PreviousIndex"/>.</summary>
     public ulong ModifiedIndex { get; init; }
 
-    /// <summary>How long it had to live when it was shown, in whole seconds; null if it is permanent.</summary>
+    /// <summary>The remaining TTL at the time of the response, in whole seconds; null if the key is permanent.</summary>
     public TimeSpan? TimeToLive { get; init; }
 
-    /// <summary>When it is due, by the clock of the cluster; null if it is permanent.</summary>
+    /// <summary>The expiration time by the cluster's clock; null if the key is permanent.</summary>
     public DateTimeOffset? Expiration { get; init; }
 
-    /// <summary>What is in a directory, if it was asked for.</summary>
+    /// <summary>The children of a directory, if they were requested.</summary>
     public IReadOnlyList<KeyNode> Nodes { get; init; } = [];
 }

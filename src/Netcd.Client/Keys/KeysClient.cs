@@ -6,8 +6,8 @@ namespace Netcd.Client.Keys;
 
 /// <summary>Reads, writes and watches keys.</summary>
 /// <remarks>
-/// Thread-safe. A key is a path such as <c>/app/colour</c>; the first slash may be left out. All methods throw
-/// <see cref="NetcdException"/> if a member refuses, and <see cref="ClusterUnavailableException"/> if none answers.
+/// Thread-safe. A key is a path such as <c>/app/colour</c>; the leading slash is optional. All methods throw
+/// <see cref="NetcdException"/> if a member rejects the request, and <see cref="ClusterUnavailableException"/> if no member responds.
 /// </remarks>
 public sealed class KeysClient
 {
@@ -27,14 +27,14 @@ public sealed class KeysClient
     /// <summary>Reads a key or a directory.</summary>
     public Task<KeyAnswer> GetAsync(string key, ReadOptions options, CancellationToken cancellationToken = default)
     {
-        var query = new FormText()
+        var query = new FormBuilder()
             .AddIfTrue("recursive", options.Recursive)
             .AddIfTrue("sorted", options.Sorted)
             .AddIfTrue("quorum", options.Quorum);
-        return AskAsync(new Question(HttpMethod.Get, TargetOf(key) + query.ToQuery()), cancellationToken);
+        return SendAsync(new ClusterRequest(HttpMethod.Get, TargetOf(key) + query.ToQuery()), cancellationToken);
     }
 
-    /// <summary>The value of a key; null if there is no such key.</summary>
+    /// <summary>Gets the value of a key, or null if the key does not exist.</summary>
     public async Task<string?> FindValueAsync(string key, CancellationToken cancellationToken = default)
     {
         try
@@ -51,46 +51,46 @@ public sealed class KeysClient
     public Task<KeyAnswer> SetAsync(string key, string value, CancellationToken cancellationToken = default) =>
         SetAsync(key, value, new WriteOptions(), cancellationToken);
 
-    /// <summary>Writes a key under a condition, or for a time.</summary>
+    /// <summary>Writes a key with a condition or a TTL.</summary>
     public Task<KeyAnswer> SetAsync(
         string key, string value, WriteOptions options, CancellationToken cancellationToken = default) =>
-        PutAsync(key, new FormText().Add("value", value), options, cancellationToken);
+        PutAsync(key, new FormBuilder().Add("value", value), options, cancellationToken);
 
-    /// <summary>Writes bytes of any kind. A member shows those that are no UTF-8 as U+FFFD, since its answers are JSON.</summary>
+    /// <summary>Writes arbitrary bytes. Because responses are JSON, members return invalid UTF-8 as U+FFFD.</summary>
     public Task<KeyAnswer> SetAsync(
         string key, ReadOnlyMemory<byte> value, WriteOptions options, CancellationToken cancellationToken = default) =>
-        PutAsync(key, new FormText().Add("value", value.Span), options, cancellationToken);
+        PutAsync(key, new FormBuilder().Add("value", value.Span), options, cancellationToken);
 
-    /// <summary>Creates a directory. Those above it are created by themselves, also by writing a key.</summary>
+    /// <summary>Creates a directory. Missing parent directories are created automatically, as they are when a key is written.</summary>
     public Task<KeyAnswer> SetDirectoryAsync(
         string key, WriteOptions options, CancellationToken cancellationToken = default) =>
-        PutAsync(key, new FormText().AddIfTrue("dir", value: true), options, cancellationToken);
+        PutAsync(key, new FormBuilder().AddIfTrue("dir", value: true), options, cancellationToken);
 
-    /// <summary>Gives a key more time to live, keeps its value, and wakes no watch.</summary>
+    /// <summary>Resets a key's TTL without changing its value or notifying watchers.</summary>
     /// <param name="key">The key, which must exist.</param>
-    /// <param name="timeToLive">From now on, rounded up to seconds.</param>
-    /// <param name="options">Conditions; <see cref="WriteOptions.TimeToLive"/> is not looked at.</param>
-    /// <param name="cancellationToken">Ends the wait; the change may still be done.</param>
+    /// <param name="timeToLive">The new TTL, rounded up to seconds.</param>
+    /// <param name="options">The conditions; <see cref="WriteOptions.TimeToLive"/> is ignored.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still be applied.</param>
     public Task<KeyAnswer> RefreshAsync(
         string key, TimeSpan timeToLive, WriteOptions options, CancellationToken cancellationToken = default) =>
         PutAsync(
             key,
-            new FormText().AddIfTrue("refresh", value: true),
+            new FormBuilder().AddIfTrue("refresh", value: true),
             options with { TimeToLive = timeToLive, PreviousExists = true },
             cancellationToken);
 
-    /// <summary>Creates a key in a directory whose name is greater than those of all that were created so before.</summary>
+    /// <summary>Creates an in-order key in a directory. Its name is greater than those of all earlier in-order keys.</summary>
     public Task<KeyAnswer> CreateInOrderAsync(
         string directory, string value, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
         CreateInOrderAsync(directory, Encoding.UTF8.GetBytes(value), timeToLive, cancellationToken);
 
-    /// <summary>Creates the next key in order in a directory, with a value of any bytes.</summary>
+    /// <summary>Creates an in-order key in a directory, with a value of arbitrary bytes.</summary>
     public Task<KeyAnswer> CreateInOrderAsync(
         string directory, ReadOnlyMemory<byte> value, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
-        AskAsync(
-            new Question(HttpMethod.Post, TargetOf(directory))
+        SendAsync(
+            new ClusterRequest(HttpMethod.Post, TargetOf(directory))
             {
-                Content = new FormText().Add("value", value.Span).Add("ttl", timeToLive).ToForm(),
+                Content = new FormBuilder().Add("value", value.Span).Add("ttl", timeToLive).ToForm(),
             },
             cancellationToken);
 
@@ -98,32 +98,32 @@ public sealed class KeysClient
     public Task<KeyAnswer> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
         DeleteAsync(key, new DeleteOptions(), cancellationToken);
 
-    /// <summary>Deletes a key under a condition, or a directory.</summary>
+    /// <summary>Deletes a key with a condition, or deletes a directory.</summary>
     public Task<KeyAnswer> DeleteAsync(string key, DeleteOptions options, CancellationToken cancellationToken = default)
     {
-        var query = new FormText()
+        var query = new FormBuilder()
             .AddIfTrue("dir", options.Directory)
             .AddIfTrue("recursive", options.Recursive)
             .Add("prevValue", options.PreviousValue)
             .Add("prevIndex", options.PreviousIndex);
-        return AskAsync(new Question(HttpMethod.Delete, TargetOf(key) + query.ToQuery()), cancellationToken);
+        return SendAsync(new ClusterRequest(HttpMethod.Delete, TargetOf(key) + query.ToQuery()), cancellationToken);
     }
 
-    /// <summary>What happens to a key, until the enumeration ends: through time-outs, restarts and changes of the leader.</summary>
+    /// <summary>Yields the changes to a key until the enumeration stops. Continues across timeouts, restarts and leader changes.</summary>
     /// <remarks>
-    /// Each event comes once and in order. If the cluster has forgotten events that are still missing, a
-    /// <see cref="KeyResync"/> comes instead, with the key as it is now.
+    /// Each event is delivered once and in order. If undelivered events are no longer in the cluster's history, a
+    /// <see cref="KeyResync"/> with the current state of the key is delivered instead.
     /// </remarks>
     public IAsyncEnumerable<KeyChange> WatchAsync(string key, WatchOptions options, CancellationToken cancellationToken = default) =>
-        new KeyWatch(_cluster, _options, TargetOf(key), options).RunAsync(cancellationToken);
+        new LongPollWatch(_cluster, _options, TargetOf(key), options).RunAsync(cancellationToken);
 
-    /// <summary>The path of a request for a key: each character that has a meaning in URLs is escaped, but the slash.</summary>
+    /// <summary>Returns the request path for a key, with all reserved URL characters escaped except the slash.</summary>
     private string TargetOf(string key) =>
         $"{_options.KeysPath}/{Uri.EscapeDataString(key.TrimStart('/')).Replace("%2F", "/", StringComparison.Ordinal)}";
 
-    private Task<KeyAnswer> PutAsync(string key, FormText form, WriteOptions options, CancellationToken cancellationToken) =>
-        AskAsync(
-            new Question(HttpMethod.Put, TargetOf(key))
+    private Task<KeyAnswer> PutAsync(string key, FormBuilder form, WriteOptions options, CancellationToken cancellationToken) =>
+        SendAsync(
+            new ClusterRequest(HttpMethod.Put, TargetOf(key))
             {
                 Content = form.Add("ttl", options.TimeToLive)
                     .Add("prevExist", options.PreviousExists)
@@ -133,10 +133,10 @@ public sealed class KeysClient
             },
             cancellationToken);
 
-    private async Task<KeyAnswer> AskAsync(Question question, CancellationToken cancellationToken)
+    private async Task<KeyAnswer> SendAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
-        var answer = await _cluster.SendAsync(question, cancellationToken).ConfigureAwait(false);
-        Refusal.ThrowIfRefused(answer, question);
-        return KeyAnswer.Of(answer);
+        var response = await _cluster.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        ResponseErrors.ThrowIfError(response, request);
+        return KeyAnswer.Of(response);
     }
 }

@@ -1,17 +1,17 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>How a key is read.</summary>
+/// <summary>Options for reading a key or directory.</summary>
 public sealed record ReadOptions
 {
-    /// <summary>Whether a directory shows all that is below it, and not only its own children.</summary>
+    /// <summary>Whether a directory listing includes all descendants, not only the direct children.</summary>
     public bool Recursive { get; init; }
 
-    /// <summary>Whether the children of directories are in the order of their names.</summary>
+    /// <summary>Whether the children of directories are sorted by name.</summary>
     public bool Sorted { get; init; }
 
     /// <summary>
-    /// Whether the answer has every write that was acknowledged before, which takes a majority of the members. Without it a
-    /// member shows what it has.
+    /// Whether the read is linearizable: it includes every write acknowledged before it, and requires a quorum. Otherwise the member
+    /// returns its local state.
     /// </summary>
     public bool Quorum { get; init; }
 }

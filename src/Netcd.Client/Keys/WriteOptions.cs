@@ -1,17 +1,17 @@
 namespace Netcd.Client.Keys;
 
-/// <summary>Under which condition a key is written, and for how long.</summary>
+/// <summary>Conditions and TTL for writing a key.</summary>
 public sealed record WriteOptions
 {
-    /// <summary>After which time the key is removed, rounded up to seconds; null to keep it.</summary>
+    /// <summary>The TTL after which the key is removed, rounded up to seconds; null for a permanent key.</summary>
     public TimeSpan? TimeToLive { get; init; }
 
-    /// <summary>True to write only if the key exists, false only if it does not; null in either case.</summary>
+    /// <summary>True to write only if the key exists, false to write only if it does not; null for no condition.</summary>
     public bool? PreviousExists { get; init; }
 
-    /// <summary>Writes only if the key has this value, which must not be empty; null for any.</summary>
+    /// <summary>Writes the key only if it has this value, which must not be empty; null for no condition.</summary>
     public string? PreviousValue { get; init; }
 
-    /// <summary>Writes only if this is the <see cref="KeyNode.ModifiedIndex"/> of the key; 0 for any.</summary>
+    /// <summary>Writes the key only if this is its <see cref="KeyNode.ModifiedIndex"/>; 0 for no condition.</summary>
     public ulong PreviousIndex { get; init; }
 }

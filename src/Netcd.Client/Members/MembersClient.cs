@@ -4,10 +4,10 @@ using Netcd.Client.Connections;
 
 namespace Netcd.Client.Members;
 
-/// <summary>Shows and changes the members of the cluster. Thread-safe.</summary>
+/// <summary>Lists and changes the members of the cluster. Thread-safe.</summary>
 /// <remarks>
-/// All methods throw <see cref="NetcdException"/> if a member refuses, and <see cref="ClusterUnavailableException"/> if none
-/// answers.
+/// All methods throw <see cref="NetcdException"/> if a member rejects the request, and <see cref="ClusterUnavailableException"/> if no
+/// member responds.
 /// </remarks>
 public sealed class MembersClient
 {
@@ -17,66 +17,71 @@ public sealed class MembersClient
 
     internal MembersClient(ClusterConnection cluster) => _cluster = cluster;
 
-    /// <summary>All members.</summary>
+    /// <summary>Lists all members.</summary>
     public async Task<IReadOnlyList<ClusterMember>> ListAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, Path), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, root => root.GetProperty("members").EnumerateArray().Select(Read).ToArray());
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, Path), cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => root.GetProperty("members").EnumerateArray().Select(Read).ToArray());
     }
 
-    /// <summary>The IDs of members without a vote, which still catch up with the others. None where an etcd answers, for it does not tell.</summary>
+    /// <summary>
+    /// Lists the IDs of learners: non-voting members that are still catching up. Empty if an etcd member responds, because etcd does
+    /// not report them.
+    /// </summary>
     public async Task<IReadOnlyList<string>> ListLearnersAsync(CancellationToken cancellationToken = default)
     {
         try
         {
-            using var json = await AskAsync(new Question(HttpMethod.Get, "/netcd/members"), cancellationToken).ConfigureAwait(false);
-            return AnswerJson.Read(json, root => root.GetProperty("members").EnumerateArray()
-                .Where(member => AnswerJson.Text(member, "role") == "learner").Select(member => AnswerJson.Text(member, "id")).ToArray());
+            using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, "/netcd/members"), cancellationToken).ConfigureAwait(false);
+            return JsonRequests.Read(json, root => root.GetProperty("members").EnumerateArray()
+                .Where(member => JsonRequests.Text(member, "role") == "learner")
+                .Select(member => JsonRequests.Text(member, "id")).ToArray());
         }
-        catch (NetcdException unknown) when (unknown.StatusCode == HttpStatusCode.NotFound)
+        catch (NetcdException error) when (error.StatusCode == HttpStatusCode.NotFound)
         {
             return [];
         }
     }
 
-    /// <summary>The leader.</summary>
-    /// <exception cref="ClusterUnavailableException">No member knows one.</exception>
+    /// <summary>Gets the leader.</summary>
+    /// <exception cref="ClusterUnavailableException">No member knows of a leader.</exception>
     public async Task<ClusterMember> GetLeaderAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync(new Question(HttpMethod.Get, $"{Path}/leader"), cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, Read);
+        using var json = await SendAsync(new ClusterRequest(HttpMethod.Get, $"{Path}/leader"), cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, Read);
     }
 
-    /// <summary>Announces a new member, which has to be started afterwards.</summary>
+    /// <summary>Adds a member to the cluster. The new member must be started afterwards.</summary>
     public async Task<ClusterMember> AddAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken = default)
     {
-        var question = new Question(HttpMethod.Post, Path) { Content = UrlsJson(peerUrls), ContentType = Question.Json };
-        using var json = await AskAsync(question, cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(json, Read);
+        var request = new ClusterRequest(HttpMethod.Post, Path) { Content = UrlsJson(peerUrls), ContentType = ClusterRequest.Json };
+        using var json = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, Read);
     }
 
-    /// <summary>Tells the cluster where a member is reached by the others from now on.</summary>
+    /// <summary>Changes the peer URLs of a member.</summary>
     public async Task UpdateAsync(string id, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken = default)
     {
-        var question = new Question(HttpMethod.Put, $"{Path}/{Uri.EscapeDataString(id)}")
+        var request = new ClusterRequest(HttpMethod.Put, $"{Path}/{Uri.EscapeDataString(id)}")
         {
             Content = UrlsJson(peerUrls),
-            ContentType = Question.Json,
+            ContentType = ClusterRequest.Json,
         };
-        using var none = await AskAsync(question, cancellationToken).ConfigureAwait(false);
+        using var ignored = await SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Removes a member for good; its process ends.</summary>
+    /// <summary>Removes a member permanently. Its process exits.</summary>
     public async Task RemoveAsync(string id, CancellationToken cancellationToken = default)
     {
-        var question = new Question(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(id)}");
-        using var none = await AskAsync(question, cancellationToken).ConfigureAwait(false);
+        var request = new ClusterRequest(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(id)}");
+        using var ignored = await SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     private static ClusterMember Read(JsonElement json) => new(
-        AnswerJson.Text(json, "id"), AnswerJson.Text(json, "name"), AnswerJson.Texts(json, "peerURLs"), AnswerJson.Texts(json, "clientURLs"));
+        JsonRequests.Text(json, "id"), JsonRequests.Text(json, "name"), JsonRequests.Texts(json, "peerURLs"),
+        JsonRequests.Texts(json, "clientURLs"));
 
-    private static ReadOnlyMemory<byte> UrlsJson(IReadOnlyList<string> peerUrls) => AnswerJson.Write(json =>
+    private static ReadOnlyMemory<byte> UrlsJson(IReadOnlyList<string> peerUrls) => JsonRequests.Write(json =>
     {
         json.WriteStartArray("peerURLs");
         foreach (var url in peerUrls)
@@ -87,6 +92,6 @@ public sealed class MembersClient
         json.WriteEndArray();
     });
 
-    private Task<JsonDocument?> AskAsync(Question question, CancellationToken cancellationToken) =>
-        AnswerJson.AskAsync(_cluster, question, cancellationToken);
+    private Task<JsonDocument?> SendAsync(ClusterRequest request, CancellationToken cancellationToken) =>
+        JsonRequests.SendAsync(_cluster, request, cancellationToken);
 }

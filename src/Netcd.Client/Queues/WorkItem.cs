@@ -3,39 +3,45 @@ using Netcd.Client.Keys;
 
 namespace Netcd.Client.Queues;
 
-/// <summary>An item that this process has taken from a queue. Disposing of it gives it back, unless it is done. Thread-safe.</summary>
+/// <summary>
+/// An item that this process has claimed from a queue. Disposing of it returns it to the queue, unless it was completed. Thread-safe.
+/// </summary>
 public sealed class WorkItem : IAsyncDisposable
 {
     private readonly NetcdClient _client;
     private readonly KeyNode _item;
-    private readonly KeptKey _claim;
+    private readonly KeepAliveKey _claim;
 
-    internal WorkItem(NetcdClient client, KeyNode item, KeptKey claim) => (_client, _item, _claim) = (client, item, claim);
+    internal WorkItem(NetcdClient client, KeyNode item, KeepAliveKey claim) => (_client, _item, _claim) = (client, item, claim);
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The payload of the item.</summary>
     public string Value => _item.Value ?? "";
 
-    /// <summary>A number that is greater each time the item is taken: what the work changes can refuse an earlier taker by it.</summary>
+    /// <summary>
+    /// A number that increases each time the item is claimed. A protected resource can use it to reject an earlier claimant.
+    /// </summary>
     public ulong FencingToken => _claim.CreatedIndex;
 
-    /// <summary>Cancelled when another process may get the item, because this one was not heard of in time.</summary>
+    /// <summary>Canceled when another process may claim the item, because this claim was not refreshed in time.</summary>
     public CancellationToken Lost => _claim.Lost;
 
-    /// <summary>Takes the item off the queue, since its work is done. It may be called again after a failure.</summary>
-    /// <param name="cancellationToken">Ends the wait; the item may still be removed.</param>
-    /// <exception cref="NetcdException">The cluster refuses or does not answer; without this the item is done once more.</exception>
+    /// <summary>Removes the item from the queue once its work is done. Safe to call again after a failure.</summary>
+    /// <param name="cancellationToken">Cancels the wait. The item may still be removed.</param>
+    /// <exception cref="NetcdException">
+    /// The cluster rejected the request or did not respond. If the item is not removed, it is processed again.
+    /// </exception>
     public async Task CompleteAsync(CancellationToken cancellationToken = default)
     {
         try
         {
             await _client.Keys.DeleteAsync(_item.Key, cancellationToken).ConfigureAwait(false);
         }
-        catch (NetcdException refusal) when (refusal.ErrorCode == NetcdErrorCode.KeyNotFound)
+        catch (NetcdException error) when (error.ErrorCode == NetcdErrorCode.KeyNotFound)
         {
-            // An attempt before this one had worked, or the next process that got it was faster.
+            // An earlier attempt succeeded, or another process claimed and completed the item first.
         }
     }
 
-    /// <summary>Lets go of the item: if it is not done, the next worker that asks gets it.</summary>
+    /// <summary>Releases the claim. If the item was not completed, the next worker can take it.</summary>
     public ValueTask DisposeAsync() => _claim.DisposeAsync();
 }

@@ -1,7 +1,9 @@
 namespace Netcd.Client.Statistics;
 
-/// <summary>What a member says about itself.</summary>
-/// <param name="Id">Its ID, as hexadecimal digits.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="StartTime">When its process began, as it writes it: two processes differ in it, whatever else they share.</param>
+/// <summary>A member's own identity, from <c>/v2/stats/self</c>.</summary>
+/// <param name="Id">The member ID in hexadecimal.</param>
+/// <param name="Name">The member name.</param>
+/// <param name="StartTime">
+/// The start time of its process, as the member formats it. It distinguishes two processes that are otherwise identical.
+/// </param>
 public sealed record MemberSelf(string Id, string Name, string StartTime);

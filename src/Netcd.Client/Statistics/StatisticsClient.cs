@@ -5,7 +5,7 @@ using Netcd.Client.Connections;
 
 namespace Netcd.Client.Statistics;
 
-/// <summary>Health, versions and counters. Thread-safe.</summary>
+/// <summary>Reads health, versions and statistics. Thread-safe.</summary>
 public sealed class StatisticsClient
 {
     private readonly ClusterConnection _cluster;
@@ -13,24 +13,26 @@ public sealed class StatisticsClient
     internal StatisticsClient(ClusterConnection cluster) => _cluster = cluster;
 
     /// <summary>
-    /// Whether a member answers that it is healthy, which takes a leader. The alarm NOSPACE does not count: it is about the keys of the
-    /// v3 API, and writes of this client go on.
+    /// Returns whether a member reports that it is healthy, which requires a leader. Ignores the NOSPACE alarm, which concerns v3 keys
+    /// and does not block this client's writes.
     /// </summary>
-    /// <exception cref="ClusterUnavailableException">None answers.</exception>
+    /// <exception cref="ClusterUnavailableException">No member responded.</exception>
     public Task<bool> IsHealthyAsync(CancellationToken cancellationToken = default) =>
-        AskHealthAsync("/health?exclude=NOSPACE", cancellationToken);
+        CheckHealthAsync("/health?exclude=NOSPACE", cancellationToken);
 
-    /// <summary>Whether a member answers that it is healthy and has no alarm at all, which is what <c>etcdctl cluster-health</c> asks.</summary>
-    /// <exception cref="ClusterUnavailableException">None answers.</exception>
+    /// <summary>
+    /// Returns whether a member reports that it is healthy and has no alarm, which is what <c>etcdctl cluster-health</c> checks.
+    /// </summary>
+    /// <exception cref="ClusterUnavailableException">No member responded.</exception>
     public Task<bool> IsHealthyAndAlarmFreeAsync(CancellationToken cancellationToken = default) =>
-        AskHealthAsync("/health", cancellationToken);
+        CheckHealthAsync("/health", cancellationToken);
 
-    /// <summary>The versions of a member and of its cluster.</summary>
+    /// <summary>Gets the versions of a member and of its cluster.</summary>
     public async Task<VersionAnswer> GetVersionAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync("/version", cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(
-            json, root => new VersionAnswer(AnswerJson.Text(root, "etcdserver"), AnswerJson.Text(root, "etcdcluster")));
+        using var json = await GetJsonAsync("/version", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(
+            json, root => new VersionAnswer(JsonRequests.Text(root, "etcdserver"), JsonRequests.Text(root, "etcdcluster")));
     }
 
     /// <summary>Which netcd the responding member is; null for an etcd.</summary>
@@ -38,10 +40,10 @@ public sealed class StatisticsClient
     {
         try
         {
-            using var json = await AskAsync("/netcd/members", cancellationToken).ConfigureAwait(false);
-            return AnswerJson.Read(json, root => root.TryGetProperty("self", out var self)
+            using var json = await GetJsonAsync("/netcd/members", cancellationToken).ConfigureAwait(false);
+            return JsonRequests.Read(json, root => root.TryGetProperty("self", out var self)
                 ? new NetcdInfo(
-                    AnswerJson.Text(self, "netcdVersion"), AnswerJson.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean())
+                    JsonRequests.Text(self, "netcdVersion"), JsonRequests.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean())
                 : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _)));
         }
         catch (NetcdException missing) when (missing.StatusCode == HttpStatusCode.NotFound)
@@ -50,49 +52,50 @@ public sealed class StatisticsClient
         }
     }
 
-    /// <summary>Which member answers.</summary>
+    /// <summary>Gets the identity of the member that responds.</summary>
     public async Task<MemberSelf> GetSelfAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync("/v2/stats/self", cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(
-            json, root => new MemberSelf(AnswerJson.Text(root, "id"), AnswerJson.Text(root, "name"), AnswerJson.Text(root, "startTime")));
+        using var json = await GetJsonAsync("/v2/stats/self", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(
+            json,
+            root => new MemberSelf(JsonRequests.Text(root, "id"), JsonRequests.Text(root, "name"), JsonRequests.Text(root, "startTime")));
     }
 
     /// <summary>
-    /// How often each kind of request was done and refused at a member, by etcd's names such as <c>getsSuccess</c>; and
-    /// <c>watchers</c>, how many there are now.
+    /// Gets a member's counts of successful and failed requests by kind, under etcd's names such as <c>getsSuccess</c>. <c>watchers</c>
+    /// is the current number of watchers.
     /// </summary>
     public async Task<IReadOnlyDictionary<string, ulong>> GetStoreCountersAsync(CancellationToken cancellationToken = default)
     {
-        using var json = await AskAsync("/v2/stats/store", cancellationToken).ConfigureAwait(false);
-        return AnswerJson.Read(
+        using var json = await GetJsonAsync("/v2/stats/store", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(
             json, root => root.EnumerateObject().ToDictionary(counter => counter.Name, counter => counter.Value.GetUInt64()));
     }
 
-    /// <summary>All that a member counts and measures, as text in the format of Prometheus.</summary>
+    /// <summary>Gets a member's metrics in the Prometheus text format.</summary>
     public async Task<string> GetMetricsAsync(CancellationToken cancellationToken = default)
     {
-        var question = new Question(HttpMethod.Get, "/metrics");
-        var answer = await _cluster.SendAsync(question, cancellationToken).ConfigureAwait(false);
-        Refusal.ThrowIfRefused(answer, question);
-        return Encoding.UTF8.GetString(answer.Body);
+        var request = new ClusterRequest(HttpMethod.Get, "/metrics");
+        var response = await _cluster.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        ResponseErrors.ThrowIfError(response, request);
+        return Encoding.UTF8.GetString(response.Body);
     }
 
-    private async Task<bool> AskHealthAsync(string target, CancellationToken cancellationToken)
+    private async Task<bool> CheckHealthAsync(string target, CancellationToken cancellationToken)
     {
         try
         {
-            using var json = await AskAsync(target, cancellationToken).ConfigureAwait(false);
-            return AnswerJson.Read(json, root => AnswerJson.Text(root, "health") == "true");
+            using var json = await GetJsonAsync(target, cancellationToken).ConfigureAwait(false);
+            return JsonRequests.Read(json, root => JsonRequests.Text(root, "health") == "true");
         }
-        catch (ClusterUnavailableException unhealthy) when (unhealthy.Failures.All(IsAnswer))
+        catch (ClusterUnavailableException unhealthy) when (unhealthy.Failures.All(HasHttpStatus))
         {
             return false;
         }
     }
 
-    private static bool IsAnswer(EndpointFailure failure) => failure.Exception is HttpRequestException { StatusCode: not null };
+    private static bool HasHttpStatus(EndpointFailure failure) => failure.Exception is HttpRequestException { StatusCode: not null };
 
-    private Task<JsonDocument?> AskAsync(string path, CancellationToken cancellationToken) =>
-        AnswerJson.AskAsync(_cluster, new Question(HttpMethod.Get, path), cancellationToken);
+    private Task<JsonDocument?> GetJsonAsync(string path, CancellationToken cancellationToken) =>
+        JsonRequests.SendAsync(_cluster, new ClusterRequest(HttpMethod.Get, path), cancellationToken);
 }

@@ -1,20 +1,19 @@
 namespace Netcd.Client.Watching;
 
-/// <summary>What a watch shows.</summary>
+/// <summary>Options for a watch.</summary>
 public sealed record WatchOptions
 {
-    /// <summary>Whether changes below the key count, too.</summary>
+    /// <summary>Whether changes below the key are included.</summary>
     public bool Recursive { get; init; }
 
     /// <summary>
-    /// The index after which changes are shown, such as <see cref="Keys.KeyAnswer.StoreIndex"/> of a read. Null to begin with a
-    /// <see cref="KeyResync"/>, which has the key as it is, and to go on from there.
+    /// The index after which changes are reported, such as the <see cref="Keys.KeyAnswer.StoreIndex"/> of a read. Null to start with a
+    /// <see cref="KeyResync"/> that holds the current state of the key, and continue from there.
     /// </summary>
     public ulong? AfterIndex { get; init; }
 
     /// <summary>
-    /// Told each time that a member does not answer, or ends an answer too soon, before the watch goes on by itself. Null if
-    /// nobody wants to know.
+    /// Called each time a member does not respond or its response is cut short, before the watch retries automatically. May be null.
     /// </summary>
     public Action<Exception>? Interrupted { get; init; }
 }

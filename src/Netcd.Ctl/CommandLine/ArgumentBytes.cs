@@ -3,10 +3,12 @@ using System.Text;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>Arguments whose bytes are no UTF-8: each such byte is kept as half a surrogate pair, which no text has.</summary>
+/// <summary>
+/// Preserves arguments that are not valid UTF-8. Each invalid byte is stored as a lone surrogate, which valid text never contains.
+/// </summary>
 internal static class ArgumentBytes
 {
-    private const char Begin = '\udc00';
+    private const char SurrogateBase = '\udc00';
 
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
@@ -20,7 +22,7 @@ internal static class ArgumentBytes
             else
             {
                 length = 1;
-                text.Append((char)(Begin + bytes[0]));
+                text.Append((char)(SurrogateBase + bytes[0]));
             }
 
             bytes = bytes[length..];
@@ -41,7 +43,7 @@ internal static class ArgumentBytes
             }
             else
             {
-                bytes.Write([(byte)(rest[0] - Begin)]);
+                bytes.Write([(byte)(rest[0] - SurrogateBase)]);
             }
 
             rest = rest[length..];

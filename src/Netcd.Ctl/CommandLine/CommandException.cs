@@ -1,10 +1,10 @@
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>Ends the command with a message and an exit code.</summary>
+/// <summary>Terminates the command with a message and an exit code.</summary>
 internal sealed class CommandException(int exitCode, string message) : Exception(message)
 {
     public int ExitCode => exitCode;
 
-    /// <summary>Whether the same may succeed later: nobody refused, only nobody answered.</summary>
-    public bool MayPass { get; init; }
+    /// <summary>Whether a retry may succeed: the request was not rejected, but no member responded.</summary>
+    public bool IsTransient { get; init; }
 }

@@ -1,15 +1,15 @@
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>A flag of a command, as users see it.</summary>
-/// <param name="Kind">What its value is read as.</param>
-/// <param name="Names">Its name, and its short one after a comma: <c>output, o</c>.</param>
-/// <param name="Usage">One sentence. What stands in backquotes also names the value.</param>
-/// <param name="Default">The value if it is not given, as a user would type it.</param>
+/// <summary>The definition of a command-line flag.</summary>
+/// <param name="Kind">The type of its value.</param>
+/// <param name="Names">Its name, and optionally its short name after a comma: <c>output, o</c>.</param>
+/// <param name="Usage">One sentence of help. Text in backquotes is also used as the value's placeholder.</param>
+/// <param name="Default">The default value, as a user would type it.</param>
 internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, string Default = "")
 {
     public string Name => AllNames[0];
 
-    /// <summary>The values that it can have; empty if there are too many to tell.</summary>
+    /// <summary>The allowed values; empty if they cannot be enumerated.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
     public IReadOnlyList<string> AllNames { get; } = Names.Split(", ");

@@ -2,14 +2,14 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>Finds the command that a command line means, reads its flags, and runs it.</summary>
-/// <param name="name">The name by which the program was called.</param>
-/// <param name="version">What <c>--version</c> and the help show.</param>
+/// <summary>Parses a command line, and dispatches to the command that it names.</summary>
+/// <param name="name">The name that the program was invoked as.</param>
+/// <param name="version">The version for <c>--version</c> and the help.</param>
 /// <param name="commands">All commands.</param>
-/// <param name="flags">The flags before the command.</param>
-/// <param name="moreFlags">Those among them that etcdctl does not have, and its help does not list.</param>
+/// <param name="flags">The global flags, which precede the command.</param>
+/// <param name="extraFlags">The global flags that etcdctl does not have, and that its help does not list.</param>
 internal sealed class CommandLineTool(
-    string name, string version, IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags, IReadOnlyList<CommandFlag> moreFlags)
+    string name, string version, IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags, IReadOnlyList<CommandFlag> extraFlags)
 {
     private const string Usage = "A simple command line client for etcd.";
 
@@ -18,65 +18,65 @@ internal sealed class CommandLineTool(
     private static readonly Command HelpCommand =
         new("help", "Shows a list of commands or help for one command") { Arguments = "[command]" };
 
-    private readonly CommandFlag[] _globalFlags = [.. flags, .. moreFlags, Help, Version];
+    private readonly CommandFlag[] _globalFlags = [.. flags, .. extraFlags, Help, Version];
 
     private bool IsEtcdctl => name == "etcdctl";
 
-    /// <summary>Runs it; the result is the exit code.</summary>
+    /// <summary>Runs a command line and returns the exit code.</summary>
     public async Task<int> RunAsync(
         IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
         var global = new ParsedFlags(_globalFlags);
         if (FlagParser.Parse(arguments, global) is { } problem)
         {
-            return Refuse(console, $"Incorrect Usage. {problem}\n\n{ProgramPage()}", problem);
+            return UsageError(console, $"Incorrect Usage. {problem}\n\n{ProgramPage()}", problem);
         }
 
-        if (global.TwoFormsOfOneFlag() is { } ambiguity)
+        if (global.DuplicateFormError() is { } ambiguity)
         {
-            return Refuse(console, $"{ambiguity}\n{ProgramPage()}", ambiguity);
+            return UsageError(console, $"{ambiguity}\n{ProgramPage()}", ambiguity);
         }
 
         if (global.Switch("help"))
         {
-            return Show(console, ProgramPage());
+            return PrintHelp(console, ProgramPage());
         }
 
         if (global.Switch("version"))
         {
-            return Show(console, $"{name} version: {version}\nAPI version: 2\n");
+            return PrintHelp(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
         var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl };
-        return await RunOneOfAsync(commands, name, ProgramPage, global.Arguments, call).ConfigureAwait(false);
+        return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call).ConfigureAwait(false);
     }
 
-    /// <summary>Goes on with the first word, which names a command.</summary>
-    /// <param name="among">The commands that there are.</param>
-    /// <param name="path">The words before it, as the help shows them.</param>
-    /// <param name="page">The help if there is no word.</param>
-    /// <param name="words">The command and what is behind it.</param>
-    /// <param name="call">The call so far.</param>
-    private async Task<int> RunOneOfAsync(
-        IReadOnlyList<Command> among, string path, Func<string> page, IReadOnlyList<string> words, Invocation call)
+    /// <summary>Dispatches on the first word, which names a command.</summary>
+    /// <param name="candidates">The commands to choose from.</param>
+    /// <param name="path">The preceding words, as shown in the help.</param>
+    /// <param name="page">The help to show if there is no word.</param>
+    /// <param name="words">The command and its arguments.</param>
+    /// <param name="call">The invocation so far.</param>
+    private async Task<int> DispatchAsync(
+        IReadOnlyList<Command> candidates, string path, Func<string> page, IReadOnlyList<string> words, Invocation call)
     {
         if (words.Count == 0)
         {
-            return Show(call.Console, page());
+            return PrintHelp(call.Console, page());
         }
 
         var rest = words.Skip(1).ToArray();
-        if (HelpCommand.IsCalled(words[0]))
+        if (HelpCommand.Matches(words[0]))
         {
             return rest.Length == 0
-                ? Show(call.Console, page())
-                : ShowTopic(among, path, rest[0], call.Console);
+                ? PrintHelp(call.Console, page())
+                : ShowTopic(candidates, path, rest[0], call.Console);
         }
 
-        return among.FirstOrDefault(command => command.IsCalled(words[0])) switch
+        return candidates.FirstOrDefault(command => command.Matches(words[0])) switch
         {
-            null => ShowTopic(among, path, words[0], call.Console),
-            { Commands.Count: > 0 } group => await RunGroupAsync(group, $"{path} {group.Name}", rest, call).ConfigureAwait(false),
+            null => ShowTopic(candidates, path, words[0], call.Console),
+            { Subcommands.Count: > 0 } group => await RunGroupAsync(group, $"{path} {group.Name}", rest, call).ConfigureAwait(false),
             var command => await RunCommandAsync(command, $"{path} {command.Name}", rest, call).ConfigureAwait(false),
         };
     }
@@ -85,116 +85,126 @@ internal sealed class CommandLineTool(
     {
         var page = HelpPages.OfGroup(path, group, [Help]);
         var values = new ParsedFlags([Help]);
-        if (Read(words, values) is { } problem)
+        if (ParseFlags(words, values) is { } problem)
         {
-            return Refuse(call.Console, $"Incorrect Usage. {problem}\n\n{page}", problem);
+            return UsageError(call.Console, $"Incorrect Usage. {problem}\n\n{page}", problem);
         }
 
         if (values.Switch("help"))
         {
-            return Show(call.Console, page);
+            return PrintHelp(call.Console, page);
         }
 
-        if (values.Arguments is [var first] && HelpCommand.IsCalled(first))
+        if (values.Arguments is [var first] && HelpCommand.Matches(first))
         {
-            return Show(call.Console, HelpPages.OfProgram(path, path, group.Usage, version, group.Commands, [Help]));
+            return PrintHelp(call.Console, HelpPages.OfProgram(path, path, group.Usage, version, group.Subcommands, [Help]));
         }
 
-        return await RunOneOfAsync(group.Commands, path, () => page, values.Arguments, call).ConfigureAwait(false);
+        return await DispatchAsync(group.Subcommands, path, () => page, values.Arguments, call).ConfigureAwait(false);
     }
 
     private async Task<int> RunCommandAsync(Command command, string path, string[] words, Invocation call)
     {
-        var values = new ParsedFlags([.. command.Flags, .. command.MoreFlags, Help]) { Global = command.IsOfEtcdctl ? null : call.Global };
-        if (Read(FlagParser.FlagsFirst(words, values, command.IsOfEtcdctl), values) is { } problem)
+        var values =
+            new ParsedFlags([.. command.Flags, .. command.ExtraFlags, Help]) { Global = command.IsEtcdctlCommand ? null : call.Global };
+        if (ParseFlags(FlagParser.MoveFlagsFirst(words, values, command.IsEtcdctlCommand), values) is { } problem)
         {
             var page = HelpPages.OfCommand(path, AsListed(command));
-            return Refuse(call.Console, $"Incorrect Usage: {problem}\n\n{page}", problem + HintOfPlace(problem, command, call));
+            return UsageError(call.Console, $"Incorrect Usage: {problem}\n\n{page}", problem + MisplacedFlagHint(problem, command, call));
         }
 
         if (values.Switch("help"))
         {
-            return Show(call.Console, HelpPages.OfCommand(path, AsListed(command)));
+            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)));
         }
 
         if (values.Arguments.Count > command.ArgumentsMax)
         {
             call.Console.Errors.WriteLine(
-                $"Error:  \"{values.Arguments[command.ArgumentsMax]}\" is one argument too many. Nothing was done; {path} --help shows what there is.");
+                $"Error:  \"{values.Arguments[command.ArgumentsMax]}\" is one argument too many. Nothing was done; {path} --help shows "
+                    + $"what there is.");
             return ExitCode.BadArguments;
         }
 
         if (!IsEtcdctl && !words.Contains("--"))
         {
-            await WarnOfLateFlagsAsync(command, values, call).ConfigureAwait(false);
+            await WarnOfMisplacedFlagsAsync(command, values, call).ConfigureAwait(false);
         }
 
         return await command.Run(call with { Flags = values }).ConfigureAwait(false);
     }
 
-    /// <summary>Names flags that etcdctl passes over in silence: a change may go to another cluster than was meant.</summary>
-    private async Task WarnOfLateFlagsAsync(Command command, ParsedFlags values, Invocation call)
+    /// <summary>
+    /// Warns about misplaced flags, which etcdctl silently takes as arguments. A change could otherwise go to the wrong cluster.
+    /// </summary>
+    private async Task WarnOfMisplacedFlagsAsync(Command command, ParsedFlags values, Invocation call)
     {
         foreach (var word in values.Arguments)
         {
             if (FlagParser.FindFlag(word, values) is not null)
             {
                 call.Console.Errors.WriteLine(
-                    $"{word} is taken for an argument, as by etcdctl, since {values.Arguments[0]} stands between flags. Write all flags before it.");
+                    $"{word} is taken for an argument, as by etcdctl, since {values.Arguments[0]} stands between flags. Write all flags "
+                        + $"before it.");
             }
             else if (FlagParser.FindFlag(word, call.Global) is { } flag)
             {
-                call.Console.Errors.WriteLine($"{word} is taken for an argument, as by etcdctl. {PlaceOf(flag, command)}");
+                call.Console.Errors.WriteLine($"{word} is taken for an argument, as by etcdctl. {PlacementAdvice(flag, command)}");
             }
         }
 
         await call.Console.Errors.FlushAsync().ConfigureAwait(false);
     }
 
-    private string PlaceOf(CommandFlag flag, Command command) => $"Write it before the command: {name} --{flag.Name} ... {command.Name} ...";
+    private string PlacementAdvice(CommandFlag flag, Command command) =>
+        $"Write it before the command: {name} --{flag.Name} ... {command.Name} ...";
 
-    private static string? Read(IReadOnlyList<string> words, ParsedFlags values) =>
-        FlagParser.Parse(words, values) ?? values.TwoFormsOfOneFlag();
+    private static string? ParseFlags(IReadOnlyList<string> words, ParsedFlags values) =>
+        FlagParser.Parse(words, values) ?? values.DuplicateFormError();
 
-    /// <summary>What to do with a flag of the program that stands behind a command, where etcdctl does not know it.</summary>
-    private string HintOfPlace(string problem, Command command, Invocation call) =>
-        !IsEtcdctl && FlagParser.UnknownFlagIn(problem) is { } word && call.Global.Find(word) is { } flag ? $". {PlaceOf(flag, command)}" : "";
+    /// <summary>Returns a hint for a global flag that follows the command, where etcdctl does not recognize it.</summary>
+    private string MisplacedFlagHint(string problem, Command command, Invocation call) =>
+        !IsEtcdctl && FlagParser.UnknownFlagIn(problem) is { } word && call.Global.Find(word) is { } flag
+            ? $". {PlacementAdvice(flag, command)}"
+            : "";
 
-    /// <summary>Called etcdctl, netcdctl shows the help that wrappers of etcdctl know.</summary>
+    /// <summary>
+    /// Returns the command as the help lists it. When invoked as etcdctl, netcdctl shows the help that etcdctl's wrappers expect.
+    /// </summary>
     private Command AsListed(Command command) =>
-        IsEtcdctl ? command : command with { Flags = [.. command.Flags, .. command.MoreFlags] };
+        IsEtcdctl ? command : command with { Flags = [.. command.Flags, .. command.ExtraFlags] };
 
     private string ProgramPage()
     {
-        var listed = commands.Where(command => command.IsOfEtcdctl || !IsEtcdctl);
+        var listed = commands.Where(command => command.IsEtcdctlCommand || !IsEtcdctl);
         return HelpPages.OfProgram(
-            name, name, Usage, version, [.. listed, HelpCommand], IsEtcdctl ? _globalFlags.Except(moreFlags) : _globalFlags);
+            name, name, Usage, version, [.. listed, HelpCommand], IsEtcdctl ? _globalFlags.Except(extraFlags) : _globalFlags);
     }
 
-    private int ShowTopic(IReadOnlyList<Command> among, string path, string topic, Terminal console)
+    private int ShowTopic(IReadOnlyList<Command> candidates, string path, string topic, Terminal console)
     {
-        if (HelpCommand.IsCalled(topic))
+        if (HelpCommand.Matches(topic))
         {
-            return Show(console, HelpPages.OfCommand(calledAs: "", HelpCommand));
+            return PrintHelp(console, HelpPages.OfCommand(calledAs: "", HelpCommand));
         }
 
-        var command = among.FirstOrDefault(command => command.IsCalled(topic));
+        var command = candidates.FirstOrDefault(command => command.Matches(topic));
         if (command is null)
         {
             console.Errors.WriteLine($"No help topic for '{topic}'");
             return ExitCode.NoSuchTopic;
         }
 
-        return Show(console, HelpPages.OfCommand($"{path} {command.Name}", AsListed(command)));
+        return PrintHelp(console, HelpPages.OfCommand($"{path} {command.Name}", AsListed(command)));
     }
 
-    private static int Show(Terminal console, string page)
+    private static int PrintHelp(Terminal console, string page)
     {
         console.Output.Write(page);
-        return ExitCode.Done;
+        return ExitCode.Success;
     }
 
-    private static int Refuse(Terminal console, string page, string problem)
+    private static int UsageError(Terminal console, string page, string problem)
     {
         console.Output.Write(page);
         console.Errors.WriteLine(problem);

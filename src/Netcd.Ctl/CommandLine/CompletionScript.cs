@@ -1,14 +1,15 @@
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>The scripts, one for each shell.</summary>
+/// <summary>Generates the completion script for each shell.</summary>
 /// <remarks>
-/// Each has the table of <see cref="CompletionCommand"/>, and looks up the commands typed so far. Words that lead nowhere are
-/// keys and values, and are passed over. Flags are offered behind a dash only; where there is nothing to offer, shells offer files.
+/// Each script embeds the table from <see cref="CompletionCommand"/> and looks up the commands typed so far. Words that are not in the
+/// table are keys and values, and are skipped. Flags are offered only after a dash. If there is nothing to offer, the shell offers
+/// files.
 /// </remarks>
 internal static class CompletionScript
 {
     public static string Bash(IEnumerable<(string Typed, string Next)> table) =>
-        Function(table) + """
+        LookupFunction(table) + """
         _netcdctl() {
             local word typed="" next="" filter="-*"
             _netcdctl_next ""
@@ -24,9 +25,9 @@ internal static class CompletionScript
 
         """;
 
-    /// <summary>Works when it is sourced, and as a file <c>_netcdctl</c> in the <c>fpath</c>.</summary>
+    /// <summary>Generates a script that works both when sourced and as a file <c>_netcdctl</c> in the <c>fpath</c>.</summary>
     public static string Zsh(IEnumerable<(string Typed, string Next)> table) =>
-        "#compdef netcdctl\n" + Function(table) + """
+        "#compdef netcdctl\n" + LookupFunction(table) + """
         _netcdctl() {
             local word typed="" next=""
             _netcdctl_next ""
@@ -48,9 +49,9 @@ internal static class CompletionScript
 
         """;
 
-    /// <param name="table">The table.</param>
-    /// <param name="meanings">What fish shows beside a word.</param>
-    public static string Fish(IEnumerable<(string Typed, string Next)> table, IEnumerable<(string Word, string Meaning)> meanings) =>
+    /// <param name="table">The completion table.</param>
+    /// <param name="descriptions">The description that fish shows next to each word.</param>
+    public static string Fish(IEnumerable<(string Typed, string Next)> table, IEnumerable<(string Word, string Meaning)> descriptions) =>
         $$"""
         function __netcdctl_next
             switch "$argv[1]"
@@ -60,7 +61,7 @@ internal static class CompletionScript
         end
         function __netcdctl_meaning
             switch "$argv[1]"
-        {{string.Concat(meanings.DistinctBy(line => line.Word).Select(line => $"        case '{line.Word}'\n            echo '{Quoted(line.Meaning)}'\n"))}}    end
+        {{string.Concat(descriptions.DistinctBy(line => line.Word).Select(line => $"        case '{line.Word}'\n            echo '{Quoted(line.Meaning)}'\n"))}}    end
         end
         function __netcdctl
             set -l words (commandline -opc)
@@ -112,8 +113,8 @@ internal static class CompletionScript
 
         """;
 
-    /// <summary>The table as a function of bash and zsh, which puts what can follow into <c>next</c>.</summary>
-    private static string Function(IEnumerable<(string Typed, string Next)> table) =>
+    /// <summary>Generates the table as a bash and zsh function that stores the candidates in <c>next</c>.</summary>
+    private static string LookupFunction(IEnumerable<(string Typed, string Next)> table) =>
         $$"""
         _netcdctl_next() {
             case "$1" in
@@ -124,5 +125,6 @@ internal static class CompletionScript
         """;
 
     private static string Quoted(string text) =>
-        text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal).Replace("`", "", StringComparison.Ordinal);
+        text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal).Replace(
+            "`", "", StringComparison.Ordinal);
 }

@@ -1,9 +1,9 @@
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>The exit codes of etcdctl, which scripts ask for.</summary>
+/// <summary>etcdctl's exit codes, which scripts depend on.</summary>
 internal static class ExitCode
 {
-    public const int Done = 0;
+    public const int Success = 0;
     public const int BadArguments = 1;
     public const int BadConnection = 2;
     public const int NoSuchTopic = 3;

@@ -1,14 +1,14 @@
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>What the value of a flag is read as.</summary>
+/// <summary>The type of a flag's value.</summary>
 internal enum FlagKind
 {
-    /// <summary>Set by being there, or with <c>=true</c> and <c>=false</c>; takes no argument of its own.</summary>
+    /// <summary>A Boolean, set by its presence or with <c>=true</c> or <c>=false</c>. It does not consume the next argument.</summary>
     Switch,
     Text,
     Number,
     Duration,
 
-    /// <summary>Text that may be given several times.</summary>
+    /// <summary>A string that may be given several times.</summary>
     List,
 }

@@ -3,13 +3,13 @@ using Netcd.GoText;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>Reads flags as etcdctl does, which has Go's grammar and also takes flags behind the arguments.</summary>
+/// <summary>Parses flags as etcdctl does: with Go's flag syntax, and also after the positional arguments.</summary>
 internal static class FlagParser
 {
-    private const string Unknown = "flag provided but not defined: -";
+    private const string UnknownFlagPrefix = "flag provided but not defined: -";
 
-    /// <summary>Fills in the values.</summary>
-    /// <returns>The first mistake in Go's words; null if there is none.</returns>
+    /// <summary>Parses the arguments into <paramref name="values"/>.</summary>
+    /// <returns>The first error, in Go's words; null if there is none.</returns>
     public static string? Parse(IReadOnlyList<string> arguments, ParsedFlags values)
     {
         var next = 0;
@@ -31,7 +31,7 @@ internal static class FlagParser
             var name = equals < 0 ? text : text[..equals];
             if (values.Find(name) is not { } flag)
             {
-                return Unknown + name;
+                return UnknownFlagPrefix + name;
             }
 
             var value = equals >= 0 ? text[(equals + 1)..]
@@ -43,7 +43,7 @@ internal static class FlagParser
                 return $"flag needs an argument: -{name}";
             }
 
-            if (values.Give(flag, name, value) is { } problem)
+            if (values.Set(flag, name, value) is { } problem)
             {
                 var quoted = GoQuote.Quote(Encoding.UTF8.GetBytes(value));
                 return flag.Kind == FlagKind.Switch
@@ -56,21 +56,22 @@ internal static class FlagParser
         return null;
     }
 
-    /// <summary>The flag that a mistake is about, if nobody knows it; else null.</summary>
-    public static string? UnknownFlagIn(string mistake) => mistake.StartsWith(Unknown, StringComparison.Ordinal) ? mistake[Unknown.Length..] : null;
+    /// <summary>Returns the flag name in an unknown-flag error, or null for any other error.</summary>
+    public static string? UnknownFlagIn(string error) =>
+        error.StartsWith(UnknownFlagPrefix, StringComparison.Ordinal) ? error[UnknownFlagPrefix.Length..] : null;
 
-    /// <summary>Puts the flags of a command before its arguments, by the rules of the library that etcdctl uses.</summary>
+    /// <summary>Moves a command's flags before its arguments, by the rules of the library that etcdctl uses.</summary>
     /// <remarks>
-    /// Its odd side is kept for the commands of etcdctl, since scripts are written around it: the word behind a flag moves with it
-    /// even if the flag is a switch, which takes none.
+    /// One quirk is kept for etcdctl's commands, because scripts depend on it: the word after a flag moves with it, even if the flag is
+    /// a switch that takes no value.
     /// </remarks>
-    public static IReadOnlyList<string> FlagsFirst(IReadOnlyList<string> arguments, ParsedFlags values, bool isOfEtcdctl)
+    public static IReadOnlyList<string> MoveFlagsFirst(IReadOnlyList<string> arguments, ParsedFlags values, bool isEtcdctlCommand)
     {
         var (flags, others) = (new List<string>(), new List<string>());
         var mayBeValue = false;
-        for (var place = 0; place < arguments.Count; place++)
+        for (var i = 0; i < arguments.Count; i++)
         {
-            var argument = arguments[place];
+            var argument = arguments[i];
             var flag = FindFlag(argument, values);
             var isFlag = flag is not null;
             if (mayBeValue && !isFlag)
@@ -81,13 +82,13 @@ internal static class FlagParser
             else if (argument == "--")
             {
                 others.Insert(0, "--");
-                others.AddRange(arguments.Skip(place + 1));
+                others.AddRange(arguments.Skip(i + 1));
                 break;
             }
             else if (isFlag)
             {
                 flags.Add(argument);
-                mayBeValue = !argument.Contains('=', StringComparison.Ordinal) && (isOfEtcdctl || flag!.Kind != FlagKind.Switch);
+                mayBeValue = !argument.Contains('=', StringComparison.Ordinal) && (isEtcdctlCommand || flag!.Kind != FlagKind.Switch);
             }
             else
             {
@@ -98,7 +99,7 @@ internal static class FlagParser
         return [.. flags, .. others];
     }
 
-    /// <summary>The flag that a word names; null if it is something else.</summary>
+    /// <summary>Returns the flag that an argument names, or null if it is not a known flag.</summary>
     public static CommandFlag? FindFlag(string argument, ParsedFlags values)
     {
         if (argument is "-" or "--" || !argument.StartsWith('-'))
@@ -106,7 +107,7 @@ internal static class FlagParser
             return null;
         }
 
-        // Two dashes may be followed by a third, as in the original.
+        // As in etcdctl's library, a third dash is allowed.
         var name = argument.StartsWith("--", StringComparison.Ordinal) ? argument[2..] : argument;
         name = name.StartsWith('-') ? name[1..] : name;
         return values.Find(name.Split('=')[0]);

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>The help, laid out as etcdctl's: scripts that wrap it read its columns.</summary>
+/// <summary>Formats help pages with etcdctl's layout, because wrapper scripts parse its columns.</summary>
 internal static class HelpPages
 {
-    /// <summary>The commands of the program, or of a group when its <c>help</c> is called.</summary>
+    /// <summary>Formats the help of the program, or of a group when its <c>help</c> subcommand is run.</summary>
     public static string OfProgram(
         string name, string calledAs, string usage, string version, IEnumerable<Command> commands, IEnumerable<CommandFlag> flags) =>
         $"""
@@ -24,7 +24,7 @@ internal static class HelpPages
         {Columns(flags.Select(Line))}
         """.TrimEnd('\n') + "\n";
 
-    /// <summary>The commands of a group that was called without one.</summary>
+    /// <summary>Formats the help of a group that was invoked without a subcommand.</summary>
     public static string OfGroup(string calledAs, Command group, IEnumerable<CommandFlag> flags) =>
         $"""
         NAME:
@@ -34,12 +34,12 @@ internal static class HelpPages
            {calledAs} command [command options] [arguments...]
 
         COMMANDS:
-        {Columns(group.Commands.Select(Line))}
+        {Columns(group.Subcommands.Select(Line))}
         OPTIONS:
         {Columns(flags.Select(Line)).TrimEnd('\n')}
         """ + "\n   \n";
 
-    /// <summary>One command.</summary>
+    /// <summary>Formats the help of one command.</summary>
     public static string OfCommand(string calledAs, Command command)
     {
         var options = command.Flags.Count > 0 ? " [command options]" : "";
@@ -72,10 +72,10 @@ internal static class HelpPages
 
         var isSwitch = flag.Kind == FlagKind.Switch;
         var names = flag.AllNames.Select(name => (name.Length == 1 ? "-" : "--") + name + (isSwitch ? "" : " " + value));
-        var usual = flag.Default.Length == 0 || isSwitch ? ""
+        var defaultText = flag.Default.Length == 0 || isSwitch ? ""
             : flag.Kind == FlagKind.Text ? $" (default: \"{flag.Default}\")"
             : $" (default: {flag.Default})";
-        return (string.Join(", ", names), usage + usual);
+        return (string.Join(", ", names), usage + defaultText);
     }
 
     private static string Columns(IEnumerable<(string Left, string Right)> lines)

@@ -2,11 +2,11 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
 
-/// <summary>One call of a command: what it was given, and where it reads and writes.</summary>
+/// <summary>One invocation of a command: its flags, arguments, streams and environment.</summary>
 /// <param name="Flags">The command's own flags and arguments.</param>
-/// <param name="Global">The flags before the command.</param>
-/// <param name="Console">Standard input, output and errors.</param>
-/// <param name="Variables">The environment.</param>
+/// <param name="Global">The global flags.</param>
+/// <param name="Console">Standard input, output and error.</param>
+/// <param name="Variables">The environment variables.</param>
 internal sealed record Invocation(
     ParsedFlags Flags, ParsedFlags Global, Terminal Console, IReadOnlyDictionary<string, string> Variables)
 {
@@ -15,17 +15,17 @@ internal sealed record Invocation(
     /// <summary><c>simple</c>, <c>extended</c> or <c>json</c>.</summary>
     public string Format => Global.Text("output");
 
-    /// <summary>Whether the program was called etcdctl, and so adds nothing to what that prints.</summary>
+    /// <summary>Whether the program was invoked as etcdctl, and so must print only what etcdctl prints.</summary>
     public bool IsEtcdctl { get; init; }
 
-    /// <summary>Whether a program reads the answer. etcdctl writes JSON about keys only.</summary>
+    /// <summary>Whether to print JSON for commands other than those on keys, which etcdctl never does.</summary>
     public bool WantsJson => Format == "json" && !IsEtcdctl;
 
-    /// <summary>A variable; empty if it is not set.</summary>
+    /// <summary>Returns an environment variable; empty if it is not set.</summary>
     public string Variable(string name) => Variables.GetValueOrDefault(name, "");
 
-    /// <summary>The argument at a place.</summary>
+    /// <summary>Returns a positional argument.</summary>
     /// <exception cref="CommandException">The argument is missing.</exception>
-    public string Argument(int place, string problem) =>
-        place < Arguments.Count ? Arguments[place] : throw new CommandException(ExitCode.BadArguments, $"Error:  {problem}");
+    public string Argument(int index, string problem) =>
+        index < Arguments.Count ? Arguments[index] : throw new CommandException(ExitCode.BadArguments, $"Error:  {problem}");
 }

@@ -6,21 +6,21 @@ using Netcd.Ctl.CommandLine;
 namespace Netcd.Ctl.Connections;
 
 /// <summary>
-/// Certificates by the flags <c>--ca-file</c>, <c>--cert-file</c> and <c>--key-file</c>, by the names that etcdctl's v3 commands have for
-/// them, or by their variables.
+/// Loads certificates from <c>--ca-file</c>, <c>--cert-file</c> and <c>--key-file</c>, from their v3 etcdctl aliases, or from their
+/// environment variables.
 /// </summary>
-/// <remarks>Each file is read once: it may be a pipe.</remarks>
+/// <remarks>Each file is read only once, because it may be a pipe.</remarks>
 internal static class CertificateFlags
 {
-    /// <exception cref="CommandException">A file can't be used.</exception>
+    /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)
     {
-        var authorities = FileOf(call, "ca-file", "cacert");
+        var caFile = FileOf(call, "ca-file", "cacert");
         var certificate = FileOf(call, "cert-file", "cert");
         var key = FileOf(call, "key-file", "key");
-        if (authorities.Length > 0)
+        if (caFile.Length > 0)
         {
-            MachineAuthorities.LeaveOut();
+            SystemTrustStore.Disable();
         }
 
         if (certificate.Length > 0 != key.Length > 0)
@@ -31,15 +31,15 @@ internal static class CertificateFlags
 
         if (certificate.Length > 0)
         {
-            var (chain, secret) = (Read(certificate), Read(key));
+            var (chain, keyPem) = (Read(certificate), Read(key));
             options = options with
             {
-                Certificate = LoadPair(chain, secret, $"[key: {key}, cert: {certificate}]"),
+                Certificate = LoadPair(chain, keyPem, $"[key: {key}, cert: {certificate}]"),
                 Intermediates = [.. LoadAll(chain, certificate).Skip(1)],
             };
         }
 
-        return options with { Authorities = authorities.Length == 0 ? null : LoadAll(Read(authorities), authorities) };
+        return options with { Authorities = caFile.Length == 0 ? null : LoadAll(Read(caFile), caFile) };
     }
 
     private static string FileOf(Invocation call, params string[] flags) =>
@@ -62,7 +62,7 @@ internal static class CertificateFlags
         }
     }
 
-    /// <summary>The first certificate of a text, with its key.</summary>
+    /// <summary>Loads the first certificate in a PEM text, with its private key.</summary>
     private static X509Certificate2 LoadPair(string certificate, string key, string files)
     {
         try

@@ -3,30 +3,32 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>A user and a password: <c>name:password</c>, or a name whose password is in a file, in a variable, or asked for.</summary>
+/// <summary>
+/// Resolves credentials: <c>name:password</c>, or a name whose password comes from a file, an environment variable or a prompt.
+/// </summary>
 internal static class Credentials
 {
-    /// <summary>The user in whose name the command runs; null to run it as a guest.</summary>
+    /// <summary>Returns the credentials of the command, or null to run it as a guest.</summary>
     public static (string Name, string Password)? OfCommand(Invocation call)
     {
         var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : ReadVariable(call, "ETCDCTL_USERNAME");
         return user.Length == 0 ? null : Of(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
     }
 
-    /// <summary>Takes the password from the text, else from the file, else from the variable, and else asks for it.</summary>
-    /// <exception cref="CommandException">The file can't be read.</exception>
-    public static (string Name, string Password) Of(Invocation call, string text, string file, string variable, string question)
+    /// <summary>Takes the password from the text, the file, the environment variable or a prompt, in that order.</summary>
+    /// <exception cref="CommandException">The file cannot be read.</exception>
+    public static (string Name, string Password) Of(Invocation call, string text, string file, string variable, string prompt)
     {
         RequireUtf8(text, "The user name or password on the command line");
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         return colon >= 0
             ? (text[..colon], text[(colon + 1)..])
-            : (text, PasswordFrom(call, file, variable, question));
+            : (text, PasswordFrom(call, file, variable, prompt));
     }
 
-    /// <summary>A password that stands on no command line.</summary>
-    /// <exception cref="CommandException">The file can't be read.</exception>
-    public static string PasswordFrom(Invocation call, string file, string variable, string question)
+    /// <summary>Gets a password that is not on the command line.</summary>
+    /// <exception cref="CommandException">The file cannot be read.</exception>
+    public static string PasswordFrom(Invocation call, string file, string variable, string prompt)
     {
         if (file.Length > 0)
         {
@@ -35,7 +37,7 @@ internal static class Credentials
 
         return variable.Length > 0 && ReadVariable(call, variable) is { Length: > 0 } password
             ? password
-            : RequireUtf8(call.Console.AskPassword(question), "The password");
+            : RequireUtf8(call.Console.PromptForPassword(prompt), "The password");
     }
 
     /// <summary>The password is the file's first line.</summary>

@@ -3,7 +3,7 @@ using Netcd.GoText;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>Shows each request as a command of curl before it is sent. The password is not shown.</summary>
+/// <summary>Prints each request as a curl command before it is sent, without the password.</summary>
 internal sealed class CurlPrinter(HttpMessageHandler next, TextWriter output) : DelegatingHandler(next)
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -13,7 +13,7 @@ internal sealed class CurlPrinter(HttpMessageHandler next, TextWriter output) : 
             : "";
         var isFile = request.Options.TryGetValue(NetcdClientOptions.SocketFile, out var file);
         var url = isFile ? $"http://{request.Headers.Host}{request.RequestUri?.PathAndQuery}" : request.RequestUri?.OriginalString;
-        lock (output) // Several requests may be made at the same time.
+        lock (output) // Requests may run concurrently.
         {
             output.WriteLine($"cURL Command: curl{(isFile ? $" --unix-socket {file}" : "")} -X {request.Method} {url}{body}");
             output.Flush();

@@ -3,7 +3,7 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>Which client URLs the user wants to reach: by three flags and three variables, in etcdctl's order.</summary>
+/// <summary>Resolves the client URLs from three flags and three environment variables, in etcdctl's order of precedence.</summary>
 internal static partial class EndpointList
 {
     private static readonly (string Flag, string Variable)[] Sources =
@@ -19,15 +19,15 @@ internal static partial class EndpointList
             ? found
             : Parse(GivenIn(call) ?? GlobalFlags.DefaultEndpoints);
 
-    /// <summary>Whether the user named any.</summary>
+    /// <summary>Returns whether the user specified any endpoint.</summary>
     public static bool IsGiven(Invocation call) => GivenIn(call) is not null || SrvEndpoints.DomainOf(call).Length > 0;
 
-    /// <summary>The endpoints as the user gave them, for a message.</summary>
+    /// <summary>Returns the endpoints as the user specified them, for messages.</summary>
     public static string Describe(Invocation call) => SrvEndpoints.DomainOf(call) is { Length: > 0 } domain
         ? $"those of the domain {domain}"
         : GivenIn(call) ?? GlobalFlags.DefaultEndpoints;
 
-    /// <summary>Client URLs with commas between them, and perhaps one behind them.</summary>
+    /// <summary>Parses a comma-separated list of client URLs. A trailing comma is allowed.</summary>
     /// <exception cref="CommandException">An endpoint is not a URL.</exception>
     public static Uri[] Parse(string urls) => [.. urls.TrimEnd(' ', ',').Split(',').Select(ParseOne)];
 
@@ -35,23 +35,24 @@ internal static partial class EndpointList
         .SelectMany(source => new[] { call.Global.Text(source.Flag), call.Variable(source.Variable) })
         .FirstOrDefault(text => text.Length > 0);
 
-    /// <summary>A URL as people write it: also without a scheme, with blanks or quotes around it, or a slash behind it.</summary>
+    /// <summary>Parses a URL leniently: the scheme is optional, and surrounding spaces, quotes and a trailing slash are ignored.</summary>
     private static Uri ParseOne(string text)
     {
         var trimmed = text.Trim().Trim('"', '\'').TrimEnd('/');
         var url = AddressInBrackets().Replace(
             trimmed.Contains(":/", StringComparison.Ordinal) || trimmed.EndsWith(':') ? trimmed : $"http://{trimmed}", "$1");
         return Uri.TryCreate(url, UriKind.Absolute, out var endpoint)
-            && (endpoint is { Scheme: "http" or "https", Host.Length: > 0 } || SocketFile().IsMatch(url))
+            && (endpoint is { Scheme: "http" or "https", Host.Length: > 0 } || UnixSocketUrl().IsMatch(url))
             ? endpoint
             : throw new CommandException(
-                ExitCode.BadArguments, $"\"{text}\" is no endpoint; give client URLs such as http://10.0.0.1:2379, with commas between them.");
+                ExitCode.BadArguments,
+                $"\"{text}\" is no endpoint; give client URLs such as http://10.0.0.1:2379, with commas between them.");
     }
 
     [GeneratedRegex("^unixs?://.")]
-    private static partial Regex SocketFile();
+    private static partial Regex UnixSocketUrl();
 
-    /// <summary>An IPv4 address as Kubernetes writes it: <c>https://[127.0.0.1]:2379</c>.</summary>
+    /// <summary>Matches a bracketed IPv4 address, as Kubernetes writes it: <c>https://[127.0.0.1]:2379</c>.</summary>
     [GeneratedRegex(@"\[([\d.]+)\]")]
     private static partial Regex AddressInBrackets();
 }

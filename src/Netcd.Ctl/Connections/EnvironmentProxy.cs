@@ -3,13 +3,15 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>The HTTP proxy that <c>http_proxy</c> and <c>https_proxy</c> name, by the rules of Go, and so of etcdctl.</summary>
-/// <remarks>.NET has rules of its own: it would also use the proxy for this machine, and knows no networks in <c>no_proxy</c>.</remarks>
-internal sealed class EnvironmentProxy(IReadOnlyDictionary<string, Uri> proxies, string[] exceptions) : IWebProxy
+/// <summary>The HTTP proxy from <c>http_proxy</c> and <c>https_proxy</c>, chosen by Go's rules as in etcdctl.</summary>
+/// <remarks>
+/// .NET's own rules differ: they would also proxy requests to this machine, and do not support CIDR ranges in <c>no_proxy</c>.
+/// </remarks>
+internal sealed class EnvironmentProxy(IReadOnlyDictionary<string, Uri> proxies, string[] noProxy) : IWebProxy
 {
     public ICredentials? Credentials { get; set; }
 
-    /// <summary>Null if the environment names none.</summary>
+    /// <summary>Returns null if the environment specifies no proxy.</summary>
     /// <exception cref="CommandException">The proxy's address is not a URL.</exception>
     public static EnvironmentProxy? Find(Invocation call)
     {
@@ -18,49 +20,59 @@ internal sealed class EnvironmentProxy(IReadOnlyDictionary<string, Uri> proxies,
         {
             if (Read(call, $"{scheme}_proxy") is { Length: > 0 } text)
             {
-                proxies[scheme] = Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out var proxy)
+                proxies[scheme] = Uri.TryCreate(
+                    text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out var proxy)
                     ? proxy
-                    : throw new CommandException(ExitCode.BadArguments, $"The variable {scheme}_proxy names no URL: {text}");
+                    : throw new CommandException(ExitCode.BadArguments, $"The variable {scheme}_proxy is not a URL: {text}");
             }
         }
 
         return proxies.Count == 0
             ? null
-            : new EnvironmentProxy(proxies, Read(call, "no_proxy").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            : new EnvironmentProxy(
+                proxies, Read(call, "no_proxy").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
             {
                 Credentials = proxies.Values.Select(proxy => proxy.UserInfo).FirstOrDefault(user => user.Length > 0) is { } login
-                    ? new NetworkCredential(PartOf(login, place: 0), PartOf(login, place: 1))
+                    ? new NetworkCredential(PartOf(login, index: 0), PartOf(login, index: 1))
                     : null,
             };
     }
 
     public Uri? GetProxy(Uri destination) => proxies.GetValueOrDefault(destination.Scheme);
 
-    /// <summary>Names below localhost are of this machine (RFC 6761): the client has one for each socket file.</summary>
+    /// <summary>
+    /// Returns whether to connect directly. Names under localhost are local (RFC 6761); the client uses one for each Unix socket.
+    /// </summary>
     public bool IsBypassed(Uri host) =>
-        host.IsLoopback || host.Host.EndsWith(".localhost", StringComparison.Ordinal) || !proxies.ContainsKey(host.Scheme) || exceptions.Any(exception => IsMeant(exception, host));
+        host.IsLoopback || host.Host.EndsWith(".localhost", StringComparison.Ordinal) || !proxies.ContainsKey(host.Scheme)
+        || noProxy.Any(entry => Matches(entry, host));
 
     private static string Read(Invocation call, string name) =>
         call.Variable(name.ToUpperInvariant()) is { Length: > 0 } value ? value : call.Variable(name);
 
-    private static string PartOf(string userInfo, int place) => Uri.UnescapeDataString(userInfo.Split(':', count: 2).ElementAtOrDefault(place) ?? "");
+    private static string PartOf(string userInfo, int index) =>
+        Uri.UnescapeDataString(userInfo.Split(':', count: 2).ElementAtOrDefault(index) ?? "");
 
-    /// <summary>Whether an exception names a host: <c>*</c>, a network, an address, or a domain, which stands for what is below it, too.</summary>
-    private static bool IsMeant(string exception, Uri url)
+    /// <summary>
+    /// Returns whether a <c>no_proxy</c> entry matches a URL. An entry is <c>*</c>, a CIDR range, an address, or a domain including its
+    /// subdomains.
+    /// </summary>
+    private static bool Matches(string entry, Uri url)
     {
         var host = url.Host.Trim('[', ']');
-        if (exception == "*" || exception == host)
+        if (entry == "*" || entry == host)
         {
             return true;
         }
 
         if (IPAddress.TryParse(host, out var address))
         {
-            return (IPNetwork.TryParse(exception, out var network) && network.Contains(address)) || exception == url.Authority;
+            return (IPNetwork.TryParse(entry, out var network) && network.Contains(address)) || entry == url.Authority;
         }
 
-        var domain = exception.EndsWith($":{url.Port}", StringComparison.Ordinal) ? exception[..exception.LastIndexOf(':')] : exception;
+        var domain = entry.EndsWith($":{url.Port}", StringComparison.Ordinal) ? entry[..entry.LastIndexOf(':')] : entry;
         domain = domain.TrimStart('*');
-        return (domain.StartsWith('.') ? host : $".{host}").EndsWith(domain.StartsWith('.') ? domain : $".{domain}", StringComparison.OrdinalIgnoreCase);
+        return (domain.StartsWith('.') ? host : $".{host}").EndsWith(
+            domain.StartsWith('.') ? domain : $".{domain}", StringComparison.OrdinalIgnoreCase);
     }
 }

@@ -2,12 +2,12 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>The flags before the command: how the cluster is reached, and how answers are shown.</summary>
+/// <summary>The global flags: how to reach the cluster and how to format the output.</summary>
 internal static class GlobalFlags
 {
     public const string DefaultEndpoints = "http://127.0.0.1:2379,http://127.0.0.1:4001";
 
-    private const string InsteadOf = "DEPRECATED - \"--endpoints\" should be used instead";
+    private const string DeprecatedUsage = "DEPRECATED - \"--endpoints\" should be used instead";
 
     public static IReadOnlyList<CommandFlag> All { get; } =
     [
@@ -19,8 +19,8 @@ internal static class GlobalFlags
         },
         new(FlagKind.Text, "discovery-srv, D", "domain name to query for SRV records describing cluster endpoints"),
         new(FlagKind.Switch, "insecure-discovery", "accept insecure SRV records describing cluster endpoints"),
-        new(FlagKind.Text, "peers, C", InsteadOf),
-        new(FlagKind.Text, "endpoint", InsteadOf),
+        new(FlagKind.Text, "peers, C", DeprecatedUsage),
+        new(FlagKind.Text, "endpoint", DeprecatedUsage),
         new(FlagKind.Text, "endpoints", $"a comma-delimited list of machine addresses in the cluster (default: \"{DefaultEndpoints}\")"),
         new(FlagKind.Text, "cert-file", "identify HTTPS client using this SSL certificate file"),
         new(FlagKind.Text, "key-file", "identify HTTPS client using this SSL key file"),
@@ -30,8 +30,8 @@ internal static class GlobalFlags
         new(FlagKind.Duration, "total-timeout", "timeout for the command execution (except watch)", "5s"),
     ];
 
-    /// <summary>Those that etcdctl does not have.</summary>
-    public static IReadOnlyList<CommandFlag> More { get; } =
+    /// <summary>The flags that etcdctl does not have.</summary>
+    public static IReadOnlyList<CommandFlag> Extra { get; } =
     [
         new(FlagKind.Text, "password-file", "read the password of --username from this `file`"),
         new(FlagKind.Text, "cacert", "--ca-file, as etcdctl's v3 commands call it"),

@@ -1,7 +1,7 @@
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>Something that was looked at.</summary>
-/// <param name="Level">How bad it is.</param>
+/// <summary>The result of one diagnostic check.</summary>
+/// <param name="Level">The severity.</param>
 /// <param name="Text">What was found.</param>
-/// <param name="Advice">What to do about it; empty if nothing is to do.</param>
+/// <param name="Advice">The suggested fix; empty if none is needed.</param>
 internal sealed record Finding(FindingLevel Level, string Text, string Advice = "");

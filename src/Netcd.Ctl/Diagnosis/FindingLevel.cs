@@ -1,14 +1,14 @@
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>How bad a finding is.</summary>
+/// <summary>The severity of a finding.</summary>
 internal enum FindingLevel
 {
-    /// <summary>As it should be.</summary>
+    /// <summary>No problem.</summary>
     Good,
 
-    /// <summary>It works, but will not for long, or not for everybody.</summary>
+    /// <summary>The cluster works, but not for long or not for all clients.</summary>
     Warning,
 
-    /// <summary>Clients see errors because of it.</summary>
+    /// <summary>The problem causes client errors.</summary>
     Fault,
 }

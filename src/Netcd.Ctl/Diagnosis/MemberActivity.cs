@@ -4,11 +4,11 @@ using Netcd.Client.Members;
 
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>What a member does between two moments, as <c>top</c> shows it.</summary>
-/// <param name="Member">The member that is shown.</param>
-/// <param name="Before">What it had done at the first; null if it is new here.</param>
-/// <param name="Now">What it has done at the second; null if it does not answer.</param>
-internal sealed record MemberActivity(ClusterMember Member, MemberLoad? Before, MemberLoad? Now)
+/// <summary>A member's activity between two samples: one row of <c>top</c>.</summary>
+/// <param name="Member">The member.</param>
+/// <param name="Before">The previous sample; null if there is none.</param>
+/// <param name="Now">The current sample; null if the member did not respond.</param>
+internal sealed record MemberActivity(ClusterMember Member, MemberSample? Before, MemberSample? Now)
 {
     public static string Heading { get; } =
         $"{"MEMBER",-16} {"STATE",-9} {"WRITES/S",9} {"READS/S",9} {"WATCHERS",9} {"ANSWERS IN",11}";
@@ -26,7 +26,8 @@ internal sealed record MemberActivity(ClusterMember Member, MemberLoad? Before, 
         ? $"{Name,-16} {State}"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{Name,-16} {State,-9} {Text(Rate(load => load.Writes)),9} {Text(Rate(load => load.Reads)),9} {Now.Watchers,9} {Now.AnswerTime.TotalMilliseconds,8:0.0} ms");
+            $"{Name,-16} {State,-9} {Text(Rate(load => load.Writes)),9} {Text(Rate(load => load.Reads)),9} {Now.Watchers,9} "
+                + $"{Now.Latency.TotalMilliseconds,8:0.0} ms");
 
     public void Write(Utf8JsonWriter json)
     {
@@ -38,7 +39,8 @@ internal sealed record MemberActivity(ClusterMember Member, MemberLoad? Before, 
             return;
         }
 
-        foreach (var (field, count) in new (string, Func<MemberLoad, ulong>)[] { ("writesPerSecond", load => load.Writes), ("readsPerSecond", load => load.Reads) })
+        foreach (var (field, count) in
+            new (string, Func<MemberSample, ulong>)[] { ("writesPerSecond", load => load.Writes), ("readsPerSecond", load => load.Reads) })
         {
             if (Rate(count) is { } rate)
             {
@@ -47,13 +49,13 @@ internal sealed record MemberActivity(ClusterMember Member, MemberLoad? Before, 
         }
 
         json.WriteNumber("watchers", Now.Watchers);
-        json.WriteNumber("milliseconds", Math.Round(Now.AnswerTime.TotalMilliseconds, 1));
+        json.WriteNumber("milliseconds", Math.Round(Now.Latency.TotalMilliseconds, 1));
     }
 
     private static string Text(double? rate) => rate?.ToString("0.#", CultureInfo.InvariantCulture) ?? "-";
 
-    /// <summary>Null for the first picture, and after a restart, when the member counts from zero again.</summary>
-    private double? Rate(Func<MemberLoad, ulong> count) =>
+    /// <summary>Returns the rate per second. Null on the first refresh, and after a restart has reset the member's counters.</summary>
+    private double? Rate(Func<MemberSample, ulong> count) =>
         Now is not null && Before is not null && count(Now) >= count(Before) && Now.At > Before.At
             ? (count(Now) - count(Before)) / (Now.At - Before.At).TotalSeconds
             : null;

@@ -2,27 +2,27 @@ using Netcd.Client;
 
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>Asks one member about itself.</summary>
+/// <summary>Queries one member's version, health, clock and metrics.</summary>
 internal static class MemberProbe
 {
-    /// <exception cref="NetcdException">It does not answer as a member does.</exception>
-    public static async Task<ReachedMember> AskAsync(NetcdClientOptions options, Uri url)
+    /// <exception cref="NetcdException">The endpoint does not respond like a member.</exception>
+    public static async Task<MemberProbeResult> ProbeAsync(NetcdClientOptions options, Uri url)
     {
-        var clock = default(DateReader);
+        var clock = default(ClockSkewHandler);
         using var client = new NetcdClient(options with
         {
             Endpoints = [url],
-            Wrap = sockets => clock = new DateReader(options.Wrap?.Invoke(sockets) ?? sockets),
+            Wrap = sockets => clock = new ClockSkewHandler(options.Wrap?.Invoke(sockets) ?? sockets),
         });
         var version = await client.Statistics.GetVersionAsync().ConfigureAwait(false);
         var isHealthy = await client.Statistics.IsHealthyAsync().ConfigureAwait(false);
         var hasSpaceAlarm = isHealthy && !await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
 
         // An operator may serve /metrics on another port, and a proxy may pass only etcd's paths.
-        var figures = MemberFigures.Read(await OptionalAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
+        var metrics = MemberHealthMetrics.Parse(await OptionalAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
         var netcd = await OptionalAsync(client.Statistics.GetNetcdInfoAsync()).ConfigureAwait(false);
         var hasOpenV3 = netcd is { ServesV3: true } && await OptionalAsync(client.Auth.IsEnabledAsync()).ConfigureAwait(false);
-        return new ReachedMember(url, version, isHealthy, hasSpaceAlarm, clock?.Ahead, figures) { Netcd = netcd, HasOpenV3 = hasOpenV3 };
+        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics) { Netcd = netcd, HasOpenV3 = hasOpenV3 };
     }
 
     private static async Task<T?> OptionalAsync<T>(Task<T> request)

@@ -15,13 +15,13 @@ internal static class KeyCommands
         {
             Arguments = "<key> <value>",
             Flags = [new(FlagKind.Switch, "in-order", "create in-order key under directory <key>"), TimeToLive],
-            Run = Writing.MakeAsync,
+            Run = KeyWriteCommands.MakeAsync,
         },
         new("mkdir", "make a new directory")
         {
             Arguments = "<key>",
             Flags = [TimeToLive],
-            Run = call => Writing.WriteDirectoryAsync(call, mustExist: false),
+            Run = call => KeyWriteCommands.WriteDirectoryAsync(call, mustExist: false),
         },
         new("rm", "remove a key or a directory")
         {
@@ -33,18 +33,18 @@ internal static class KeyCommands
                 new(FlagKind.Text, "with-value", "previous value"),
                 new(FlagKind.Number, "with-index", "previous index", "0"),
             ],
-            Run = Removing.RemoveAsync,
+            Run = KeyRemoveCommands.RemoveAsync,
         },
         new("rmdir", "removes the key if it is an empty directory or a key-value pair")
         {
             Arguments = "<key>",
-            Run = Removing.RemoveDirectoryAsync,
+            Run = KeyRemoveCommands.RemoveDirectoryAsync,
         },
         new("get", "retrieve the value of a key")
         {
             Arguments = "<key>",
             Flags = [Sort, Quorum],
-            Run = Reading.GetAsync,
+            Run = KeyReadCommands.GetAsync,
         },
         new("ls", "retrieve a directory")
         {
@@ -56,8 +56,8 @@ internal static class KeyCommands
                 new(FlagKind.Switch, "p", "append slash (/) to directories"),
                 Quorum,
             ],
-            MoreFlags = [new(FlagKind.Switch, "tree", "draw the directory with all that is below it, and the values")],
-            Run = Reading.ListAsync,
+            ExtraFlags = [new(FlagKind.Switch, "tree", "draw the directory with all that is below it, and the values")],
+            Run = KeyReadCommands.ListAsync,
         },
         new("set", "set the value of a key")
         {
@@ -76,25 +76,25 @@ internal static class KeyCommands
                 new(FlagKind.Text, "swap-with-value", "previous value"),
                 new(FlagKind.Number, "swap-with-index", "previous index", "0"),
             ],
-            Run = Writing.SetAsync,
+            Run = KeyWriteCommands.SetAsync,
         },
         new("setdir", "create a new directory or update an existing directory TTL")
         {
             Arguments = "<key>",
             Flags = [TimeToLive],
-            Run = call => Writing.WriteDirectoryAsync(call, mustExist: null),
+            Run = call => KeyWriteCommands.WriteDirectoryAsync(call, mustExist: null),
         },
         new("update", "update an existing key with a given value")
         {
             Arguments = "<key> <value>",
             Flags = [TimeToLive],
-            Run = Writing.UpdateAsync,
+            Run = KeyWriteCommands.UpdateAsync,
         },
         new("updatedir", "update an existing directory")
         {
             Arguments = "<key> <value>",
             Flags = [TimeToLive],
-            Run = call => Writing.WriteDirectoryAsync(call, mustExist: true),
+            Run = call => KeyWriteCommands.WriteDirectoryAsync(call, mustExist: true),
         },
     ];
 }

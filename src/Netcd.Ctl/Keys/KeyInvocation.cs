@@ -7,18 +7,18 @@ using Netcd.GoText;
 
 namespace Netcd.Ctl.Keys;
 
-/// <summary>What all commands about keys have in common.</summary>
+/// <summary>Shared code of the key commands.</summary>
 internal static class KeyInvocation
 {
-    private static readonly long LongestTimeToLive = (long)TimeSpan.MaxValue.TotalSeconds;
+    private static readonly long TtlSecondsMax = (long)TimeSpan.MaxValue.TotalSeconds;
 
-    /// <summary>The first argument, as a clean path.</summary>
-    public static string KeyOf(Invocation call) => Clean(call.Argument(place: 0, "key required"));
+    /// <summary>Returns the first argument as a normalized key path.</summary>
+    public static string KeyOf(Invocation call) => Clean(call.Argument(index: 0, "key required"));
 
-    /// <summary>As etcd's clients send it: without empty parts, and dots taken for what they mean.</summary>
+    /// <summary>Normalizes a key as etcd's clients do: removes empty segments and resolves dot segments.</summary>
     public static string Clean(string key) => Encoding.UTF8.GetString(GoPath.Clean(Encoding.UTF8.GetBytes($"/{key}")));
 
-    /// <summary>The second argument, or else what comes from standard input, byte by byte.</summary>
+    /// <summary>Returns the value as raw bytes: the second argument, or else standard input.</summary>
     public static async Task<ReadOnlyMemory<byte>> ValueOfAsync(Invocation call)
     {
         if (call.Arguments.Count > 1)
@@ -28,31 +28,31 @@ internal static class KeyInvocation
 
         using var value = new MemoryStream();
         await call.Console.Input.CopyToAsync(value).ConfigureAwait(false);
-        call.Console.IsInputRead = true;
+        call.Console.IsInputConsumed = true;
         return value.Length > 0
             ? value.ToArray()
             : throw new CommandException(ExitCode.BadArguments, "Error:  value required");
     }
 
-    /// <summary>No time to live for 0 and less, as in etcdctl.</summary>
+    /// <summary>Returns the TTL. As in etcdctl, 0 or less means none.</summary>
     public static TimeSpan? TimeToLiveOf(Invocation call) =>
-        call.Flags.Number("ttl") is > 0 and var seconds ? TimeSpan.FromSeconds(Math.Min(seconds, LongestTimeToLive)) : null;
+        call.Flags.Number("ttl") is > 0 and var seconds ? TimeSpan.FromSeconds(Math.Min(seconds, TtlSecondsMax)) : null;
 
-    /// <summary>A member that wants an index has no negative one; Go turns it into a huge number, which no key has.</summary>
+    /// <summary>Returns an index flag. As in Go, a negative number wraps to a huge index, which no key has.</summary>
     public static ulong IndexOf(Invocation call, string flag) => unchecked((ulong)call.Flags.Number(flag));
 
-    /// <summary>Makes one request and gives its answer.</summary>
+    /// <summary>Sends one request and returns its response.</summary>
     /// <exception cref="CommandException">The request failed.</exception>
-    public static async Task<KeyAnswer> AskAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> ask)
+    public static async Task<KeyAnswer> SendAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send)
     {
-        using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         try
         {
-            return await ask(cluster.Client.Keys, cluster.Patience).ConfigureAwait(false);
+            return await send(cluster.Client.Keys, cluster.TimeoutToken).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            throw new CommandException(ExitCode.ServerError, Failure.Describe(call, problem));
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 }

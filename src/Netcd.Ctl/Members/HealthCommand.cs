@@ -6,10 +6,10 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Members;
 
-/// <summary><c>cluster-health</c>: asks each member how it is.</summary>
+/// <summary>The <c>cluster-health</c> command, which checks the health of each member.</summary>
 internal static class HealthCommand
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
 
     public static Command Command { get; } = new("cluster-health", "check the health of the etcd cluster")
     {
@@ -18,41 +18,47 @@ internal static class HealthCommand
         Run = RunAsync,
     };
 
-    /// <summary>Of etcdctl's v3 commands, the one that health checks in published compose files and manifests call.</summary>
-    public static Command OfEndpoints { get; } = new("endpoint", "health of the endpoints themselves")
+    /// <summary><c>endpoint health</c>, the v3 etcdctl command that health checks in published Compose files and manifests use.</summary>
+    public static Command EndpointGroup { get; } = new("endpoint", "health of the endpoints themselves")
     {
-        IsOfEtcdctl = false,
-        Commands = [new("health", "check the health of each endpoint") { Arguments = " ", IsOfEtcdctl = false, Run = AskEndpointsAsync }],
+        IsEtcdctlCommand = false,
+        Subcommands = [new("health", "check the health of each endpoint")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Run = CheckEndpointsAsync,
+        }],
     };
 
-    private static async Task<int> AskEndpointsAsync(Invocation call)
+    private static async Task<int> CheckEndpointsAsync(Invocation call)
     {
-        var options = Cluster.OptionsOf(call);
-        var answers = new List<(string Endpoint, string? Problem)>();
+        var options = ClusterSession.OptionsOf(call);
+        var results = new List<(string Endpoint, string? Problem)>();
         foreach (var endpoint in EndpointList.IsGiven(call) ? options.Endpoints : options.Endpoints.Take(1))
         {
-            answers.Add((endpoint.OriginalString, await ProblemOfAsync(options with { Endpoints = [endpoint] }).ConfigureAwait(false)));
+            results.Add((endpoint.OriginalString, await ProblemOfAsync(options with { Endpoints = [endpoint] }).ConfigureAwait(false)));
         }
 
         if (call.WantsJson)
         {
-            JsonLine.Print(call.Console.Output, json => json.WriteObjects("endpoints", answers, answer =>
+            JsonLine.Print(call.Console.Output, json => json.WriteObjects("endpoints", results, result =>
             {
-                json.WriteString("endpoint", answer.Endpoint);
-                json.WriteBoolean("isHealthy", answer.Problem is null);
-                json.WriteString("problem", answer.Problem ?? "");
+                json.WriteString("endpoint", result.Endpoint);
+                json.WriteBoolean("isHealthy", result.Problem is null);
+                json.WriteString("problem", result.Problem ?? "");
             }));
         }
 
-        foreach (var (endpoint, problem) in answers)
+        foreach (var (endpoint, problem) in results)
         {
-            Say(call, problem is null ? $"{endpoint} is healthy" : $"{endpoint} is unhealthy: {problem}");
+            PrintText(call, problem is null ? $"{endpoint} is healthy" : $"{endpoint} is unhealthy: {problem}");
         }
 
-        return answers.TrueForAll(answer => answer.Problem is null) ? ExitCode.Done : ExitCode.BadArguments; // Etcdctl's v3 commands end with 1.
+        // etcdctl's v3 commands exit with 1.
+        return results.TrueForAll(result => result.Problem is null) ? ExitCode.Success : ExitCode.BadArguments;
     }
 
-    /// <summary>Null where all is well.</summary>
+    /// <summary>Returns why the endpoint is unhealthy, or null if it is healthy.</summary>
     private static async Task<string?> ProblemOfAsync(NetcdClientOptions options)
     {
         try
@@ -68,7 +74,7 @@ internal static class HealthCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
-        using var interrupted = new Interruption();
+        using var interrupted = new CtrlCHandler();
         var options = OptionsOf(call);
         var members = await ListAsync(call).ConfigureAwait(false);
         while (true)
@@ -79,8 +85,8 @@ internal static class HealthCommand
                 states.Add((member, await IsHealthyAsync(call, options, member).ConfigureAwait(false)));
             }
 
-            var isWhole = states.All(state => state.IsHealthy);
-            var verdict = isWhole ? "healthy" : states.Any(state => state.IsHealthy) ? "degraded" : "unavailable";
+            var allHealthy = states.All(state => state.IsHealthy);
+            var verdict = allHealthy ? "healthy" : states.Any(state => state.IsHealthy) ? "degraded" : "unavailable";
             if (call.WantsJson)
             {
                 JsonLine.Print(call.Console.Output, json =>
@@ -95,31 +101,31 @@ internal static class HealthCommand
                 });
             }
 
-            Say(call, $"cluster is {verdict}");
+            PrintText(call, $"cluster is {verdict}");
             if (!call.Flags.Switch("forever"))
             {
-                return isWhole ? ExitCode.Done : ExitCode.ClusterNotHealthy;
+                return allHealthy ? ExitCode.Success : ExitCode.ClusterNotHealthy;
             }
 
-            Say(call, "\nnext check after 10 second...\n");
+            PrintText(call, "\nnext check after 10 second...\n");
             await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
             try
             {
-                await Task.Delay(Pause, interrupted.Token).ConfigureAwait(false);
+                await Task.Delay(CheckInterval, interrupted.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException)
             {
-                return ExitCode.Done;
+                return ExitCode.Success;
             }
         }
     }
 
-    /// <summary>etcdctl has another exit code for files that can't be used here than elsewhere.</summary>
+    /// <summary>Builds the client options. For unusable files, etcdctl's exit code here differs from that of its other commands.</summary>
     private static NetcdClientOptions OptionsOf(Invocation call)
     {
         try
         {
-            return Cluster.OptionsOf(call);
+            return ClusterSession.OptionsOf(call);
         }
         catch (CommandException unusable)
         {
@@ -127,8 +133,8 @@ internal static class HealthCommand
         }
     }
 
-    /// <summary>Tells it to a person; a program gets it as JSON in one piece.</summary>
-    private static void Say(Invocation call, string line)
+    /// <summary>Prints a line of text, unless the output is JSON, which is printed as one document.</summary>
+    private static void PrintText(Invocation call, string line)
     {
         if (!call.WantsJson)
         {
@@ -138,15 +144,15 @@ internal static class HealthCommand
 
     private static async Task<IReadOnlyList<ClusterMember>> ListAsync(Invocation call)
     {
-        using var cluster = Cluster.OpenWithoutSync(call);
+        using var cluster = ClusterSession.OpenWithoutSync(call);
         try
         {
-            return await cluster.Client.Members.ListAsync(cluster.Patience).ConfigureAwait(false);
+            return await cluster.Client.Members.ListAsync(cluster.TimeoutToken).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            Say(call, "cluster may be unhealthy: failed to list members");
-            throw new CommandException(ExitCode.ServerError, Failure.Describe(call, problem));
+            PrintText(call, "cluster may be unhealthy: failed to list members");
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 
@@ -154,7 +160,7 @@ internal static class HealthCommand
     {
         if (member.ClientUrls.Count == 0)
         {
-            Say(call, $"member {member.Id} is unreachable: no available published client urls");
+            PrintText(call, $"member {member.Id} is unreachable: no available published client urls");
             return false;
         }
 
@@ -164,21 +170,21 @@ internal static class HealthCommand
             {
                 using var client = new NetcdClient(options with { Endpoints = [new Uri(url)] });
                 var isHealthy = await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
-                Say(call, isHealthy
+                PrintText(call, isHealthy
                     ? $"member {member.Id} is healthy: got healthy result from {url}"
                     : $"member {member.Id} is unhealthy: got unhealthy result from {url}");
                 return isHealthy;
             }
             catch (NetcdException problem)
             {
-                Say(call, $"failed to check the health of member {member.Id} on {url}: Get \"{url}/health\": {ReasonOf(problem)}");
+                PrintText(call, $"failed to check the health of member {member.Id} on {url}: Get \"{url}/health\": {ReasonOf(problem)}");
             }
         }
 
-        Say(call, $"member {member.Id} is unreachable: [{string.Join(' ', member.ClientUrls)}] are all unreachable");
+        PrintText(call, $"member {member.Id} is unreachable: [{string.Join(' ', member.ClientUrls)}] are all unreachable");
         return false;
     }
 
     private static string ReasonOf(NetcdException problem) =>
-        problem is ClusterUnavailableException none ? Failure.Cause(none.Failures[^1]) : problem.Message;
+        problem is ClusterUnavailableException unavailable ? FailureMessages.Cause(unavailable.Failures[^1]) : problem.Message;
 }

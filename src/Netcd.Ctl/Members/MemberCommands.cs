@@ -7,12 +7,12 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Members;
 
-/// <summary><c>member</c>: shows and changes the members of the cluster.</summary>
+/// <summary>The <c>member</c> commands, which list and change the members of the cluster.</summary>
 internal static class MemberCommands
 {
     public static Command Group { get; } = new("member", "member add, remove and list subcommands")
     {
-        Commands =
+        Subcommands =
         [
             new("list", "enumerate existing cluster members") { Arguments = " ", Run = ListAsync },
             new("add", "add a new member to the etcd cluster") { Arguments = "<name> <peerURL>", Run = AddAsync },
@@ -23,14 +23,15 @@ internal static class MemberCommands
 
     private static Task<int> ListAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var members = await client.Members.ListAsync(patience).ConfigureAwait(false);
-            var leader = await LeaderAsync(call, client, patience).ConfigureAwait(false);
+            var members = await client.Members.ListAsync(token).ConfigureAwait(false);
+            var leader = await LeaderAsync(call, client, token).ConfigureAwait(false);
             if (call.WantsJson)
             {
-                JsonLine.Print(call.Console.Output, json => json.WriteObjects("members", members, member => Write(json, member, leader.Id)));
+                JsonLine.Print(
+                    call.Console.Output, json => json.WriteObjects("members", members, member => Write(json, member, leader.Id)));
                 return;
             }
 
@@ -54,27 +55,27 @@ internal static class MemberCommands
         json.WriteBoolean("isLeader", member.Id == leader);
     }
 
-    private static async Task<ClusterMember> LeaderAsync(Invocation call, NetcdClient client, CancellationToken patience)
+    private static async Task<ClusterMember> LeaderAsync(Invocation call, NetcdClient client, CancellationToken cancellationToken)
     {
         try
         {
-            return await client.Members.GetLeaderAsync(patience).ConfigureAwait(false);
+            return await client.Members.GetLeaderAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(ExitCode.BadArguments, $"Failed to get leader:  {Failure.InWords(call, problem)}");
+            throw new CommandException(ExitCode.BadArguments, $"Failed to get leader:  {FailureMessages.Format(call, problem)}");
         }
     }
 
     private static Task<int> AddAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 2, "Provide a name and a single member peerURL");
+        AdminCommandRunner.CheckArguments(call, count: 2, "Provide a name and a single member peerURL");
         var name = call.Arguments[0];
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var added = await client.Members.AddAsync([call.Arguments[1]], patience).ConfigureAwait(false);
+            var added = await client.Members.AddAsync([call.Arguments[1]], token).ConfigureAwait(false);
             var output = call.Console.Output;
-            var members = await client.Members.ListAsync(patience).ConfigureAwait(false);
+            var members = await client.Members.ListAsync(token).ConfigureAwait(false);
             var cluster = members.SelectMany(member =>
                 member.PeerUrls.Select(url => $"{(member.Id == added.Id ? name : member.Name)}={url}"));
             if (call.WantsJson)
@@ -99,11 +100,11 @@ internal static class MemberCommands
 
     private static Task<int> RemoveAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 1, "Provide a single member ID");
+        AdminCommandRunner.CheckArguments(call, count: 1, "Provide a single member ID");
         var id = call.Arguments[0];
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var members = await client.Members.ListAsync(patience).ConfigureAwait(false);
+            var members = await client.Members.ListAsync(token).ConfigureAwait(false);
             if (members.FirstOrDefault(member => member.Name == id) is { } named)
             {
                 call.Console.Errors.WriteLine(
@@ -117,19 +118,19 @@ internal static class MemberCommands
                 throw new CommandException(ExitCode.BadArguments, $"Couldn't find a member in the cluster with an ID of {id}.");
             }
 
-            await client.Members.RemoveAsync(id, patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"Removed member {id} from cluster");
+            await client.Members.RemoveAsync(id, token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"Removed member {id} from cluster");
         });
     }
 
     private static Task<int> UpdateAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(
+        AdminCommandRunner.CheckArguments(
             call, count: 2, "Provide an ID and a list of comma separated peerURL (0xabcd http://example.com,http://example1.com)");
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            await client.Members.UpdateAsync(call.Arguments[0], call.Arguments[1].Split(','), patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"Updated member with ID {call.Arguments[0]} in cluster");
+            await client.Members.UpdateAsync(call.Arguments[0], call.Arguments[1].Split(','), token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"Updated member with ID {call.Arguments[0]} in cluster");
         });
     }
 }

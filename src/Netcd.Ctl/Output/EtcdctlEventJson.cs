@@ -5,15 +5,15 @@ using Netcd.GoText;
 
 namespace Netcd.Ctl.Output;
 
-/// <summary>Events as the JSON that etcdctl prints: other fields than the API's, in another order.</summary>
+/// <summary>Formats events as etcdctl's JSON, whose fields and field order differ from the API's.</summary>
 internal static class EtcdctlEventJson
 {
     private const int DepthMax = 4096;
 
-    /// <summary>An event, from the API's JSON, so that each time and number stays as it came.</summary>
-    public static string Write(ReadOnlyMemory<byte> answer)
+    /// <summary>Converts the API's JSON for an event, so that times and numbers keep their exact text.</summary>
+    public static string Write(ReadOnlyMemory<byte> response)
     {
-        using var document = JsonDocument.Parse(answer, new JsonDocumentOptions { MaxDepth = DepthMax });
+        using var document = JsonDocument.Parse(response, new JsonDocumentOptions { MaxDepth = DepthMax });
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
         json.Raw("{\"action\":"u8);
@@ -49,10 +49,10 @@ internal static class EtcdctlEventJson
         json.Text(node.TryGetProperty("value", out var value) ? value.GetString() ?? "" : "");
         json.Raw(",\"nodes\":"u8);
         WriteNodes(ref json, node);
-        WriteAsItIs(ref json, node, "createdIndex", ",\"createdIndex\":"u8, missing: "0"u8);
-        WriteAsItIs(ref json, node, "modifiedIndex", ",\"modifiedIndex\":"u8, missing: "0"u8);
-        WriteAsItIs(ref json, node, "expiration", ",\"expiration\":"u8, missing: default);
-        WriteAsItIs(ref json, node, "ttl", ",\"ttl\":"u8, missing: default);
+        CopyField(ref json, node, "createdIndex", ",\"createdIndex\":"u8, missing: "0"u8);
+        CopyField(ref json, node, "modifiedIndex", ",\"modifiedIndex\":"u8, missing: "0"u8);
+        CopyField(ref json, node, "expiration", ",\"expiration\":"u8, missing: default);
+        CopyField(ref json, node, "ttl", ",\"ttl\":"u8, missing: default);
         json.Raw("}"u8);
     }
 
@@ -75,7 +75,7 @@ internal static class EtcdctlEventJson
         json.Raw(separator.SequenceEqual("["u8) ? "[]"u8 : "]"u8);
     }
 
-    private static void WriteAsItIs(
+    private static void CopyField(
         ref GoJsonWriter json, JsonElement node, string name, ReadOnlySpan<byte> field, ReadOnlySpan<byte> missing)
     {
         if (node.TryGetProperty(name, out var value))

@@ -3,24 +3,24 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Output;
 
-/// <summary>Shows what was done to a key, in the format that <c>--output</c> asks for.</summary>
+/// <summary>Prints the result of a key command in the format that <c>--output</c> selects.</summary>
 internal static class EventPrinter
 {
-    public static void Print(Invocation call, KeyAnswer answer)
+    public static void Print(Invocation call, KeyAnswer response)
     {
         var output = call.Console.Output;
         switch (call.Format)
         {
             case "simple":
-                output.WriteLine(answer.Event.Action == KeyAction.Delete
-                    ? $"PrevNode.Value: {answer.Event.PreviousNode?.Value}"
-                    : answer.Node.Value);
+                output.WriteLine(response.Event.Action == KeyAction.Delete
+                    ? $"PrevNode.Value: {response.Event.PreviousNode?.Value}"
+                    : response.Node.Value);
                 break;
             case "extended":
-                PrintExtended(output, answer);
+                PrintExtended(output, response);
                 break;
             case "json":
-                output.WriteLine(EtcdctlEventJson.Write(answer.Json));
+                output.WriteLine(EtcdctlEventJson.Write(response.Json));
                 break;
             default:
                 call.Console.Errors.WriteLine($"Unsupported output format: {call.Format}");
@@ -28,20 +28,20 @@ internal static class EventPrinter
         }
     }
 
-    private static void PrintExtended(TextWriter output, KeyAnswer answer)
+    private static void PrintExtended(TextWriter output, KeyAnswer response)
     {
-        var node = answer.Node;
+        var node = response.Node;
         output.WriteLine($"Key: {node.Key}");
         output.WriteLine($"Created-Index: {node.CreatedIndex}");
         output.WriteLine($"Modified-Index: {node.ModifiedIndex}");
-        if (answer.Event.PreviousNode is { } previous)
+        if (response.Event.PreviousNode is { } previous)
         {
             output.WriteLine($"PrevNode.Value: {previous.Value}");
         }
 
         output.WriteLine($"TTL: {(long)(node.TimeToLive?.TotalSeconds ?? 0)}");
-        output.WriteLine($"Index: {answer.StoreIndex}");
-        if (answer.Event.Action != KeyAction.Delete)
+        output.WriteLine($"Index: {response.StoreIndex}");
+        if (response.Event.Action != KeyAction.Delete)
         {
             output.WriteLine();
             output.WriteLine(node.Value);

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Netcd.Ctl.Output;
 
-/// <summary>Answers for programs: one JSON document a line.</summary>
+/// <summary>Prints machine-readable output as one JSON document per line.</summary>
 internal static class JsonLine
 {
     /// <summary>Prints an object with the fields that <paramref name="writeFields"/> writes.</summary>
@@ -33,7 +33,7 @@ internal static class JsonLine
         json.WriteEndArray();
     }
 
-    /// <summary>A list with an object for each item.</summary>
+    /// <summary>Writes an array with one object per item.</summary>
     public static void WriteObjects<T>(this Utf8JsonWriter json, string name, IEnumerable<T> items, Action<T> writeFields)
     {
         json.WriteStartArray(name);

@@ -3,62 +3,62 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Output;
 
-/// <summary>Standard input, output and errors.</summary>
-/// <remarks>Text is UTF-8 without a mark at its beginning, and lines end as on Unix: values come through whole.</remarks>
+/// <summary>Standard input, output and error.</summary>
+/// <remarks>Text is UTF-8 without a BOM and with Unix line endings, so that values pass through unchanged.</remarks>
 internal sealed class Terminal(Stream input, TextWriter output, TextWriter errors) : IDisposable
 {
-    /// <summary>Those of this process.</summary>
+    /// <summary>Opens the standard streams of this process.</summary>
     public static Terminal OfProcess()
     {
-        StandardStream.OpenMissing();
+        StdioStream.ReserveClosedDescriptors();
         var canMoveCursor = Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
         return new(Console.OpenStandardInput(), WriterOf(descriptor: 1), WriterOf(descriptor: 2))
         {
-            IsOfProcess = true,
-            HasScreen = canMoveCursor && !Console.IsErrorRedirected,
-            IsScreen = canMoveCursor && !Console.IsOutputRedirected,
-            HasColours = canMoveCursor && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "",
+            IsProcessConsole = true,
+            IsErrorTerminal = canMoveCursor && !Console.IsErrorRedirected,
+            IsOutputTerminal = canMoveCursor && !Console.IsOutputRedirected,
+            UsesColor = canMoveCursor && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "",
         };
     }
 
     public Stream Input => input;
 
-    /// <summary>Whether the input was a value or a file, and so has no password behind it.</summary>
-    public bool IsInputRead { get; set; }
+    /// <summary>Whether standard input was consumed as a value or file, and so cannot supply a password.</summary>
+    public bool IsInputConsumed { get; set; }
 
     public TextWriter Output => output;
 
     public TextWriter Errors => errors;
 
-    /// <summary>Whether a person reads the errors on a screen, and so progress is welcome.</summary>
-    public bool HasScreen { get; init; }
+    /// <summary>Whether standard error is a terminal, so that progress may be shown.</summary>
+    public bool IsErrorTerminal { get; init; }
 
-    /// <summary>Whether a person reads the output on a screen, and so it may be drawn anew.</summary>
-    public bool IsScreen { get; init; }
+    /// <summary>Whether standard output is a terminal, so that it may be redrawn.</summary>
+    public bool IsOutputTerminal { get; init; }
 
-    /// <summary>Whether the output may have colours: on a screen, unless NO_COLOR is set (no-color.org).</summary>
-    public bool HasColours { get; init; }
+    /// <summary>Whether the output may use colors: on a terminal, unless NO_COLOR is set (no-color.org).</summary>
+    public bool UsesColor { get; init; }
 
-    private bool IsOfProcess { get; init; }
+    private bool IsProcessConsole { get; init; }
 
-    /// <summary>A text in a colour, where there are colours.</summary>
-    public string Paint(string text, Ink ink) =>
-        HasColours && ink != Ink.Plain ? $"\u001b[{(int)ink}m{text}\u001b[0m" : text;
+    /// <summary>Returns the text in a color, if colors are enabled.</summary>
+    public string Colorize(string text, TerminalColor color) =>
+        UsesColor && color != TerminalColor.Plain ? $"\u001b[{(int)color}m{text}\u001b[0m" : text;
 
-    /// <summary>Asks for a password, and does not show what is typed.</summary>
-    public string AskPassword(string question)
+    /// <summary>Prompts for a password without echoing it.</summary>
+    public string PromptForPassword(string prompt)
     {
-        using var keyboard = !Console.IsInputRedirected ? SilentKeyboard.OfInput()
-            : IsOfProcess && IsInputRead ? SilentKeyboard.OfProcess()
+        using var keyboard = !Console.IsInputRedirected ? NoEchoInput.FromStandardInput()
+            : IsProcessConsole && IsInputConsumed ? NoEchoInput.FromControllingTerminal()
             : null;
 
-        // Not into a file or a pipe that waits for the answer of the cluster.
-        var screen = keyboard is null || IsScreen ? output : errors;
-        screen.Write(question);
-        screen.Flush();
-        var password = ReadLine(keyboard?.Keys ?? input);
-        screen.WriteLine();
-        screen.Flush();
+        // Keep the prompt out of a file or pipe that expects the command's output.
+        var promptWriter = keyboard is null || IsOutputTerminal ? output : errors;
+        promptWriter.Write(prompt);
+        promptWriter.Flush();
+        var password = ReadLine(keyboard?.Input ?? input);
+        promptWriter.WriteLine();
+        promptWriter.Flush();
         return password;
     }
 
@@ -70,7 +70,7 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
     }
 
     private static StreamWriter WriterOf(int descriptor) =>
-        new(new StandardStream(descriptor), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
+        new(new StdioStream(descriptor), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
 
     private static string ReadLine(Stream input)
     {

@@ -22,8 +22,8 @@ internal sealed class DataCopy
     private const int EntriesPerSave = 1000;
 
     private readonly SnapshotMetadata _snapshot;
-    private readonly StoreSnapshot _v2Store;
-    private readonly BackendCluster _cluster;
+    private readonly V2StoreSnapshot _v2Store;
+    private readonly BackendMembership _cluster;
     private readonly Entry[] _v3Entries;
     private readonly HardState _state;
 
@@ -31,20 +31,20 @@ internal sealed class DataCopy
     /// <param name="founders">The members that replace the old ones; none for a backup.</param>
     /// <param name="dialect">The format of the copy.</param>
     /// <param name="v3After">The index after which v3 entries are copied; null to drop them.</param>
-    public DataCopy(Disk.Recovery content, IReadOnlyList<Founder> founders, Dialect dialect, ulong? v3After)
+    public DataCopy(Disk.RecoveredState content, IReadOnlyList<RestoredMember> founders, Dialect dialect, ulong? v3After)
     {
         // Replay first: changing the members advances the store's index, which later writes may compare with.
         var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
-        Founder.Replace(store, founders);
+        RestoredMember.ReplaceMembership(store, founders);
         if (dialect == Dialect.Etcd23)
         {
-            Founder.DowngradeTo23(store);
+            RestoredMember.DowngradeTo23(store);
         }
 
         var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
         _snapshot = new SnapshotMetadata { Id = start, Voters = [.. founders.Select(founder => founder.Id).Order()] };
         _v2Store = store.Freeze();
-        _cluster = Founder.ClusterOf(store, founders);
+        _cluster = RestoredMember.ClusterOf(store, founders);
         _v3Entries =
         [
             .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry))
@@ -64,16 +64,16 @@ internal sealed class DataCopy
 
     /// <summary>Whether an exception reports an unreadable source or an unwritable target.</summary>
     public static bool IsDataError(Exception error) =>
-        error is IOException or WireFormatException or StoreFormatException or EntryNotUnderstoodException or MemberStartException;
+        error is IOException or WireFormatException or V2StoreFormatException or EntryNotApplicableException or MemberStartException;
 
     /// <summary>Creates a data directory; durable on return.</summary>
     public void WriteTo(DataDirectoryOptions target, WalMetadata identity, Terminal console)
     {
-        using var directory = DataDirectory.Open(Source.Files, target, NullLogger.Instance);
+        using var directory = DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance);
         directory.Create(identity);
         directory.MarkSnapshot(_snapshot.Id);
         directory.SaveSnapshot(_snapshot, _cluster, V3Buckets.Count > 0 ? V3Buckets : null, _v2Store.WriteTo);
-        using var progress = new Progress(console, _v3Entries.Length);
+        using var progress = new ProgressLine(console, _v3Entries.Length);
         var written = 0;
         foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
         {

@@ -2,16 +2,19 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>Commands for the data directory of a member. They need no server.</summary>
+/// <summary>Offline commands for a member's data directory. They need no server.</summary>
 internal static class RecoveryCommands
 {
     private static readonly CommandFlag DataDirectory = new(FlagKind.Text, "data-dir", "the data directory of a member, or a backup");
     private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "the directory of its log, if it has one of its own");
 
     private static readonly CommandFlag Dialect =
-        new(FlagKind.Text, "dialect", "2.3 for a copy that etcd 2.3 can start with, 3.4 for one that etcd 3 can", "3.4") { Choices = ["2.3", "3.4"] };
+        new(FlagKind.Text, "dialect", "2.3 for a copy that etcd 2.3 can start with, 3.4 for one that etcd 3 can", "3.4")
+        {
+            Choices = ["2.3", "3.4"],
+        };
 
-    /// <summary>As in etcdctl.</summary>
+    /// <summary>The <c>backup</c> command, as in etcdctl.</summary>
     public static Command Backup { get; } = new("backup", "backup an etcd directory")
     {
         Arguments = " ",
@@ -23,17 +26,17 @@ internal static class RecoveryCommands
             new(FlagKind.Text, "backup-wal-dir", "Path to the backup wal dir"),
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data"),
         ],
-        MoreFlags = [Dialect],
-        Run = BackingUp.RunAsync,
+        ExtraFlags = [Dialect],
+        Run = BackupCommand.RunAsync,
     };
 
-    /// <summary>Those that etcdctl does not have.</summary>
+    /// <summary>The commands that etcdctl does not have.</summary>
     public static IReadOnlyList<Command> Others { get; } =
     [
         new("restore", "make the data directories of a new cluster out of a backup")
         {
             Arguments = " ",
-            IsOfEtcdctl = false,
+            IsEtcdctlCommand = false,
             Flags =
             [
                 DataDirectory,
@@ -44,28 +47,28 @@ internal static class RecoveryCommands
                 new(FlagKind.Switch, "without-v3", "leave out the keys of the v3 API"),
                 Dialect,
             ],
-            Run = Restoring.RunAsync,
+            Run = RestoreCommand.RunAsync,
         },
         new("verify", "look for damage in a data directory, and say what to do about it")
         {
             Arguments = " ",
-            IsOfEtcdctl = false,
+            IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
-            Run = Verifying.RunAsync,
+            Run = VerifyCommand.RunAsync,
         },
         new("repair", "cut off a write that a crash left torn, and keep a copy")
         {
             Arguments = " ",
-            IsOfEtcdctl = false,
+            IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
-            Run = Repairing.RunAsync,
+            Run = RepairCommand.RunAsync,
         },
         new("dump", "print the snapshots and the log of a data directory")
         {
             Arguments = " ",
-            IsOfEtcdctl = false,
+            IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
-            Run = Dumping.RunAsync,
+            Run = DumpCommand.RunAsync,
         },
     ];
 }

@@ -4,11 +4,11 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>What the commands for data directories print: a line for people, or a document of JSON for programs.</summary>
+/// <summary>Prints the results of the data directory commands, as text or as JSON.</summary>
 internal static class ResultPrinter
 {
-    /// <summary>Prints one at once, for the next file may take long.</summary>
-    public static void Tell(Invocation call, string line, Action<Utf8JsonWriter> writeFields)
+    /// <summary>Prints one result and flushes it, because the next file may take a long time.</summary>
+    public static void Print(Invocation call, string line, Action<Utf8JsonWriter> writeFields)
     {
         if (call.WantsJson)
         {

@@ -14,28 +14,29 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary><c>import --snap</c> of etcd 2.3's etcdctl: writes the keys of a snapshot file to a cluster that runs.</summary>
+/// <summary>Implements <c>import --snap</c> of etcd 2.3's etcdctl, which writes the keys of a snapshot file to a running cluster.</summary>
 internal static class SnapshotImport
 {
-    private const int HeadCharacters = 9; // Of a file of etcd 0.4: its checksum and the end of the line.
+    private const int HeaderBytes = 9; // The header of an etcd 0.4 snapshot: a checksum and a newline.
 
     private static readonly TimeSpan TimeToLiveMin = TimeSpan.FromMinutes(5);
 
     public static async Task<int> RunAsync(Invocation call)
     {
         var file = call.Flags.Text("snap");
-        var clients = Importing.ClientsOf(call);
+        var clients = ImportCommand.ClientsOf(call);
         var keys = KeysOf(call, file);
         call.Console.Output.WriteLine($"starting to import snapshot {file} with {clients} clients");
-        using var cluster = await Cluster.OpenAsync(call).ConfigureAwait(false);
-        using var progress = new Progress(call.Console, keys.Count);
-        var (counting, written) = (new Lock(), 0);
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        using var progress = new ProgressLine(call.Console, keys.Count);
+        var (progressGate, written) = (new Lock(), 0);
         try
         {
             await Parallel.ForEachAsync(keys, new ParallelOptions { MaxDegreeOfParallelism = clients }, async (key, stop) =>
             {
-                await cluster.Client.Keys.SetAsync(key.Path, key.Value, new WriteOptions { TimeToLive = key.TimeToLive }, stop).ConfigureAwait(false);
-                lock (counting)
+                await cluster.Client.Keys.SetAsync(key.Path, key.Value, new WriteOptions { TimeToLive = key.TimeToLive }, stop)
+                    .ConfigureAwait(false);
+                lock (progressGate)
                 {
                     progress.Show(++written);
                 }
@@ -44,21 +45,22 @@ internal static class SnapshotImport
         catch (NetcdException problem)
         {
             throw new CommandException(
-                ExitCode.ServerError, $"{written} of {keys.Count} keys are imported; the import can be repeated.\n{Failure.Describe(call, problem)}");
+                ExitCode.ServerError,
+                $"{written} of {keys.Count} keys are imported; the import can be repeated.\n{FailureMessages.Describe(call, problem)}");
         }
 
         call.Console.Output.WriteLine($"finished importing {written} keys");
-        return ExitCode.Done;
+        return ExitCode.Success;
     }
 
     private static List<Key> KeysOf(Invocation call, string file)
     {
         var (store, top) = Load(file);
         var keys = new List<Key>();
-        foreach (var place in call.Flags.List("hidden").Prepend("/"))
+        foreach (var path in call.Flags.List("hidden").Prepend("/"))
         {
-            var node = store.Peek(top.Append(Encoding.UTF8.GetBytes(place)))
-                ?? throw new CommandException(ExitCode.ServerError, $"Error:  there is no key {place} in {file}");
+            var node = store.Peek(top.Append(Encoding.UTF8.GetBytes(path)))
+                ?? throw new CommandException(ExitCode.ServerError, $"Error:  there is no key {path} in {file}");
             Add(keys, node, top);
         }
 
@@ -67,8 +69,8 @@ internal static class SnapshotImport
 
     private static void Add(List<Key> keys, StoreNode top, KeyPath root)
     {
-        var open = new Stack<StoreNode>([top]);
-        while (open.TryPop(out var node))
+        var pending = new Stack<StoreNode>([top]);
+        while (pending.TryPop(out var node))
         {
             if (node.Value is { } value)
             {
@@ -78,12 +80,12 @@ internal static class SnapshotImport
 
             foreach (var child in node.Children.Where(child => !child.Path.Name.StartsWith("_"u8)).Reverse())
             {
-                open.Push(child);
+                pending.Push(child);
             }
         }
     }
 
-    /// <summary>What would end soon, or has ended, gets five minutes, as by etcdctl.</summary>
+    /// <summary>Returns the remaining TTL. As in etcdctl, a key that has expired or is about to gets five minutes.</summary>
     private static TimeSpan? TimeToLiveOf(StoreNode node)
     {
         if (node.ExpirationNs == 0)
@@ -95,29 +97,31 @@ internal static class SnapshotImport
         return left < TimeToLiveMin ? TimeToLiveMin : left;
     }
 
-    /// <summary>Reads a snapshot of etcd 0.4, of etcd 2 and 3, or the JSON of a store; the path is that of the clients' keys.</summary>
-    private static (KeyStore Store, KeyPath Top) Load(string file)
+    /// <summary>
+    /// Loads a snapshot of etcd 0.4, 2 or 3, or a store's JSON. Also returns the path under which the client keys are stored.
+    /// </summary>
+    private static (V2Store Store, KeyPath Top) Load(string file)
     {
         try
         {
-            if (ReadFramed(file) is { } snapshot)
+            if (ReadBinarySnapshot(file) is { } snapshot)
             {
-                return (KeyStore.Load(snapshot.OpenData()), KeySpaces.Client);
+                return (V2Store.Load(snapshot.OpenData()), KeySpaces.Client);
             }
 
-            var store = KeyStore.Load([TextOf(File.ReadAllBytes(file))]);
+            var store = V2Store.Load([StoreJsonOf(File.ReadAllBytes(file))]);
             return (store, KeyPath.Root);
         }
         catch (Exception problem) when (
-            problem is IOException or UnauthorizedAccessException or StoreFormatException or JsonException or FormatException
+            problem is IOException or UnauthorizedAccessException or V2StoreFormatException or JsonException or FormatException
                 or InvalidOperationException or KeyNotFoundException)
         {
             throw new CommandException(ExitCode.BadArguments, $"cannot read snapshot file {file}\nError:  {problem.Message}");
         }
     }
 
-    /// <summary>Null if the file begins as text, which those of a data directory do not.</summary>
-    private static StoredSnapshot? ReadFramed(string file)
+    /// <summary>Reads a binary snapshot from a data directory. Returns null if the file starts with text.</summary>
+    private static StoredSnapshot? ReadBinarySnapshot(string file)
     {
         using (var stream = File.OpenRead(file))
         {
@@ -127,17 +131,17 @@ internal static class SnapshotImport
             }
         }
 
-        return new DirectoryReader(Source.Files, new DataDirectoryOptions { Path = "." }).ReadSnapshot(file);
+        return new DirectoryReader(SourceDirectory.Files, new DataDirectoryOptions { Path = "." }).ReadSnapshot(file);
     }
 
-    private static ReadOnlyMemory<byte> TextOf(byte[] content)
+    private static ReadOnlyMemory<byte> StoreJsonOf(byte[] content)
     {
         if (content is [(byte)'{', ..])
         {
             return content;
         }
 
-        using var frame = JsonDocument.Parse(content.AsMemory(Math.Min(HeadCharacters, content.Length)));
+        using var frame = JsonDocument.Parse(content.AsMemory(Math.Min(HeaderBytes, content.Length)));
         return frame.RootElement.GetProperty("state").GetBytesFromBase64();
     }
 

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>Times as the store and the log have them: nanoseconds since 1970.</summary>
+/// <summary>Formats times from the store and the log, which are Unix nanoseconds.</summary>
 internal static class StoredTime
 {
     private const long NanosecondsPerTick = 100;
 
-    /// <summary>As text, in UTC.</summary>
-    public static string Of(long nanoseconds) =>
+    /// <summary>Formats a time in UTC.</summary>
+    public static string Format(long nanoseconds) =>
         DateTime.UnixEpoch.AddTicks(nanoseconds / NanosecondsPerTick).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
 }

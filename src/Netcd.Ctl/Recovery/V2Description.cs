@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Recovery;
 /// <summary>Describes a v2 request from the log in one line.</summary>
 internal static class V2Description
 {
-    public static string Of(KeyCommand command)
+    public static string Of(V2Command command)
     {
         string?[] details =
         [
@@ -15,14 +15,14 @@ internal static class V2Description
             command.PrevValue.Length > 0 ? $"prevValue={GoQuote.Quote(command.PrevValue)}" : null,
             command.PrevIndex != 0 ? $"prevIndex={command.PrevIndex}" : null,
             command.PrevExist is { } exists ? (exists ? "prevExist=true" : "prevExist=false") : null,
-            command.ExpirationNs != 0 ? $"expires={StoredTime.Of(command.ExpirationNs)}" : null,
+            command.ExpirationNs != 0 ? $"expires={StoredTime.Format(command.ExpirationNs)}" : null,
             command.Recursive ? "recursive=true" : null,
-            command.TimeNs != 0 ? $"time={StoredTime.Of(command.TimeNs)}" : null,
+            command.TimeNs != 0 ? $"time={StoredTime.Format(command.TimeNs)}" : null,
             command.Refresh == true ? "refresh=true" : null,
         ];
         var path = command.Path.IsRoot ? "" : GoQuote.Quote(command.Path.Span);
         return string.Join(' ', [NameOf(command.Method), path, .. details.OfType<string>()]);
     }
 
-    private static string NameOf(KeyMethod method) => method == KeyMethod.QuorumGet ? "QGET" : method.ToString().ToUpperInvariant();
+    private static string NameOf(V2Method method) => method == V2Method.QuorumGet ? "QGET" : method.ToString().ToUpperInvariant();
 }

@@ -3,16 +3,16 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Subtrees;
 
-/// <summary>Shows what would change or differs.</summary>
+/// <summary>Prints pending changes or differences.</summary>
 internal static class ChangePrinter
 {
-    public static void Print(Invocation call, IReadOnlyList<Change> changes, string top)
+    public static void Print(Invocation call, IReadOnlyList<SubtreeChange> changes, string top)
     {
         if (call.WantsJson)
         {
             JsonLine.Print(call.Console.Output, json => json.WriteObjects("changes", changes, change =>
             {
-                json.WriteString("key", change.KeyBelow(top));
+                json.WriteString("key", change.FullKey(top));
                 json.WriteString("before", change.Before?.Value);
                 json.WriteString("after", change.After?.Value);
             }));
@@ -21,8 +21,8 @@ internal static class ChangePrinter
 
         foreach (var change in changes)
         {
-            var ink = change.Before is null ? Ink.Good : change.After is null ? Ink.Bad : Ink.Warning;
-            call.Console.Output.WriteLine(call.Console.Paint(change.Describe(top), ink));
+            var color = change.Before is null ? TerminalColor.Good : change.After is null ? TerminalColor.Bad : TerminalColor.Warning;
+            call.Console.Output.WriteLine(call.Console.Colorize(change.Describe(top), color));
         }
     }
 }

@@ -3,21 +3,21 @@ using Netcd.Client.Keys;
 
 namespace Netcd.Ctl.Subtrees;
 
-/// <summary>A directory of a cluster with all that is below it.</summary>
-/// <param name="client">The cluster.</param>
+/// <summary>A directory in a cluster, with all its descendants.</summary>
+/// <param name="client">The client of the cluster.</param>
 /// <param name="top">The key of the directory.</param>
 internal sealed class Subtree(NetcdClient client, string top)
 {
     public string Top => top;
 
-    /// <summary>What is there; nothing if there is no such directory.</summary>
+    /// <summary>Reads all entries. Returns an empty list if the directory does not exist.</summary>
     public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await client.Keys.GetAsync(
+            var response = await client.Keys.GetAsync(
                 top, new ReadOptions { Recursive = true, Sorted = true, Quorum = true }, cancellationToken).ConfigureAwait(false);
-            return SubtreeEntry.Below(answer.Node);
+            return SubtreeEntry.Flatten(response.Node);
         }
         catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
         {
@@ -38,8 +38,8 @@ internal sealed class Subtree(NetcdClient client, string top)
         }
     }
 
-    /// <summary>How many changes the cluster has had so far.</summary>
-    public async Task<ulong> CountChangesAsync()
+    /// <summary>Reads the cluster's store index, which counts its changes.</summary>
+    public async Task<ulong> ReadStoreIndexAsync()
     {
         try
         {
@@ -51,10 +51,10 @@ internal sealed class Subtree(NetcdClient client, string top)
         }
     }
 
-    /// <summary>Whether a directory is this one or below it.</summary>
-    public bool Holds(string directory) => $"{directory.TrimEnd('/')}/".StartsWith($"{top.TrimEnd('/')}/", StringComparison.Ordinal);
+    /// <summary>Returns whether a directory is this one or a descendant of it.</summary>
+    public bool Contains(string directory) => $"{directory.TrimEnd('/')}/".StartsWith($"{top.TrimEnd('/')}/", StringComparison.Ordinal);
 
-    public async Task ApplyAsync(Change change, CancellationToken cancellationToken)
+    public async Task ApplyAsync(SubtreeChange change, CancellationToken cancellationToken)
     {
         if (change.After is not { } entry)
         {
@@ -84,7 +84,8 @@ internal sealed class Subtree(NetcdClient client, string top)
         try
         {
             await client.Keys.SetDirectoryAsync(
-                KeyOf(entry), new WriteOptions { TimeToLive = timeToLive, PreviousExists = false }, cancellationToken).ConfigureAwait(false);
+                KeyOf(entry), new WriteOptions { TimeToLive = timeToLive, PreviousExists = false },
+                cancellationToken).ConfigureAwait(false);
         }
         catch (NetcdException exists) when (exists.ErrorCode == NetcdErrorCode.KeyExists)
         {
@@ -102,11 +103,11 @@ internal sealed class Subtree(NetcdClient client, string top)
         }
         catch (NetcdException hidden) when (hidden.ErrorCode == NetcdErrorCode.DirectoryNotEmpty)
         {
-            // It has keys that listings hide, or that came meanwhile; nobody asked to remove those.
+            // The directory has hidden keys, or keys that were added in the meantime. Those must not be removed.
         }
         catch (NetcdException gone) when (gone.ErrorCode == NetcdErrorCode.KeyNotFound)
         {
-            // It expired, or went with its directory.
+            // The key has expired, or was deleted with its directory.
         }
     }
 

@@ -2,26 +2,26 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Subtrees;
 
-/// <summary>Commands for a directory with all that is below it, which etcdctl does not have.</summary>
+/// <summary>The commands that work on a whole subtree, which etcdctl does not have.</summary>
 internal static class SubtreeCommands
 {
-    /// <summary>No listing and no watch of a directory has them, so a command can find them by their names only.</summary>
-    public const string HiddenKeys = "Hidden keys, which begin with _, are left out unless they are named themselves.";
+    /// <summary>Listings and watches of a directory omit hidden keys, so a command can find them only by name.</summary>
+    public const string HiddenKeysNote = "Hidden keys, which begin with _, are left out unless they are named themselves.";
 
     public static IReadOnlyList<Command> All { get; } =
     [
         new("export", "write a directory with all keys below it to a file or to standard output")
         {
             Arguments = "<key> [file]",
-            Description = HiddenKeys,
-            IsOfEtcdctl = false,
+            Description = HiddenKeysNote,
+            IsEtcdctlCommand = false,
             Flags = [new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
-            Run = Exporting.RunAsync,
+            Run = ExportCommand.RunAsync,
         },
         new("import", "write the keys of an exported file below a directory")
         {
             Arguments = "<file> [key]",
-            IsOfEtcdctl = false,
+            IsEtcdctlCommand = false,
             Flags =
             [
                 new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
@@ -30,13 +30,13 @@ internal static class SubtreeCommands
                 new(FlagKind.List, "hidden", "a hidden key to import from the snapshot, too"),
                 new(FlagKind.Number, "c", "how many clients write at a time", "10"),
             ],
-            Run = Importing.RunAsync,
+            Run = ImportCommand.RunAsync,
         },
         new("copy", "copy a directory to another cluster, and keep the copy in step until CTRL+C")
         {
             Arguments = "<key>",
-            Description = HiddenKeys,
-            IsOfEtcdctl = false,
+            Description = HiddenKeysNote,
+            IsEtcdctlCommand = false,
             Flags =
             [
                 new(FlagKind.Text, "to", "client URLs of the other cluster, with commas between them"),
@@ -45,13 +45,13 @@ internal static class SubtreeCommands
                 new(FlagKind.Text, "to-password-file", "read the password there from this `file`"),
                 new(FlagKind.Switch, "once", "copy once, compare, and end"),
             ],
-            Run = Copying.RunAsync,
+            Run = CopyCommand.RunAsync,
         },
         new("edit", "change the value of a key in your editor")
         {
             Arguments = "<key>",
-            IsOfEtcdctl = false,
-            Run = Editing.RunAsync,
+            IsEtcdctlCommand = false,
+            Run = EditCommand.RunAsync,
         },
     ];
 }

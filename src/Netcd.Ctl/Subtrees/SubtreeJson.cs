@@ -6,12 +6,12 @@ using System.Text.Json;
 namespace Netcd.Ctl.Subtrees;
 
 /// <summary>
-/// A subtree as JSON: an object with a member for each key. Its value is text, or an object with <c>value</c>, <c>ttl</c> and
-/// <c>dir</c> if there is more to say.
+/// Reads and writes a subtree as a JSON object with one property per key. Its value is a string or, if needed, an object with
+/// <c>value</c>, <c>ttl</c> and <c>dir</c>.
 /// </summary>
 internal static class SubtreeJson
 {
-    /// <summary>Indented for people, or else on one line.</summary>
+    /// <summary>Writes the entries, either indented or on one line.</summary>
     public static string Write(IReadOnlyList<SubtreeEntry> entries, bool isIndented)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -30,7 +30,7 @@ internal static class SubtreeJson
         return Encoding.UTF8.GetString(output.WrittenSpan) + "\n";
     }
 
-    /// <exception cref="FormatException">It is no such document; the message says where.</exception>
+    /// <exception cref="FormatException">The document is invalid; the message says where.</exception>
     public static IReadOnlyList<SubtreeEntry> Read(string text)
     {
         try
@@ -79,22 +79,22 @@ internal static class SubtreeJson
 
     private static SubtreeEntry ReadEntry(string path, JsonElement value)
     {
-        var fields = new EntryFields(path);
+        var fields = new SubtreeEntryBuilder(path);
         if (value.ValueKind != JsonValueKind.Object)
         {
-            fields.Take("value", TextOf(path, value));
+            fields.SetField("value", TextOf(path, value));
             return fields.ToEntry();
         }
 
         foreach (var field in value.EnumerateObject())
         {
-            fields.Take(field.Name, TextOf(path, field.Value));
+            fields.SetField(field.Name, TextOf(path, field.Value));
         }
 
         return fields.ToEntry();
     }
 
-    /// <summary>Numbers and truth values are taken as they are written.</summary>
+    /// <summary>Returns a value as a string. Numbers and Booleans keep their literal text.</summary>
     private static string TextOf(string path, JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString()!,

@@ -4,7 +4,10 @@ using YamlDotNet.Core.Events;
 
 namespace Netcd.Ctl.Subtrees;
 
-/// <summary>A subtree as YAML, laid out like <see cref="SubtreeJson"/>. Values are in quotes, so that no reader takes one for a number.</summary>
+/// <summary>
+/// Reads and writes a subtree as YAML, with the same structure as <see cref="SubtreeJson"/>. Values are quoted, so that no parser takes
+/// one for a number.
+/// </summary>
 internal static class SubtreeYaml
 {
     public static string Write(IReadOnlyList<SubtreeEntry> entries)
@@ -25,7 +28,7 @@ internal static class SubtreeYaml
         return text.ToString();
     }
 
-    /// <exception cref="FormatException">It is no such document; the message says where.</exception>
+    /// <exception cref="FormatException">The document is invalid; the message says where.</exception>
     public static IReadOnlyList<SubtreeEntry> Read(string text)
     {
         try
@@ -34,7 +37,7 @@ internal static class SubtreeYaml
             yaml.Consume<StreamStart>();
             if (yaml.Accept<StreamEnd>(out _))
             {
-                // It comes from an export that failed, and --delete would remove everything.
+                // An empty file comes from a failed export, and --delete would remove everything.
                 throw new FormatException("it is empty; {} stands for no keys");
             }
 
@@ -98,22 +101,22 @@ internal static class SubtreeYaml
 
     private static SubtreeEntry ReadEntry(Parser yaml, string path)
     {
-        var fields = new EntryFields(path);
+        var fields = new SubtreeEntryBuilder(path);
         if (!yaml.TryConsume<MappingStart>(out _))
         {
-            fields.Take("value", ReadText(yaml, $"the value of {path}"));
+            fields.SetField("value", ReadText(yaml, $"the value of {path}"));
             return fields.ToEntry();
         }
 
         while (!yaml.TryConsume<MappingEnd>(out _))
         {
-            fields.Take(ReadText(yaml, $"a field of {path}"), ReadText(yaml, $"a field of {path}"));
+            fields.SetField(ReadText(yaml, $"a field of {path}"), ReadText(yaml, $"a field of {path}"));
         }
 
         return fields.ToEntry();
     }
 
-    /// <summary>Numbers and truth values are taken as they are written.</summary>
+    /// <summary>Reads a scalar as a string. Numbers and Booleans keep their literal text.</summary>
     private static string ReadText(Parser yaml, string what) => yaml.TryConsume<Scalar>(out var text)
         ? text.Value
         : throw new FormatException($"line {yaml.Current?.Start.Line}: {what} is text, and no list, object or reference");

@@ -9,12 +9,12 @@ using Netcd.GoText;
 
 namespace Netcd.Ctl.Users;
 
-/// <summary><c>role</c>: which keys a role may read and write.</summary>
+/// <summary>The <c>role</c> commands, which manage roles and their key permissions.</summary>
 internal static class RoleCommands
 {
     public static Command Group { get; } = new("role", "role add, grant and revoke subcommands")
     {
-        Commands =
+        Subcommands =
         [
             new("add", "add a new role for the etcd cluster") { Arguments = "<role> ", Run = AddAsync },
             new("get", "get details for a role") { Arguments = "<role>", Run = GetAsync },
@@ -49,16 +49,16 @@ internal static class RoleCommands
 
     private static string RoleOf(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 1, "Please provide a role name");
+        AdminCommandRunner.CheckArguments(call, count: 1, "Please provide a role name");
         return call.Arguments[0];
     }
 
     private static Task<int> ListAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var roles = await client.Auth.ListRolesAsync(patience).ConfigureAwait(false);
+            var roles = await client.Auth.ListRolesAsync(token).ConfigureAwait(false);
             if (call.WantsJson)
             {
                 JsonLine.Print(call.Console.Output, json => json.WriteObjects("roles", roles, role => Write(json, role)));
@@ -75,36 +75,36 @@ internal static class RoleCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            if (await FindAsync(client, name, patience).ConfigureAwait(false) is not null)
+            if (await FindAsync(client, name, token).ConfigureAwait(false) is not null)
             {
                 throw new CommandException(ExitCode.BadArguments, $"Role {name} already exists");
             }
 
-            await client.Auth.CreateRoleAsync(new Role(name, Read: [], Write: []), patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"Role {name} created");
+            await client.Auth.CreateRoleAsync(new Role(name, Read: [], Write: []), token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"Role {name} created");
         });
     }
 
-    private static async Task<Role?> FindAsync(NetcdClient client, string name, CancellationToken patience)
+    private static async Task<Role?> FindAsync(NetcdClient client, string name, CancellationToken cancellationToken)
     {
         try
         {
-            return await client.Auth.GetRoleAsync(name, patience).ConfigureAwait(false);
+            return await client.Auth.GetRoleAsync(name, cancellationToken).ConfigureAwait(false);
         }
         catch (NetcdException)
         {
-            return null; // Whatever is wrong shows again when it is created.
+            return null; // Any real problem recurs when the role is created.
         }
     }
 
     private static Task<int> GetAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var role = await client.Auth.GetRoleAsync(name, patience).ConfigureAwait(false);
+            var role = await client.Auth.GetRoleAsync(name, token).ConfigureAwait(false);
             if (call.WantsJson)
             {
                 JsonLine.Print(call.Console.Output, json => Write(json, role));
@@ -128,10 +128,10 @@ internal static class RoleCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            await client.Auth.DeleteRoleAsync(name, patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"Role {name} removed");
+            await client.Auth.DeleteRoleAsync(name, token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"Role {name} removed");
         });
     }
 
@@ -147,15 +147,15 @@ internal static class RoleCommands
         var name = RoleOf(call);
         var none = new Role(name, Read: [], Write: []);
         var change = new Role(name, read || both ? [path] : [], write || both ? [path] : []);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var before = await client.Auth.GetRoleAsync(name, patience).ConfigureAwait(false);
-            await client.Auth.ChangeRoleAsync(name, isGrant ? change : none, isGrant ? none : change, patience).ConfigureAwait(false);
-            var after = await client.Auth.GetRoleAsync(name, patience).ConfigureAwait(false);
+            var before = await client.Auth.GetRoleAsync(name, token).ConfigureAwait(false);
+            await client.Auth.ChangeRoleAsync(name, isGrant ? change : none, isGrant ? none : change, token).ConfigureAwait(false);
+            var after = await client.Auth.GetRoleAsync(name, token).ConfigureAwait(false);
             var isSame = before.Read.SequenceEqual(after.Read) && before.Write.SequenceEqual(after.Write);
 
-            // etcdctl has no line end between the two.
-            AdminRequest.Confirm(
+            // etcdctl prints no newline between the two messages.
+            AdminCommandRunner.Confirm(
                 call, (isSame ? $"Role unchanged; already {(isGrant ? "granted" : "revoked")}" : "") + $"Role {name} updated");
         });
     }

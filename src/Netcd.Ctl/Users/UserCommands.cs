@@ -6,7 +6,7 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Users;
 
-/// <summary><c>user</c>: shows and changes users, their passwords and their roles.</summary>
+/// <summary>The <c>user</c> commands, which manage users, their passwords and their roles.</summary>
 internal static class UserCommands
 {
     private static readonly CommandFlag Roles = new(FlagKind.List, "roles", "List of roles to grant or revoke");
@@ -16,9 +16,9 @@ internal static class UserCommands
 
     public static Command Group { get; } = new("user", "user add, grant and revoke subcommands")
     {
-        Commands =
+        Subcommands =
         [
-            new("add", "add a new user for the etcd cluster") { Arguments = "<user>", MoreFlags = [NewPassword], Run = AddAsync },
+            new("add", "add a new user for the etcd cluster") { Arguments = "<user>", ExtraFlags = [NewPassword], Run = AddAsync },
             new("get", "get details for a user") { Arguments = "<user>", Run = GetAsync },
             new("list", "list all current users") { Arguments = "<user>", Run = ListAsync },
             new("remove", "remove a user for the etcd cluster") { Arguments = "<user>", Run = RemoveAsync },
@@ -34,7 +34,7 @@ internal static class UserCommands
                 Flags = [Roles],
                 Run = call => ChangeRolesAsync(call, isGrant: false),
             },
-            new("passwd", "change password for a user") { Arguments = "<user>", MoreFlags = [NewPassword], Run = ChangePasswordAsync },
+            new("passwd", "change password for a user") { Arguments = "<user>", ExtraFlags = [NewPassword], Run = ChangePasswordAsync },
         ],
     };
 
@@ -42,16 +42,16 @@ internal static class UserCommands
 
     private static string UserOf(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 1, "Please provide a username");
+        AdminCommandRunner.CheckArguments(call, count: 1, "Please provide a username");
         return call.Arguments[0];
     }
 
     private static Task<int> ListAsync(Invocation call)
     {
-        AdminRequest.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var users = await client.Auth.ListUsersAsync(patience).ConfigureAwait(false);
+            var users = await client.Auth.ListUsersAsync(token).ConfigureAwait(false);
             if (call.WantsJson)
             {
                 JsonLine.Print(call.Console.Output, json => json.WriteObjects("users", users, user => Write(json, user)));
@@ -68,27 +68,27 @@ internal static class UserCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var given = UserOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var (name, password) = Credentials.Of(call, given, NewPasswordFile(call), variable: "", "New password: ");
-            await client.Auth.CreateUserAsync(name, password, roles: [], patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"User {name} created");
+            await client.Auth.CreateUserAsync(name, password, roles: [], token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"User {name} created");
         });
     }
 
     private static Task<int> GetAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            var user = await client.Auth.GetUserAsync(name, patience).ConfigureAwait(false);
+            var user = await client.Auth.GetUserAsync(name, token).ConfigureAwait(false);
             if (call.WantsJson)
             {
                 JsonLine.Print(call.Console.Output, json => Write(json, user));
                 return;
             }
 
-            // etcdctl prints a blank for each role before their names, and scripts cut them off.
+            // etcdctl prints one space per role before the names, and scripts strip them.
             call.Console.Output.WriteLine($"User: {user.Name}\nRoles: {new string(' ', user.Roles.Count)}{string.Join(' ', user.Roles)}");
         });
     }
@@ -102,10 +102,10 @@ internal static class UserCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            await client.Auth.DeleteUserAsync(name, patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"User {name} removed");
+            await client.Auth.DeleteUserAsync(name, token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"User {name} removed");
         });
     }
 
@@ -118,21 +118,21 @@ internal static class UserCommands
         }
 
         var name = UserOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
-            await client.Auth.ChangeUserRolesAsync(name, isGrant ? roles : [], isGrant ? [] : roles, patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, $"User {name} updated");
+            await client.Auth.ChangeUserRolesAsync(name, isGrant ? roles : [], isGrant ? [] : roles, token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, $"User {name} updated");
         });
     }
 
     private static Task<int> ChangePasswordAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminRequest.RunAsync(call, async (client, patience) =>
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var password = Credentials.PasswordFrom(call, NewPasswordFile(call), variable: "", "New password: ");
-            await client.Auth.ChangePasswordAsync(name, password, patience).ConfigureAwait(false);
-            AdminRequest.Confirm(call, "Password updated");
+            await client.Auth.ChangePasswordAsync(name, password, token).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, "Password updated");
         });
     }
 }

@@ -2,7 +2,7 @@ using Netcd.Client.Keys;
 
 namespace Netcd.Ctl.Watching;
 
-/// <summary>What was done to a key, as the API names it: <c>compareAndSwap</c>.</summary>
+/// <summary>The API's name for an action, such as <c>compareAndSwap</c>.</summary>
 internal static class ActionName
 {
     public static string Of(KeyAction action) =>

@@ -2,7 +2,7 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Watching;
 
-/// <summary><c>watch</c> and <c>exec-watch</c>.</summary>
+/// <summary>The definitions of <c>watch</c> and <c>exec-watch</c>.</summary>
 internal static class WatchCommands
 {
     private static readonly CommandFlag AfterIndex = new(FlagKind.Number, "after-index", "watch after the given index", "0");
@@ -18,18 +18,18 @@ internal static class WatchCommands
                 AfterIndex,
                 new(FlagKind.Switch, "recursive, r", "returns all values for key and child keys"),
             ],
-            Run = PrintingWatch.RunAsync,
+            Run = KeyWatchCommand.RunAsync,
         },
         new("exec-watch", "watch a key for changes and exec an executable")
         {
             Arguments = "<key> <command> [args...]",
             Flags = [AfterIndex, new(FlagKind.Switch, "recursive, r", "watch all values for key and child keys")],
-            MoreFlags =
+            ExtraFlags =
             [
                 new(FlagKind.Switch, "queue", "run one program after another, each to its end"),
                 new(FlagKind.Switch, "restart", "end the program that still runs when the next change comes"),
             ],
-            Run = ExecWatch.RunAsync,
+            Run = ExecWatchCommand.RunAsync,
         },
     ];
 }

@@ -4,19 +4,19 @@ using System.Text;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>Writes a whole bbolt file as etcd 3.4 accepts it, from its start to its end and with every page in use.</summary>
+/// <summary>Writes a complete bbolt file that etcd 3.4 accepts, sequentially and without free pages.</summary>
 internal static class BackendBuilder
 {
-    /// <summary>The number in the newer of the two heads. An etcd that writes to the file counts on from it.</summary>
-    public const ulong LastTransaction = 1;
+    /// <summary>The transaction ID in the newer of the two meta pages. An etcd that writes to the file increments it.</summary>
+    public const ulong LastTransactionId = 1;
 
     private const int FreelistPage = 2;
 
-    /// <summary>All that etcd 3.4 wants to be there.</summary>
-    private static readonly string[] Buckets =
+    /// <summary>The buckets that etcd 3.4 requires.</summary>
+    private static readonly string[] RequiredBuckets =
         ["alarm", "auth", "authRoles", "authUsers", "cluster", "key", "lease", "members", "members_removed", "meta"];
 
-    /// <summary>A file with these buckets, those that etcd wants besides, and this consistent index.</summary>
+    /// <summary>Builds a file in memory with these buckets, the required ones, and this consistent index.</summary>
     public static byte[] Build(IReadOnlyList<BackendBucket> buckets, ulong consistentIndex)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -24,18 +24,18 @@ internal static class BackendBuilder
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Writes the same of any size. The buckets are read twice: the file's head says where its end is.</summary>
+    /// <summary>Streams a file of any size. Reads the buckets twice, because the meta pages at the start hold the page count.</summary>
     public static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
     {
-        var all = Complete(buckets, consistentIndex);
-        var counted = new BoltPages(output: null);
+        var all = WithRequiredBuckets(buckets, consistentIndex);
+        var counted = new BoltPageWriter(output: null);
         var root = WriteBuckets(all, counted);
-        WriteHead(output, root, counted.Count);
-        WriteBuckets(all, new BoltPages(output));
+        WriteHeaderPages(output, root, counted.Count);
+        WriteBuckets(all, new BoltPageWriter(output));
     }
 
-    /// <summary>All buckets in their order, with the consistent index in its place.</summary>
-    public static List<BucketSource> Complete(IReadOnlyList<BucketSource> buckets, ulong consistentIndex)
+    /// <summary>Returns all buckets in order, including the required ones, with the consistent index in the meta bucket.</summary>
+    public static List<BucketSource> WithRequiredBuckets(IReadOnlyList<BucketSource> buckets, ulong consistentIndex)
     {
         var value = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(value, consistentIndex);
@@ -56,19 +56,19 @@ internal static class BackendBuilder
         var meta = BucketSource.Of(new BackendBucket(BoltLayout.MetaBucket, pairs));
 
         // bbolt keeps names and keys sorted bytewise.
-        return [.. Buckets.Union(buckets.Select(bucket => bucket.Name)).Order(StringComparer.Ordinal).Select(name =>
+        return [.. RequiredBuckets.Union(buckets.Select(bucket => bucket.Name)).Order(StringComparer.Ordinal).Select(name =>
             name == BoltLayout.MetaBucket
                 ? meta
                 : buckets.FirstOrDefault(bucket => bucket.Name == name) ?? BucketSource.Of(new BackendBucket(name, [])))];
     }
 
-    /// <returns>The page of the root, in which all buckets are.</returns>
-    private static ulong WriteBuckets(List<BucketSource> buckets, BoltPages pages)
+    /// <returns>The root page, which holds all buckets.</returns>
+    private static ulong WriteBuckets(List<BucketSource> buckets, BoltPageWriter pages)
     {
-        var root = new BoltTree(pages);
+        var root = new BoltTreeBuilder(pages);
         foreach (var bucket in buckets)
         {
-            var tree = new BoltTree(pages);
+            var tree = new BoltTreeBuilder(pages);
             bucket.Read((key, value) => tree.Add(flags: 0, key, value));
             root.Add(BoltLayout.BucketFlag, Encoding.ASCII.GetBytes(bucket.Name), tree.FinishBucket());
         }
@@ -76,12 +76,12 @@ internal static class BackendBuilder
         return root.Finish();
     }
 
-    private static void WriteHead(IBufferWriter<byte> output, ulong root, ulong pageCount)
+    private static void WriteHeaderPages(IBufferWriter<byte> output, ulong root, ulong pageCount)
     {
-        const int Bytes = BoltLayout.HeadPages * BoltLayout.PageBytes;
+        const int Bytes = BoltLayout.HeaderPages * BoltLayout.PageBytes;
         var head = output.GetSpan(Bytes)[..Bytes];
         head.Clear();
-        for (ulong transaction = 0; transaction <= LastTransaction; transaction++)
+        for (ulong transaction = 0; transaction <= LastTransactionId; transaction++)
         {
             WriteMeta(head.Slice((int)transaction * BoltLayout.PageBytes, BoltLayout.PageBytes), transaction, root, pageCount);
         }
@@ -103,6 +103,6 @@ internal static class BackendBuilder
         BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], pageCount);
         BinaryPrimitives.WriteUInt64LittleEndian(meta[48..], transaction);
         BinaryPrimitives.WriteUInt64LittleEndian(
-            meta[BoltLayout.MetaSummedBytes..], BoltLayout.Checksum(meta[..BoltLayout.MetaSummedBytes]));
+            meta[BoltLayout.MetaChecksummedBytes..], BoltLayout.Checksum(meta[..BoltLayout.MetaChecksummedBytes]));
     }
 }

@@ -6,26 +6,26 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>A <c>db</c> that holds v3 data as it was at one moment: written whole, read whole, never changed.</summary>
+/// <summary>A <c>db</c> file with a point-in-time copy of the v3 data. It is written and read as a whole, and never modified.</summary>
 public static class BackendCheckpoint
 {
-    private static readonly byte[] MarkKey = Encoding.ASCII.GetBytes(BoltLayout.CheckpointKey);
+    private static readonly byte[] CheckpointKey = Encoding.ASCII.GetBytes(BoltLayout.CheckpointKey);
 
-    /// <summary>Puts a file in place of what is there; whole and durable on return, or not at all.</summary>
+    /// <summary>Replaces a file atomically. The new file is durable on return.</summary>
     /// <param name="fileSystem">The file system to write to.</param>
     /// <param name="path">The file.</param>
-    /// <param name="buckets">What is in it, besides the consistent index and the buckets that etcd wants to be there.</param>
-    /// <param name="consistentIndex">The index in the log of the last entry that the data has.</param>
+    /// <param name="buckets">The content, apart from the consistent index and the buckets that etcd requires.</param>
+    /// <param name="consistentIndex">The index of the last log entry applied to the data.</param>
     /// <returns>The file's length in bytes.</returns>
     public static long Write(IFileSystem fileSystem, string path, IReadOnlyList<BucketSource> buckets, ulong consistentIndex)
     {
-        var directory = Path.GetDirectoryName(path)!; // The file is in one.
+        var directory = Path.GetDirectoryName(path)!; // A file path always has a directory.
         var temporary = Path.Combine(directory, SnapshotWriter.TemporaryPrefix + Path.GetFileName(path));
         var isFinished = false;
         try
         {
             long bytes;
-            using (var file = fileSystem.Open(temporary, FileUse.CreatePrivate))
+            using (var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate))
             {
                 var output = new FileBufferWriter(file, offset: 0);
                 Write(buckets, consistentIndex, output);
@@ -50,62 +50,62 @@ public static class BackendCheckpoint
         }
     }
 
-    /// <summary>Writes such a file, with sums that tell later whether it is as it was.</summary>
+    /// <summary>Writes the file's content, followed by checksums to detect later corruption.</summary>
     internal static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
     {
-        var pages = new SummingWriter(output);
+        var pages = new ChecksumWriter(output);
         BackendBuilder.Write(buckets, consistentIndex, pages);
-        PageSums.Write(output, pages.Finish());
+        BackendChecksums.Write(output, pages.Finish());
     }
 
-    /// <summary>Reads buckets one after the other.</summary>
+    /// <summary>Reads the given buckets in order.</summary>
     /// <param name="fileSystem">The file system to read from.</param>
     /// <param name="path">The file.</param>
-    /// <param name="buckets">Their names.</param>
-    /// <param name="take">Gets the name of a bucket, a key and its value, which are valid during the call.</param>
-    /// <exception cref="DataDirectoryException">It is not a whole file.</exception>
+    /// <param name="buckets">The bucket names.</param>
+    /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
     public static void Read(
-        IFileSystem fileSystem, string path, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
+        IFileSystem fileSystem, string path, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
-        using var file = fileSystem.Open(path, FileUse.Read);
-        Read(file, buckets, take);
+        using var file = fileSystem.Open(path, FileOpenMode.Read);
+        Read(file, buckets, visit);
     }
 
-    /// <summary>All buckets of a file with the v3 keys that the log gave up to an index, and a mark that says so.</summary>
+    /// <summary>Returns all buckets of a checkpoint: the v3 data up to a log index, the membership, and the checkpoint marker.</summary>
     internal static IReadOnlyList<BucketSource> BucketsOf(
-        ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions, bool isCurrent = false)
+        ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, bool isCurrent = false)
     {
-        var mark = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(mark, index);
+        var marker = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(marker, index);
         return
         [
-            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? Marked(bucket, mark, isCurrent) : bucket),
+            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, marker, isCurrent) : bucket),
             .. cluster.ToBuckets().Select(BucketSource.Of),
         ];
     }
 
     internal static void Read(
-        IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
+        IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         var reader = new BoltReader(file);
-        PageSums.Check(file, reader);
+        BackendChecksums.Verify(file, reader);
         foreach (var bucket in buckets)
         {
-            reader.ReadPairs(bucket, (key, value) => take(bucket, key, value));
+            reader.ReadPairs(bucket, (key, value) => visit(bucket, key, value));
         }
     }
 
-    /// <summary>The builder sorts this bucket.</summary>
-    private static BucketSource Marked(BucketSource meta, byte[] mark, bool isCurrent) => new(meta.Name, take =>
+    /// <summary>Adds the checkpoint marker to the meta bucket. The builder sorts this bucket.</summary>
+    private static BucketSource WithMarker(BucketSource meta, byte[] marker, bool isCurrent) => new(meta.Name, visit =>
     {
         meta.Read((key, value) =>
         {
-            if (!key.SequenceEqual(MarkKey) && !key.SequenceEqual(CurrentFlag.Key))
+            if (!key.SequenceEqual(CheckpointKey) && !key.SequenceEqual(CurrentFlag.Key))
             {
-                take(key, value);
+                visit(key, value);
             }
         });
-        take(MarkKey, mark);
-        take(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
+        visit(CheckpointKey, marker);
+        visit(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
     });
 }

@@ -5,39 +5,38 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The file in which etcd 3.4 keeps its v3 data; netcd only keeps it fit for a take-over.</summary>
+/// <summary>The <c>db</c> file in which etcd 3.4 stores its v3 data. netcd keeps it in a state that etcd can take over.</summary>
 /// <remarks>
-/// etcd 3.4 starts from a snapshot only if the backend's consistent index has reached it. With each snapshot netcd writes
-/// the file anew, with that number and the cluster in it. In one with v3 keys, which may be large, it raises the number in
-/// place and touches nothing else.
+/// etcd 3.4 starts from a snapshot only if the backend's consistent index has reached it. So with each snapshot, netcd rewrites the
+/// file with that index and the membership. If the file has v3 keys, and so may be large, netcd only raises the index in place.
 /// </remarks>
 internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILogger logger)
 {
     public const string Name = "db";
 
     private readonly string _path = Path.Combine(directory, Name);
-    private readonly Lock _raising = new(); // Snapshots are saved by one thread and adopted by another.
-    private bool _isSynced; // What is read may be in the system's cache only.
+    private readonly Lock _gate = new(); // One thread saves snapshots and another adopts them.
+    private bool _isSynced; // Data that can be read may still be only in the page cache.
 
     public string FilePath => _path;
 
     public bool Exists => fileSystem.FileExists(_path);
 
-    /// <param name="isOfMember">Whether a member's log is there: etcd makes the bucket before its first entry.</param>
-    public bool HasV3Keys(bool isOfMember)
+    /// <param name="hasLog">Whether the directory has a member's log. etcd creates the key bucket before its first entry.</param>
+    public bool HasV3Keys(bool hasLog)
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
         var reader = new BoltReader(file);
-        return reader.HasKeys(BoltLayout.KeyBucket) ?? (isOfMember && !IsOfBackup(reader)
+        return reader.HasKeys(BoltLayout.KeyBucket) ?? (hasLog && !IsFromBackup(reader)
             ? throw new DataDirectoryException(_path, $"lost the bucket \"{BoltLayout.KeyBucket}\", which may have held v3 keys",
                 "Restore it from a backup or, if there were none, move it away.")
             : false);
     }
 
-    /// <summary>Whether there is anything that only requests of the v3 API can have made.</summary>
+    /// <summary>Returns whether the file has data that only v3 requests can create.</summary>
     public bool HasV3Data()
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
         return HasV3Data(file, new BoltReader(file));
     }
 
@@ -46,21 +45,21 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
 
         // When all keys are deleted and compacted, only this key still has the store's revision.
         || (reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is { Bytes: >= sizeof(ulong) } compaction
-            && Read(file, compaction.Offset) > 1);
+            && ReadUInt64(file, compaction.Offset) > 1);
 
     /// <summary>Whether the file comes from a netcd that was running or had crashed, and another program has changed it.</summary>
     public bool IsLaggingCopy()
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
         var reader = new BoltReader(file);
-        return !reader.IsAsWritten && !(CurrentFlag.Read(file, reader) ?? FindMark(reader) is null);
+        return !reader.IsUnmodified && !(CurrentFlag.Read(file, reader) ?? FindMarkerOffset(reader) is null);
     }
 
     /// <summary>Records whether the file has every v3 write of the log; durable when it returns.</summary>
     public void SetCurrent(bool isCurrent)
     {
-        using var raising = _raising.EnterScope();
-        using var file = fileSystem.Open(_path, FileUse.Edit);
+        using var raising = _gate.EnterScope();
+        using var file = fileSystem.Open(_path, FileOpenMode.Edit);
         CurrentFlag.Write(file, isCurrent);
     }
 
@@ -68,7 +67,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public void Rewind(ulong index)
     {
         List<BackendBucket> buckets;
-        using (var file = fileSystem.Open(_path, FileUse.Read))
+        using (var file = fileSystem.Open(_path, FileOpenMode.Read))
         {
             buckets = new BoltReader(file).ReadBuckets();
         }
@@ -76,50 +75,48 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         Replace(BackendBuilder.Build(buckets, index));
     }
 
-    /// <summary>Whether netcd wrote the file with all v3 keys that the log gave up to its index, and nobody has changed it since.</summary>
-    /// <exception cref="DataDirectoryException">It did, and the file is damaged.</exception>
+    /// <summary>Returns whether the file is an unmodified netcd checkpoint, with all v3 keys up to its index.</summary>
+    /// <exception cref="DataDirectoryException">netcd wrote the file, and it is corrupt.</exception>
     public bool IsCheckpoint()
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
         var reader = new BoltReader(file);
         if (IsCheckpoint(file, reader))
         {
             return true;
         }
 
-        PageSums.Check(file, reader); // What is damaged must not pass for another server's.
+        BackendChecksums.Verify(file, reader); // A corrupt checkpoint must not be mistaken for another server's file.
         return false;
     }
 
     public static bool IsCheckpoint(IFile file, BoltReader reader) =>
-        FindMark(reader) is { } mark && Find(reader) is { } index && Read(file, mark) == Read(file, index);
+        FindMarkerOffset(reader) is { } mark && FindIndexOffset(reader) is { } index && ReadUInt64(file, mark) == ReadUInt64(file, index);
 
-    /// <summary>Whether the file was a checkpoint once, whatever others have done to it since.</summary>
+    /// <summary>Returns whether the file was written as a checkpoint, even if another program has modified it since.</summary>
     public bool WasCheckpoint()
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
-        return FindMark(new BoltReader(file)) is not null;
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
+        return FindMarkerOffset(new BoltReader(file)) is not null;
     }
 
-    /// <summary>Writes the file anew as a checkpoint, with the index and the v3 keys that it has.</summary>
+    /// <summary>Rewrites the file as a checkpoint, with its current index and v3 keys.</summary>
     public void RenewCheckpoint()
     {
-        using var stored = StoredRevisions.Read(fileSystem.Open(_path, FileUse.Read));
-        WriteCheckpoint(stored.Index, BackendCluster.Empty, stored.Buckets);
+        using var stored = StoredV3Data.Read(fileSystem.Open(_path, FileOpenMode.Read));
+        WriteCheckpoint(stored.Index, BackendMembership.Empty, stored.Buckets);
     }
 
-    /// <summary>
-    /// Puts a file with the v3 keys of a snapshot in the place of what is there, unless that is of a later one; durable when it returns.
-    /// </summary>
+    /// <summary>Replaces the file with a checkpoint of a snapshot's v3 data, unless the file is newer. Durable on return.</summary>
     /// <param name="index">The index of the snapshot.</param>
-    /// <param name="cluster">As it is in the snapshot.</param>
+    /// <param name="cluster">The membership as of the snapshot.</param>
     /// <param name="revisions">The v3 keys, leases and alarms.</param>
-    public void WriteCheckpoint(ulong index, BackendCluster cluster, IReadOnlyList<BucketSource> revisions)
+    public void WriteCheckpoint(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
     {
-        using var raising = _raising.EnterScope();
+        using var scope = _gate.EnterScope();
         if (ReadConsistentIndex() > index)
         {
-            return; // A leader's snapshot came while this one was being written.
+            return; // A snapshot from the leader arrived while this one was being written.
         }
 
         _isSynced = false;
@@ -127,22 +124,22 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         _isSynced = true;
     }
 
-    /// <summary>Makes the file fit to have its consistent index raised; whole or not at all.</summary>
-    /// <remarks>etcd 3.4 writes that number late: a directory that only saw v2 requests may have a file without it.</remarks>
-    public void Prepare()
+    /// <summary>Ensures, atomically, that the file exists and has a consistent index that can be raised in place.</summary>
+    /// <remarks>etcd 3.4 writes the index lazily, so a directory that has seen only v2 requests may lack it.</remarks>
+    public void EnsureConsistentIndex()
     {
         if (!Exists)
         {
             Replace(BackendBuilder.Build([CurrentFlag.Cleared], consistentIndex: 0));
-            Log.WroteBackend(logger, _path);
+            DiskLog.WroteBackend(logger, _path);
             return;
         }
 
         IReadOnlyList<BackendBucket> buckets;
-        using (var file = fileSystem.Open(_path, FileUse.Read))
+        using (var file = fileSystem.Open(_path, FileOpenMode.Read))
         {
             var reader = new BoltReader(file);
-            if (Find(reader) is not null)
+            if (FindIndexOffset(reader) is not null)
             {
                 return;
             }
@@ -157,13 +154,13 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         }
 
         Replace(BackendBuilder.Build([.. buckets, CurrentFlag.Cleared], consistentIndex: 0));
-        Log.WroteBackend(logger, _path);
+        DiskLog.WroteBackend(logger, _path);
     }
 
-    /// <summary>Makes a file received from a leader the current one, as etcd 3.4 does when it belongs to its snapshot.</summary>
+    /// <summary>Makes the file received with a leader's snapshot the current one, as etcd 3.4 does.</summary>
     public void Adopt(ulong snapshotIndex)
     {
-        using var raising = _raising.EnterScope();
+        using var scope = _gate.EnterScope();
         var received = PathOfReceived(snapshotIndex);
         if (fileSystem.FileExists(received))
         {
@@ -172,30 +169,30 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         }
     }
 
-    /// <summary>Where a file from a leader waits for its snapshot, as in etcd 3.4.</summary>
+    /// <summary>Returns the path where a received file is kept until its snapshot is applied, as in etcd 3.4.</summary>
     public string PathOfReceived(ulong snapshotIndex) =>
         Path.Combine(directory, $"{snapshotIndex:x16}{SnapshotName.Suffix}.{Name}");
 
-    /// <summary>The index of the last entry that a file has.</summary>
-    public static ulong ReadConsistentIndex(IFile file) => Read(file, FindPrepared(file));
+    /// <summary>Reads the index of the last entry applied to a file.</summary>
+    public static ulong ReadConsistentIndex(IFile file) => ReadUInt64(file, RequireIndexOffset(file));
 
     public ulong ReadConsistentIndex()
     {
-        using var file = fileSystem.Open(_path, FileUse.Read);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
         return ReadConsistentIndex(file);
     }
 
-    /// <summary>Makes the file fit for a snapshot at this index, unless it is for a later one; durable when it returns.</summary>
+    /// <summary>Updates the file for a snapshot at this index, unless the file is newer. Durable on return.</summary>
     /// <param name="index">The index of the snapshot.</param>
-    /// <param name="cluster">As it is in the snapshot.</param>
-    public void PrepareFor(ulong index, BackendCluster cluster)
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    public void PrepareForSnapshot(ulong index, BackendMembership cluster)
     {
-        using var raising = _raising.EnterScope();
+        using var scope = _gate.EnterScope();
         List<BackendBucket> buckets;
-        using (var file = fileSystem.Open(_path, FileUse.Read))
+        using (var file = fileSystem.Open(_path, FileOpenMode.Read))
         {
             var reader = new BoltReader(file);
-            if (reader.HasKeys(BoltLayout.KeyBucket) == true || Read(file, FindPrepared(file)) > index)
+            if (reader.HasKeys(BoltLayout.KeyBucket) == true || ReadUInt64(file, RequireIndexOffset(file)) > index)
             {
                 Raise(index);
                 return;
@@ -205,25 +202,28 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         }
 
         _isSynced = false;
-        var ofCluster = cluster.ToBuckets();
+        var membershipBuckets = cluster.ToBuckets();
         Replace(BackendBuilder.Build(
-            [.. buckets.Where(bucket => ofCluster.All(other => other.Name != bucket.Name)), .. ofCluster], index));
+            [.. buckets.Where(bucket => membershipBuckets.All(other => other.Name != bucket.Name)), .. membershipBuckets], index));
         _isSynced = true;
     }
 
-    /// <summary>Raises the consistent index to at least this; durable when it returns.</summary>
+    /// <summary>Raises the consistent index to at least this value. Durable on return.</summary>
     public void RaiseConsistentIndex(ulong index)
     {
-        using var raising = _raising.EnterScope();
+        using var scope = _gate.EnterScope();
         Raise(index);
     }
 
-    /// <summary>Also writes a number that is there already, until a sync has succeeded: after a failed one only a new write counts.</summary>
+    /// <summary>
+    /// Raises the index in place. Rewrites even an unchanged value until an fsync has succeeded: after a failed fsync, only a new write
+    /// can be made durable.
+    /// </summary>
     private void Raise(ulong index)
     {
-        using var file = fileSystem.Open(_path, FileUse.Edit);
-        var offset = FindPrepared(file);
-        var present = Read(file, offset);
+        using var file = fileSystem.Open(_path, FileOpenMode.Edit);
+        var offset = RequireIndexOffset(file);
+        var present = ReadUInt64(file, offset);
         if (present >= index && _isSynced)
         {
             return;
@@ -232,7 +232,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         _isSynced = false;
         if (present < index)
         {
-            PageSums.Remove(file, new BoltReader(file));
+            BackendChecksums.Remove(file, new BoltReader(file));
         }
 
         Span<byte> value = stackalloc byte[sizeof(ulong)];
@@ -243,14 +243,14 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     }
 
     /// <summary>Whether a v2 backup made the file: etcd 3.4's has only the consistent index, and 3.5's adds the cluster.</summary>
-    private static bool IsOfBackup(BoltReader reader) =>
-        reader.Buckets.Except(BackendCluster.Buckets).SequenceEqual([BoltLayout.MetaBucket])
+    private static bool IsFromBackup(BoltReader reader) =>
+        reader.Buckets.Except(BackendMembership.Buckets).SequenceEqual([BoltLayout.MetaBucket])
         && reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is null;
 
     private void Replace(byte[] content)
     {
         var temporary = Path.Combine(directory, SnapshotWriter.TemporaryPrefix + Name);
-        using (var file = fileSystem.Open(temporary, FileUse.CreatePrivate))
+        using (var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate))
         {
             file.Write(offset: 0, content);
             file.Sync();
@@ -260,20 +260,20 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         fileSystem.SyncDirectory(directory);
     }
 
-    private static ulong Read(IFile file, long offset)
+    private static ulong ReadUInt64(IFile file, long offset)
     {
         Span<byte> value = stackalloc byte[sizeof(ulong)];
         file.Read(offset, value);
         return BinaryPrimitives.ReadUInt64BigEndian(value);
     }
 
-    private static long FindPrepared(IFile file) => Find(new BoltReader(file)) ??
+    private static long RequireIndexOffset(IFile file) => FindIndexOffset(new BoltReader(file)) ??
         throw new DataDirectoryException(file.Path, "lost its consistent index", "Restore the directory from a backup.");
 
-    private static long? Find(BoltReader reader) => FindNumber(reader, BoltLayout.ConsistentIndexKey);
+    private static long? FindIndexOffset(BoltReader reader) => FindNumber(reader, BoltLayout.ConsistentIndexKey);
 
-    private static long? FindMark(BoltReader reader) => FindNumber(reader, BoltLayout.CheckpointKey);
+    private static long? FindMarkerOffset(BoltReader reader) => FindNumber(reader, BoltLayout.CheckpointKey);
 
     private static long? FindNumber(BoltReader reader, string key) =>
-        reader.Find(BoltLayout.MetaBucket, key) is { Bytes: sizeof(ulong) } place ? place.Offset : null;
+        reader.Find(BoltLayout.MetaBucket, key) is { Bytes: sizeof(ulong) } location ? location.Offset : null;
 }

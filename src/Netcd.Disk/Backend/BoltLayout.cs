@@ -2,23 +2,23 @@ using System.Buffers.Binary;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The numbers of a bbolt file, little-endian all.</summary>
+/// <summary>The constants of the bbolt file format. All integers are little-endian.</summary>
 internal static class BoltLayout
 {
     public const uint Magic = 0xED0CDAED;
     public const uint Version = 2;
 
-    /// <summary>Of the files that netcd writes; others may have larger ones.</summary>
+    /// <summary>The page size of the files that netcd writes. Other files may have larger pages.</summary>
     public const int PageBytes = 4096;
 
-    /// <summary>Two for the meta pages, one for the list of free ones.</summary>
-    public const int HeadPages = 3;
+    /// <summary>Two meta pages and one freelist page.</summary>
+    public const int HeaderPages = 3;
 
     public const int PageHeaderBytes = 16;
     public const int ElementBytes = 16;
     public const int BucketHeaderBytes = 16;
-    public const int MetaSummedBytes = 56;
-    public const int MetaBytes = MetaSummedBytes + sizeof(ulong);
+    public const int MetaChecksummedBytes = 56;
+    public const int MetaBytes = MetaChecksummedBytes + sizeof(ulong);
 
     public const ushort BranchFlag = 0x01;
     public const ushort LeafFlag = 0x02;
@@ -32,12 +32,12 @@ internal static class BoltLayout
     public const string CompactionKey = "scheduledCompactRev";
 
     /// <summary>
-    /// In a file with v3 keys that netcd wrote: the consistent index once more. Other programs that write to the file
-    /// move that one alone.
+    /// The checkpoint marker: a copy of the consistent index in a file with v3 keys that netcd wrote. Other programs advance only the
+    /// original, so a mismatch shows that they have modified the file.
     /// </summary>
     public const string CheckpointKey = "netcd_checkpoint";
 
-    /// <summary>What members may not lose one by one: with it, they decide in the same way what a request does.</summary>
+    /// <summary>The replicated v3 state. No member may lose it on its own, or members would apply requests differently.</summary>
     public static readonly string[] V3Buckets = [KeyBucket, "lease", "alarm"];
 
     public static readonly string[] UsersAndRoles = ["authRoles", "authUsers"];
@@ -53,7 +53,7 @@ internal static class BoltLayout
         BinaryPrimitives.WriteUInt32LittleEndian(target[12..], (uint)overflow);
     }
 
-    /// <summary>FNV-1a, 64 bits.</summary>
+    /// <summary>Computes a 64-bit FNV-1a hash.</summary>
     public static ulong Checksum(ReadOnlySpan<byte> data)
     {
         var sum = FnvOffset;

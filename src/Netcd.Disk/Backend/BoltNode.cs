@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>A node of a bbolt tree that is being put together: a leaf with keys and values, or a branch with keys and pages.</summary>
+/// <summary>A bbolt node under construction: a leaf with keys and values, or a branch with keys and child pages.</summary>
 internal sealed class BoltNode(ushort flags)
 {
     private readonly List<Element> _elements = [];

@@ -4,7 +4,7 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>Finds buckets and keys in a bbolt file along the tree of its current meta page.</summary>
+/// <summary>Looks up buckets and keys in a bbolt file, in the tree of its current meta page.</summary>
 internal sealed class BoltReader
 {
     public const int DepthMax = 64;
@@ -30,27 +30,27 @@ internal sealed class BoltReader
             _ => first ?? second ?? throw Malformed("neither of its two meta pages is whole"),
         };
         (_pageBytes, _rootPage, _pages) = (current.PageBytes, current.RootPage, current.Pages);
-        IsAsWritten = current.Transaction <= BackendBuilder.LastTransaction;
+        IsUnmodified = current.Transaction <= BackendBuilder.LastTransactionId;
     }
 
     public int PageBytes => _pageBytes;
 
-    /// <summary>Where the last page ends. etcd has room for more behind it.</summary>
+    /// <summary>The end of the last page. etcd preallocates more space after it.</summary>
     public long EndOffset => Offset(_pages);
 
-    /// <summary>Whether netcd wrote the file, and no other program has written to it since.</summary>
-    public bool IsAsWritten { get; }
+    /// <summary>Whether netcd wrote the file and no other program has written to it since.</summary>
+    public bool IsUnmodified { get; }
 
     /// <summary>The names of all buckets, in order.</summary>
     public IReadOnlyList<string> Buckets =>
-        [.. Leaves(Offset(_rootPage), []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
+        [.. LeafElements(Offset(_rootPage), []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
 
-    /// <summary>Gives all keys of a bucket with their values, in order; nothing if there is no such bucket. Of any size.</summary>
-    public void ReadPairs(string bucket, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
+    /// <summary>Streams all key-value pairs of a bucket of any size, in order. Does nothing if the bucket does not exist.</summary>
+    public void ReadPairs(string bucket, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
-        if (FindBucket(bucket) is { } top)
+        if (FindBucket(bucket) is { } root)
         {
-            new BoltPairs(this, _file, take).Read(top);
+            new BoltTreeWalker(this, _file, visit).Read(root);
         }
     }
 
@@ -61,20 +61,20 @@ internal sealed class BoltReader
     public DataDirectoryException Malformed(string problem) => new(_file.Path, $"is not a whole etcd 3 backend: {problem}",
         "Restore it from a backup or move it away.");
 
-    /// <summary>Where the value of the key is and how long it is; null if bucket or key is missing.</summary>
+    /// <summary>Returns the offset and length of a key's value, or null if the bucket or key is missing.</summary>
     public (long Offset, int Bytes)? Find(string bucket, string key)
     {
-        if (FindBucket(bucket) is not { } place)
+        if (FindBucket(bucket) is not { } root)
         {
             return null;
         }
 
-        return FindElement(place, Encoding.ASCII.GetBytes(key), DepthMax) is { } element
+        return FindElement(root, Encoding.ASCII.GetBytes(key), DepthMax) is { } element
             ? (element.ValueOffset, element.ValueBytes)
             : null;
     }
 
-    /// <summary>Whether there is a key in the bucket; null if there is no such bucket.</summary>
+    /// <summary>Returns whether the bucket has any key, or null if it does not exist.</summary>
     public bool? HasKeys(string bucket)
     {
         if (FindElement(Offset(_rootPage), Encoding.ASCII.GetBytes(bucket), DepthMax) is not { } element)
@@ -82,29 +82,29 @@ internal sealed class BoltReader
             return null;
         }
 
-        var hasKeys = ReadNode(TopOf(element)).Elements.Count != 0;
+        var hasKeys = ReadNode(RootOf(element)).Elements.Count != 0;
 
-        // bbolt keeps an empty bucket in its parent's page, as a value of two headers.
+        // bbolt stores an empty bucket inline, as a value that consists of two headers.
         return hasKeys || element.ValueBytes == BoltLayout.BucketHeaderBytes + BoltLayout.PageHeaderBytes
             ? hasKeys
             : throw Malformed($"the bucket \"{bucket}\" has room for keys, but says that it has none");
     }
 
-    /// <summary>The offset of the bucket's top node: a page of its own, or inline behind its value's head.</summary>
+    /// <summary>Returns the offset of a bucket's root node, which has its own page or is inline after the bucket header.</summary>
     public long? FindBucket(string bucket)
     {
         var element = FindElement(Offset(_rootPage), Encoding.ASCII.GetBytes(bucket), DepthMax);
-        return element is null ? null : TopOf(element);
+        return element is null ? null : RootOf(element);
     }
 
-    /// <summary>All buckets with their keys and values, in order.</summary>
+    /// <summary>Reads all buckets with their keys and values, in order.</summary>
     public List<BackendBucket> ReadBuckets()
     {
         var seen = new HashSet<long>();
         var buckets = new List<BackendBucket>();
-        foreach (var bucket in Leaves(Offset(_rootPage), seen))
+        foreach (var bucket in LeafElements(Offset(_rootPage), seen))
         {
-            var pairs = Leaves(TopOf(bucket), seen)
+            var pairs = LeafElements(RootOf(bucket), seen)
                 .Select(element => (element.Key, ReadBytes(element.ValueOffset, element.ValueBytes)));
             buckets.Add(new BackendBucket(Encoding.ASCII.GetString(bucket.Key), [.. pairs]));
         }
@@ -112,17 +112,17 @@ internal sealed class BoltReader
         return buckets;
     }
 
-    private long TopOf(Element bucket)
+    private long RootOf(Element bucket)
     {
-        var head = ReadBytes(bucket.ValueOffset, BoltLayout.BucketHeaderBytes);
-        var page = BinaryPrimitives.ReadUInt64LittleEndian(head);
+        var header = ReadBytes(bucket.ValueOffset, BoltLayout.BucketHeaderBytes);
+        var page = BinaryPrimitives.ReadUInt64LittleEndian(header);
         return page != 0 ? Offset(page) : bucket.ValueOffset + BoltLayout.BucketHeaderBytes;
     }
 
     /// <param name="nodeOffset">The top of a tree.</param>
     /// <param name="seen">The nodes met so far: none has two parents, or damage could make a walk without end.</param>
     /// <param name="depth">How many more levels the tree may have.</param>
-    private List<Element> Leaves(long nodeOffset, HashSet<long> seen, int depth = DepthMax)
+    private List<Element> LeafElements(long nodeOffset, HashSet<long> seen, int depth = DepthMax)
     {
         if (!seen.Add(nodeOffset))
         {
@@ -132,7 +132,7 @@ internal sealed class BoltReader
         var node = ReadNode(nodeOffset);
         return node.IsLeaf
             ? node.Elements
-            : [.. node.Elements.SelectMany(element => Leaves(Offset(element.ChildPage), seen, Deeper(depth)))];
+            : [.. node.Elements.SelectMany(element => LeafElements(Offset(element.ChildPage), seen, Deeper(depth)))];
     }
 
     private int Deeper(int depth) => depth > 1 ? depth - 1 : throw Malformed("its tree has no end");
@@ -151,9 +151,9 @@ internal sealed class BoltReader
 
     private Node ReadNode(long offset)
     {
-        var head = ReadBytes(offset, BoltLayout.PageHeaderBytes);
-        var flags = BinaryPrimitives.ReadUInt16LittleEndian(head.AsSpan(8));
-        var count = BinaryPrimitives.ReadUInt16LittleEndian(head.AsSpan(10));
+        var header = ReadBytes(offset, BoltLayout.PageHeaderBytes);
+        var flags = BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(8));
+        var count = BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(10));
         if (flags is not (BoltLayout.BranchFlag or BoltLayout.LeafFlag))
         {
             throw Malformed($"the page at byte {offset} has flags {flags:x}");
@@ -196,13 +196,13 @@ internal sealed class BoltReader
     {
         var bytes = new byte[BoltLayout.MetaBytes];
         var count = _file.Read(((long)page * pageBytes) + BoltLayout.PageHeaderBytes, bytes);
-        var isWhole = count == bytes.Length &&
+        var isValid = count == bytes.Length &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes) == BoltLayout.Magic &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(4)) == BoltLayout.Version &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) is >= PageBytesMin and <= PageBytesMax &&
-            BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(BoltLayout.MetaSummedBytes)) ==
-                BoltLayout.Checksum(bytes.AsSpan(0, BoltLayout.MetaSummedBytes));
-        return !isWhole
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(BoltLayout.MetaChecksummedBytes)) ==
+                BoltLayout.Checksum(bytes.AsSpan(0, BoltLayout.MetaChecksummedBytes));
+        return !isValid
             ? null
             : new Meta(
                 (int)BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)),

@@ -1,15 +1,15 @@
 namespace Netcd.Disk.Backend;
 
-/// <summary>A bucket to be written, which may be larger than memory has room for twice.</summary>
+/// <summary>A bucket to write, streamed because a second copy may not fit in memory.</summary>
 /// <param name="Name">The name of the bucket.</param>
-/// <param name="Read">Gives all keys with their values, sorted bytewise; the same ones each time it is called.</param>
+/// <param name="Read">Visits all key-value pairs, sorted bytewise. Must yield the same pairs on every call.</param>
 public sealed record BucketSource(string Name, Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> Read)
 {
-    internal static BucketSource Of(BackendBucket bucket) => new(bucket.Name, take =>
+    internal static BucketSource Of(BackendBucket bucket) => new(bucket.Name, visit =>
     {
         foreach (var (key, value) in bucket.Pairs)
         {
-            take(key, value);
+            visit(key, value);
         }
     });
 }

@@ -14,7 +14,7 @@ internal static class CurrentFlag
     /// <summary>Two words, so that one aligned word lies inside wherever bbolt puts the value. It cannot span two sectors.</summary>
     private const int ValueBytes = 2 * sizeof(ulong);
 
-    /// <summary>The CRC-32C polynomial. XORing it into a file at any offset leaves the <see cref="PageSums"/> valid.</summary>
+    /// <summary>The CRC-32C polynomial. XORing it into a file at any offset leaves the <see cref="BackendChecksums"/> valid.</summary>
     private const ulong SetWord = 0x1_05EC_76F1;
 
     /// <summary>A <c>meta</c> bucket with only the cleared flag.</summary>

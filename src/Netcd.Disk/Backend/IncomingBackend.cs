@@ -5,10 +5,9 @@ using Netcd.Disk.Snapshots;
 namespace Netcd.Disk.Backend;
 
 /// <summary>
-/// The <c>db</c> behind a snapshot that comes from a leader: a file beside the others that counts for nothing until the directory
-/// adopts it.
+/// The <c>db</c> that arrives with a leader's snapshot. It is a temporary file with no effect until the data directory adopts it.
 /// </summary>
-/// <remarks>One thread at a time. Disposing of it deletes the file unless it was adopted.</remarks>
+/// <remarks>Not thread-safe. Disposing of it deletes the file unless it was adopted.</remarks>
 public sealed class IncomingBackend : IDisposable
 {
     private readonly IFileSystem _fileSystem;
@@ -20,33 +19,33 @@ public sealed class IncomingBackend : IDisposable
     internal IncomingBackend(IFileSystem fileSystem, string path)
     {
         (_fileSystem, _path) = (fileSystem, path);
-        _file = fileSystem.Open(path, FileUse.CreatePrivate);
+        _file = fileSystem.Open(path, FileOpenMode.CreatePrivate);
         _data = new FileBufferWriter(_file, offset: 0);
     }
 
-    /// <summary>Takes the file's content.</summary>
+    /// <summary>Receives the file's content.</summary>
     public IBufferWriter<byte> Data => _data;
 
-    /// <summary>Makes it durable, when all was taken, and reads what it holds of the v3 API.</summary>
-    /// <param name="buckets">Which buckets, in this order.</param>
-    /// <param name="take">Gets the name of a bucket, a key and its value, which are valid during the call.</param>
-    /// <returns>The index of the last entry that it has.</returns>
-    /// <exception cref="DataDirectoryException">It is not a whole file.</exception>
-    public ulong Finish(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take)
+    /// <summary>Syncs the file once it is fully received, and reads its v3 data.</summary>
+    /// <param name="buckets">The buckets to read, in order.</param>
+    /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <returns>The file's consistent index.</returns>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
+    public ulong Finish(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         _data.Flush();
         _file.Sync();
-        BackendCheckpoint.Read(_file, buckets, take);
+        BackendCheckpoint.Read(_file, buckets, visit);
         return BackendFile.ReadConsistentIndex(_file);
     }
 
     /// <summary>
-    /// Has v3 keys count as netcd's own that an etcd sent: else the member would refuse them at its next start. To be called when
-    /// <see cref="Finish"/> has found nothing wrong with them.
+    /// Rewrites v3 data sent by an etcd as a netcd checkpoint. Otherwise the member would reject it at its next start. Call it after
+    /// <see cref="Finish"/> has succeeded.
     /// </summary>
-    /// <param name="cluster">As it is in the snapshot.</param>
-    /// <exception cref="IOException">There are users or roles, which have to stay with an etcd.</exception>
-    public void TakeOver(BackendCluster cluster)
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    /// <exception cref="IOException">The file has v3 users or roles, which only etcd can keep.</exception>
+    public void ConvertToCheckpoint(BackendMembership cluster)
     {
         var reader = new BoltReader(_file);
         if (!BackendFile.HasV3Data(_file, reader) || BackendFile.IsCheckpoint(_file, reader)) // Adopting it reads both, and must not fail.
@@ -61,7 +60,7 @@ public sealed class IncomingBackend : IDisposable
                 + "with ETCDCTL_API=3 etcdctl auth disable, user delete and role delete");
         }
 
-        using var stored = StoredRevisions.Read(_fileSystem.Open(_path, FileUse.Read));
+        using var stored = StoredV3Data.Read(_fileSystem.Open(_path, FileOpenMode.Read));
         BackendCheckpoint.Write(_fileSystem, _path, BackendCheckpoint.BucketsOf(stored.Index, cluster, stored.Buckets), stored.Index);
     }
 
@@ -74,7 +73,7 @@ public sealed class IncomingBackend : IDisposable
         }
     }
 
-    /// <summary>Gives the file another name, which lasts when the directory is synced.</summary>
+    /// <summary>Renames the file. The rename is durable once the directory is synced.</summary>
     internal void MoveTo(string path)
     {
         if (!_isAdopted)

@@ -1,6 +1,6 @@
 namespace Netcd.Disk.Files;
 
-/// <summary>Why the operating system refused, as far as an operator would act differently.</summary>
+/// <summary>The kinds of operating system errors that call for different operator actions.</summary>
 public enum DiskError
 {
     Other,
@@ -14,16 +14,16 @@ public enum DiskError
     /// <summary>The file system is mounted read-only (EROFS).</summary>
     ReadOnly,
 
-    /// <summary>The user may not do this (EACCES, EPERM).</summary>
+    /// <summary>Permission was denied (EACCES, EPERM).</summary>
     Denied,
 
-    /// <summary>The name does not exist (ENOENT).</summary>
+    /// <summary>The path does not exist (ENOENT).</summary>
     NotFound,
 
-    /// <summary>A part of the path is not a directory, or the name is one (ENOTDIR, EISDIR).</summary>
+    /// <summary>A path component is not a directory, or the path is one (ENOTDIR, EISDIR).</summary>
     WrongKind,
 
-    /// <summary>Somebody else holds the lock (EWOULDBLOCK).</summary>
+    /// <summary>Another process holds the lock (EWOULDBLOCK).</summary>
     Locked,
 
     /// <summary>Too many files are open (EMFILE, ENFILE).</summary>

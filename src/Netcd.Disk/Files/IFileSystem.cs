@@ -1,39 +1,41 @@
 namespace Netcd.Disk.Files;
 
-/// <summary>The operating system's files as far as a member needs them: the seam for disk faults.</summary>
+/// <summary>The file operations that a member needs. Tests inject disk faults here.</summary>
 /// <remarks>
-/// Thread-safe. Every member throws <see cref="DiskFailedException"/> and nothing else when the system refuses.
-/// What is written is durable after <see cref="IFile.Sync"/>; a new, renamed or deleted name only after
-/// <see cref="SyncDirectory"/>.
+/// Thread-safe. Every method reports operating system errors as <see cref="DiskFailedException"/> and nothing else. Written data is
+/// durable after <see cref="IFile.Sync"/>. A created, renamed or deleted name is durable only after <see cref="SyncDirectory"/>.
 /// </remarks>
 public interface IFileSystem
 {
-    IFile Open(string path, FileUse use);
+    IFile Open(string path, FileOpenMode use);
 
     bool FileExists(string path);
 
     bool DirectoryExists(string path);
 
-    /// <summary>Creates the directory and its missing parents, open to the owner only (mode 0700).</summary>
+    /// <summary>Creates the directory and any missing parents, accessible only to the owner (mode 0700).</summary>
     void CreateDirectory(string path);
 
-    /// <summary>The names (not paths) of the files and directories in it, in ordinal order.</summary>
+    /// <summary>Returns the names (not paths) of a directory's entries, in ordinal order.</summary>
     IReadOnlyList<string> List(string path);
 
-    /// <summary>Renames a file or directory; an existing file of the new name is replaced at once.</summary>
+    /// <summary>Renames a file or directory. Atomically replaces an existing file with the new name.</summary>
     void Rename(string from, string to);
 
     void DeleteFile(string path);
 
-    /// <summary>To be called before a file is deleted or replaced beside a busy log. Null where freeing it holds nothing up.</summary>
+    /// <summary>
+    /// Holds a file open before it is deleted or replaced, so that freeing it does not stall the WAL. Returns null if that is
+    /// unnecessary.
+    /// </summary>
     RetiredFile? Retire(string path) => null;
 
     /// <summary>
-    /// Keeps other processes from taking the same lock until it is disposed. Null when it is held. Always succeeds where
-    /// the system cannot lock directories.
+    /// Locks a directory against other processes until the result is disposed. Returns null if it is already locked. Always succeeds on
+    /// systems that cannot lock directories.
     /// </summary>
     IDisposable? TryLockDirectory(string path);
 
-    /// <summary>Makes the directory's names durable.</summary>
+    /// <summary>Makes the directory's entries durable (fsync).</summary>
     void SyncDirectory(string path);
 }

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.Disk.Files;
 
-/// <summary>An open file of this machine.</summary>
+/// <summary>An open file on the real file system.</summary>
 internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 {
     private readonly SafeFileHandle _handle = stream.SafeFileHandle;
@@ -29,7 +29,7 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 
             return total;
         }
-        catch (Exception failure) when (SystemErrors.IsRefusal(failure))
+        catch (Exception failure) when (SystemErrors.IsIoError(failure))
         {
             throw SystemErrors.Translate(failure, Path, "read", offset + total);
         }
@@ -41,7 +41,7 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
         {
             RandomAccess.Write(_handle, data, offset);
         }
-        catch (Exception failure) when (SystemErrors.IsRefusal(failure))
+        catch (Exception failure) when (SystemErrors.IsIoError(failure))
         {
             throw SystemErrors.Translate(failure, Path, "write", offset);
         }
@@ -72,18 +72,18 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
     {
         if (OperatingSystem.IsWindows())
         {
-            return true; // The open itself excludes other writers there.
+            return true; // On Windows, the share mode already excludes other writers.
         }
 
-        return Taken(UnixCalls.Lock(_handle)) &&
-            (!OperatingSystem.IsLinux() || Taken(UnixCalls.LockOpenFile(_handle)));
+        return IsLockAcquired(UnixCalls.Lock(_handle)) &&
+            (!OperatingSystem.IsLinux() || IsLockAcquired(UnixCalls.LockOpenFile(_handle)));
     }
 
     public void Dispose() => stream.Dispose();
 
-    private bool Taken(int error)
+    private bool IsLockAcquired(int error)
     {
-        // A network file system without locks is not a locked file: etcd goes on there, and so do we.
+        // Like etcd, continue on a network file system that does not support locks.
         if (error is UnixCalls.NotSupported or UnixCalls.NoSystemCall or UnixCalls.InvalidArgument)
         {
             return true;

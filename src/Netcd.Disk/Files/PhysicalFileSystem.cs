@@ -2,30 +2,30 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.Disk.Files;
 
-/// <summary>The real files of this machine.</summary>
+/// <summary>The real file system.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode OwnerOnlyDirectory = OwnerOnly | UnixFileMode.UserExecute;
 
-    private const UnixFileMode Everybody = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupWrite |
+    private const UnixFileMode Everyone = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupWrite |
         UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
-    public IFile Open(string path, FileUse use) => SystemErrors.Guard(path, "open", () =>
+    public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard(path, "open", () =>
     {
-        if (use == FileUse.Observe && !OperatingSystem.IsWindows())
+        if (use == FileOpenMode.Observe && !OperatingSystem.IsWindows())
         {
             SystemErrors.ThrowIfFailed(UnixCalls.OpenUnlocked(path, FileAccess.Read, out var file), path, "open");
             return new PhysicalFile(path, new FileStream(file, FileAccess.Read, bufferSize: 0));
         }
 
-        var reads = use is FileUse.Read or FileUse.Observe;
-        var create = use is FileUse.CreatePrivate or FileUse.CreateShared;
+        var reads = use is FileOpenMode.Read or FileOpenMode.Observe;
+        var create = use is FileOpenMode.CreatePrivate or FileOpenMode.CreateShared;
         var options = new FileStreamOptions
         {
             Mode = create ? FileMode.Create : FileMode.Open,
             Access = reads ? FileAccess.Read : FileAccess.ReadWrite,
-            // Outside Windows the lock is taken by TryLock; there a second writer is kept out right here.
+            // On Unix, TryLock takes the lock. On Windows, the share mode excludes a second writer.
             Share = OperatingSystem.IsWindows() && !reads
                 ? FileShare.Read | FileShare.Delete
                 : FileShare.ReadWrite | FileShare.Delete,
@@ -33,7 +33,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         };
         if (create && !OperatingSystem.IsWindows())
         {
-            options.UnixCreateMode = use == FileUse.CreatePrivate ? OwnerOnly : Everybody;
+            options.UnixCreateMode = use == FileOpenMode.CreatePrivate ? OwnerOnly : Everyone;
         }
 
         return (IFile)new PhysicalFile(path, new FileStream(path, options));
@@ -82,7 +82,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         return path;
     });
 
-    public RetiredFile? Retire(string path) => RetiredFile.TryHold(path);
+    public RetiredFile? Retire(string path) => RetiredFile.TryOpen(path);
 
     public IDisposable? TryLockDirectory(string path)
     {
@@ -95,7 +95,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         var error = UnixCalls.Lock(directory);
         if (error is not (UnixCalls.TryAgain or UnixCalls.AccessDenied))
         {
-            return directory; // Also where the file system has no locks: etcd goes on there, and so do we.
+            return directory; // Like etcd, also continue if the file system does not support locks.
         }
 
         directory.Dispose();
@@ -106,14 +106,14 @@ public sealed class PhysicalFileSystem : IFileSystem
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // NTFS journals names; there is no call for it.
+            return; // NTFS journals directory entries, and there is no call to sync them.
         }
 
         using var directory = OpenDirectory(path);
         SystemErrors.ThrowIfFailed(UnixCalls.Sync(directory), path, "sync");
     }
 
-    /// <summary>Null when there is no such name. File.Exists would say so of a name that cannot be looked up as well.</summary>
+    /// <summary>Returns null if the path does not exist. File.Exists would also return false when the lookup fails.</summary>
     private static FileAttributes? Attributes(string path) => SystemErrors.Guard(path, "find", () =>
     {
         try

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Disk.Files;
 
-/// <summary>Turns the system's error numbers and .NET's exceptions into <see cref="DiskFailedException"/>.</summary>
+/// <summary>Translates errno values and .NET exceptions to <see cref="DiskFailedException"/>.</summary>
 internal static class SystemErrors
 {
     private const int WindowsSharingViolation = unchecked((int)0x80070020);
@@ -14,13 +14,13 @@ internal static class SystemErrors
         {
             return body();
         }
-        catch (Exception failure) when (IsRefusal(failure))
+        catch (Exception failure) when (IsIoError(failure))
         {
             throw Translate(failure, path, operation, offset: null);
         }
     }
 
-    public static bool IsRefusal(Exception failure) =>
+    public static bool IsIoError(Exception failure) =>
         failure is UnauthorizedAccessException or IOException and not DiskFailedException;
 
     public static DiskFailedException Translate(Exception failure, string path, string operation, long? offset)
@@ -61,7 +61,7 @@ internal static class SystemErrors
         _ => DiskError.Other,
     };
 
-    /// <summary>The system's text where .NET only kept the kind; its own messages repeat the path.</summary>
+    /// <summary>Returns the system's message for the kind of error. .NET's own messages repeat the path.</summary>
     private static string Describe(DiskError error, Exception failure) => error switch
     {
         DiskError.Denied => "permission denied",

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.Disk.Files;
 
-/// <summary>The system calls that .NET does not offer: fdatasync, locks, directories as files.</summary>
-/// <remarks>Those that return a number return zero or the error. The Linux-only ones say so; call the others on any Unix.</remarks>
+/// <summary>The system calls that .NET does not expose: fdatasync, file locks, and opening directories.</summary>
+/// <remarks>Methods that return a number return 0 or the errno. Linux-only methods say so; the others work on any Unix.</remarks>
 internal static partial class UnixCalls
 {
     public const int NoEntry = 2;
@@ -37,11 +37,11 @@ internal static partial class UnixCalls
     private const int EmptyPath = 0x1000;
     private const uint WithLinks = 4;
 
-    /// <summary>Arm has a number of its own, and there that of x64 asks for direct access, which directories refuse.</summary>
+    /// <summary>O_DIRECTORY. Arm uses a different value; there the x64 value means O_DIRECT, which fails on directories.</summary>
     private static int DirectoryOnly =>
         RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x4000 : 0x10000;
 
-    /// <summary>Linux only.</summary>
+    /// <summary>Calls fdatasync. Linux only.</summary>
     public static int DataSync(SafeFileHandle file)
     {
         while (FDataSync(file) != 0)
@@ -56,50 +56,52 @@ internal static partial class UnixCalls
         return 0;
     }
 
-    public static int Lock(SafeFileHandle file) => Repeat(() => Flock(file, LockExclusive | LockNonBlocking));
+    public static int Lock(SafeFileHandle file) => RetryOnEintr(() => Flock(file, LockExclusive | LockNonBlocking));
 
-    /// <summary>Linux only: the lock over the whole file that belongs to the open file and not to the process.</summary>
+    /// <summary>Takes an open file description (OFD) lock on the whole file. Linux only.</summary>
     public static int LockOpenFile(SafeFileHandle file)
     {
         var wholeFile = new FileLock { Type = WriteLock };
-        return Repeat(() => Fcntl(file, SetOpenFileLock, ref wholeFile));
+        return RetryOnEintr(() => Fcntl(file, SetOpenFileLock, ref wholeFile));
     }
 
-    /// <summary>Opens a directory, which .NET cannot.</summary>
+    /// <summary>Opens a directory, which .NET cannot do.</summary>
     public static int OpenDirectory(string path, out SafeFileHandle directory)
     {
         var flags = OperatingSystem.IsLinux() ? DirectoryOnly | CloseOnExec : 0;
         var descriptor = -1;
-        var error = Repeat(() => descriptor = OpenFile(path, flags));
+        var error = RetryOnEintr(() => descriptor = OpenFile(path, flags));
         directory = new SafeFileHandle(descriptor, ownsHandle: true);
         return error;
     }
 
-    /// <summary>Opens a file for reading or for writing, without the lock that .NET takes with it.</summary>
+    /// <summary>Opens a file for reading or writing, without the advisory lock that .NET would take.</summary>
     public static int OpenUnlocked(string path, FileAccess access, out SafeFileHandle file)
     {
         var descriptor = -1;
         var flags = (access == FileAccess.Write ? WriteOnly : 0) | (OperatingSystem.IsLinux() ? CloseOnExec : 0);
-        var error = Repeat(() => descriptor = OpenFile(path, flags));
+        var error = RetryOnEintr(() => descriptor = OpenFile(path, flags));
         file = new SafeFileHandle(descriptor, ownsHandle: true);
         return error;
     }
 
-    public static int Sync(SafeFileHandle file) => Repeat(() => FSync(file));
+    public static int Sync(SafeFileHandle file) => RetryOnEintr(() => FSync(file));
 
-    /// <summary>Linux only: whether no directory has the file any more. False if that cannot be told.</summary>
-    public static bool IsNameless(SafeFileHandle file) =>
-        Statx(file, path: "", EmptyPath, WithLinks, out var status) == 0 && (status.Known & WithLinks) != 0 && status.Links == 0;
+    /// <summary>Returns whether the file has no hard links left, or false if that is unknown. Linux only.</summary>
+    public static bool IsUnlinked(SafeFileHandle file) =>
+        Statx(file, path: "", EmptyPath, WithLinks, out var status) == 0 && (status.Mask & WithLinks) != 0 && status.Links == 0;
 
-    /// <summary>Linux only: whether no other descriptor of any process has the file. False if that cannot be told.</summary>
+    /// <summary>
+    /// Returns whether this is the only open descriptor of the file in any process, or false if that is unknown. Linux only.
+    /// </summary>
     /// <remarks>
-    /// Only then is a write lease granted (fcntl(2)). A process that opens the file during the lease causes a signal, which must be one
-    /// that is ignored: the usual SIGIO ends a process.
+    /// Tests this by taking a write lease, which is granted only then (fcntl(2)). Opening the file during the lease raises a signal, so
+    /// one that is ignored is selected: the default SIGIO would terminate the process.
     /// </remarks>
-    public static bool IsOpenOnce(SafeFileHandle file) =>
+    public static bool IsOnlyDescriptor(SafeFileHandle file) =>
         Fcntl(file, SetSignal, UrgentSignal) == 0 && Fcntl(file, SetLease, WriteLock) == 0 && Fcntl(file, SetLease, NoLock) == 0;
 
-    private static int Repeat(Func<int> call)
+    private static int RetryOnEintr(Func<int> call)
     {
         while (call() == -1)
         {
@@ -134,17 +136,17 @@ internal static partial class UnixCalls
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(SafeFileHandle file, string path, int flags, uint wanted, out FileStatus status);
 
-    /// <summary>The beginning of struct statx, which is the same on all processors.</summary>
+    /// <summary>The start of struct statx, which is the same on all architectures.</summary>
     [StructLayout(LayoutKind.Sequential, Size = 256)]
     private struct FileStatus
     {
-        public uint Known;
+        public uint Mask;
         public uint BlockBytes;
         public ulong Attributes;
         public uint Links;
     }
 
-    /// <summary>struct flock of 64-bit Linux; start and length zero mean the whole file.</summary>
+    /// <summary>struct flock on 64-bit Linux. A start and length of zero mean the whole file.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct FileLock
     {

@@ -6,20 +6,20 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Reading;
 
-/// <summary>Reads a data directory without a change and without a lock. A member may be writing to it.</summary>
+/// <summary>Reads a data directory without modifying or locking it. A member may be writing to it.</summary>
 public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions options)
 {
     private const int AttemptsMax = 5;
 
     private readonly DirectoryLayout _layout = new(fileSystem, options);
 
-    /// <summary>Where the segments of the log are.</summary>
+    /// <summary>The WAL directory.</summary>
     public string Wal => _layout.Wal;
 
-    /// <summary>Where the snapshots are, and etcd 3's backend.</summary>
+    /// <summary>The directory of the snapshots and of the <c>db</c> file.</summary>
     public string Snapshots => _layout.Snapshots;
 
-    /// <summary>etcd 3's backend.</summary>
+    /// <summary>The path of the <c>db</c> file.</summary>
     public string Backend => Path.Combine(_layout.Snapshots, BackendFile.Name);
 
     /// <summary>The snapshot files, oldest first.</summary>
@@ -35,9 +35,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             .Select(name => Path.Combine(_layout.Wal, name)),
     ];
 
-    /// <summary>What a start would begin with: everything that was acknowledged before the call.</summary>
-    /// <exception cref="WalCorruptException">Records are damaged or missing that may have been acknowledged.</exception>
-    /// <exception cref="DataDirectoryException">There is no log.</exception>
+    /// <summary>Reads the state that a member would recover, which includes everything acknowledged before the call.</summary>
+    /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
+    /// <exception cref="DataDirectoryException">There is no WAL.</exception>
     public StoredMember Read()
     {
         long? tornAt = null;
@@ -51,24 +51,26 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                     return stored;
                 }
 
-                tornAt = stored.Torn?.Offset; // Only a crash leaves it so; a member that runs completes its write.
+                // Read again: a running member completes its write, so only a crash leaves the same torn tail.
+                tornAt = stored.Torn?.Offset;
             }
             catch (IOException) when (attempt < AttemptsMax)
             {
-                // A member that runs was writing just there, or has removed a file that it no longer needs.
+                // A running member was writing at that position, or has purged a file. Retry.
             }
         }
     }
 
-    /// <summary>As <see cref="Read()"/>, and opens the stored v3 keys. The caller disposes of them.</summary>
-    /// <returns>No revisions if an etcd wrote them, or if the file with them is lost.</returns>
-    /// <exception cref="DataDirectoryException">There is no log, or the file is damaged.</exception>
-    public (StoredMember Member, StoredRevisions? Revisions) ReadWithRevisions()
+    /// <summary>Like <see cref="Read()"/>, but also opens the stored v3 data, which the caller must dispose of.</summary>
+    /// <returns>The member and its v3 data. That is null if an etcd wrote it or its file is lost.</returns>
+    /// <exception cref="DataDirectoryException">There is no WAL, or the file is corrupt.</exception>
+    public (StoredMember Member, StoredV3Data? Revisions) ReadWithV3Data()
     {
-        ulong? before = null;
+        ulong? previousIndex = null;
         while (true)
         {
-            var revisions = fileSystem.FileExists(Backend) ? StoredRevisions.TryOpen(fileSystem, Backend) : null; // First, for the log has what follows.
+            // Open this first, because the log holds what follows it.
+            var revisions = fileSystem.FileExists(Backend) ? StoredV3Data.TryOpen(fileSystem, Backend) : null;
             try
             {
                 var member = Read();
@@ -77,9 +79,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                     throw DataDirectoryException.BackendAheadOfLog(Backend, revisions.Index, member.Content.LastIndex);
                 }
 
-                var isSame = revisions?.Index == before; // If not, the member has just taken a snapshot.
+                var isSame = revisions?.Index == previousIndex; // If the index has changed, the member has just taken a snapshot.
                 if (revisions is null || revisions.Index >= (member.Content.Snapshot?.Id.Index ?? 0)
-                    || (isSame && revisions.Buckets.Count == 0)) // An etcd may leave out the index where all keys are of the v2 API.
+                    || (isSame && revisions.Buckets.Count == 0)) // etcd may omit the index if it has only v2 keys.
                 {
                     return (member, revisions);
                 }
@@ -90,7 +92,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                     return (member, Revisions: null);
                 }
 
-                before = revisions.Index;
+                previousIndex = revisions.Index;
             }
             catch
             {
@@ -100,20 +102,20 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
-    /// <summary>A snapshot file whose checksum was verified.</summary>
-    /// <exception cref="SnapshotCorruptException">The file is damaged.</exception>
+    /// <summary>Opens a snapshot file and verifies its checksum.</summary>
+    /// <exception cref="SnapshotCorruptException">The file is corrupt.</exception>
     public StoredSnapshot ReadSnapshot(string file)
     {
         var snapshot = SnapshotFile.Open(fileSystem, file);
         return new StoredSnapshot(file, snapshot.Metadata, () => snapshot.ReadData(fileSystem));
     }
 
-    /// <summary>Every record of the log, also those that later ones have replaced. What can't be read ends its segment.</summary>
+    /// <summary>Reads every WAL record, including superseded ones. An unreadable record ends its segment.</summary>
     public IEnumerable<StoredRecord> ReadRecords()
     {
         foreach (var path in SegmentFiles)
         {
-            using var file = new ObservedSegment(fileSystem.Open(path, FileUse.Observe));
+            using var file = new FrozenSegmentView(fileSystem.Open(path, FileOpenMode.Observe));
             var reader = new SegmentReader(file, crc: null);
             while (reader.Next())
             {
@@ -128,12 +130,12 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
-    /// <summary>Reads all of etcd 3's backend, if there is one, a page at a time.</summary>
-    /// <returns>The index of the last entry that it has; null if netcd did not write v3 keys to it.</returns>
-    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
+    /// <summary>Verifies the whole backend, if there is one, a page at a time.</summary>
+    /// <returns>Its consistent index; null if it has no v3 data written by netcd.</returns>
+    /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
     public ulong? CheckBackend() => ReadBackend<ulong?>((file, reader) =>
     {
-        PageSums.Check(file, reader);
+        BackendChecksums.Verify(file, reader);
         foreach (var bucket in reader.Buckets)
         {
             reader.ReadPairs(bucket, static (_, _) => { });
@@ -144,11 +146,11 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             : null;
     });
 
-    /// <summary>Whether etcd 3's backend has keys of the v3 API.</summary>
-    /// <exception cref="DataDirectoryException">The backend is cut short or damaged.</exception>
+    /// <summary>Returns whether the backend has v3 keys.</summary>
+    /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
     public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket)) == true;
 
-    /// <summary>The default where there is no backend.</summary>
+    /// <summary>Runs a function on the backend. Returns the default value if there is no backend.</summary>
     private T? ReadBackend<T>(Func<IFile, BoltReader, T> read)
     {
         if (!fileSystem.FileExists(Backend))
@@ -156,17 +158,17 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             return default;
         }
 
-        using var file = fileSystem.Open(Backend, FileUse.Observe);
+        using var file = fileSystem.Open(Backend, FileOpenMode.Observe);
         return read(file, new BoltReader(file));
     }
 
     private StoredMember ReadOnce()
     {
-        HeldSegment[] segments =
+        LockedSegment[] segments =
         [
-            .. SegmentFiles.Select(path => new HeldSegment(
-                SegmentName.Parse(Path.GetFileName(path))!.Value, // Only such names are listed.
-                new ObservedSegment(fileSystem.Open(path, FileUse.Observe)))),
+            .. SegmentFiles.Select(path => new LockedSegment(
+                SegmentName.Parse(Path.GetFileName(path))!.Value, // Only valid names are listed.
+                new FrozenSegmentView(fileSystem.Open(path, FileOpenMode.Observe)))),
         ];
         try
         {
@@ -180,10 +182,11 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             var (snapshot, contents) = reader.Read();
             var tail = segments[^1].File.Path;
             var repair = contents.TornTail is { } torn ? new StoredRecord(tail, contents.TailOffset) { Problem = torn }
-                : contents.LostHeaders is [var (offset, _), ..] ? new StoredRecord(tail, offset) { Problem = "the length field of a whole record is missing" }
+                : contents.LostHeaders is [var (offset, _), ..]
+                    ? new StoredRecord(tail, offset) { Problem = "the length field of a whole record is missing" }
                 : null;
-            var recovery = new Recovery(
-                contents.Metadata!, // Set, or the reader would have thrown.
+            var recovery = new RecoveredState(
+                contents.Metadata!, // The reader throws if this is missing.
                 snapshot?.Metadata,
                 snapshot is null ? null : () => snapshot.ReadData(fileSystem),
                 contents.State,

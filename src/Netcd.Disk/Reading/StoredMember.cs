@@ -1,6 +1,6 @@
 namespace Netcd.Disk.Reading;
 
-/// <summary>What a data directory holds, for programs that only read it.</summary>
-/// <param name="Content">What a start would begin with.</param>
-/// <param name="Torn">Where a crash cut off the last write, which a start repairs; null if it did not.</param>
-public sealed record StoredMember(Recovery Content, StoredRecord? Torn);
+/// <summary>The contents of a data directory, for read-only tools.</summary>
+/// <param name="Content">The state that a member would recover.</param>
+/// <param name="Torn">The location of a torn last write, which a restart repairs; null if there is none.</param>
+public sealed record StoredMember(RecoveredState Content, StoredRecord? Torn);

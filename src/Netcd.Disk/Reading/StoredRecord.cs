@@ -5,22 +5,24 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Reading;
 
-/// <summary>A record of the log and where it is. Of the others at most one is set; none for the sum at a segment's head.</summary>
+/// <summary>
+/// A WAL record and its location. At most one of the other properties is set; none for the CRC record that starts a segment.
+/// </summary>
 /// <param name="File">The segment.</param>
-/// <param name="Offset">Where the record begins in it, in bytes.</param>
+/// <param name="Offset">The byte offset of the record in the segment.</param>
 public sealed record StoredRecord(string File, long Offset)
 {
-    /// <summary>The member and the cluster of the log.</summary>
+    /// <summary>The member and cluster IDs of a metadata record.</summary>
     public WalMetadata? Identity { get; init; }
 
     public Entry? Entry { get; init; }
 
     public HardState? State { get; init; }
 
-    /// <summary>The place of a snapshot.</summary>
+    /// <summary>The term and index of a snapshot marker.</summary>
     public EntryId? Snapshot { get; init; }
 
-    /// <summary>Why there is no record that can be read.</summary>
+    /// <summary>Why no valid record could be read here.</summary>
     public string? Problem { get; init; }
 
     internal static StoredRecord Of(string file, SegmentReader reader)

@@ -4,13 +4,13 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>CRC-32C (Castagnoli) as etcd chains it: the sum of a concatenation, starting from 0.</summary>
+/// <summary>CRC-32C (Castagnoli), chained as in etcd: a running CRC of all data so far, starting from 0.</summary>
 internal static class Crc32C
 {
     private const uint Polynomial = 0x82F63B78; // Reflected: the highest bit is the coefficient of x^0.
     private const uint One = 0x80000000;
 
-    /// <summary>The sum of what <paramref name="crc"/> covers followed by <paramref name="data"/>.</summary>
+    /// <summary>Returns the CRC of the data that <paramref name="crc"/> covers, followed by <paramref name="data"/>.</summary>
     public static uint Update(uint crc, ReadOnlySpan<byte> data)
     {
         crc = ~crc;
@@ -28,8 +28,8 @@ internal static class Crc32C
         return ~crc;
     }
 
-    /// <summary>The sum of A followed by B, from the sums of both and the length of B.</summary>
-    /// <remarks>Appending n bytes multiplies a sum by x^8n modulo the polynomial.</remarks>
+    /// <summary>Returns the CRC of A followed by B, given the CRCs of both and the length of B.</summary>
+    /// <remarks>Appending n bytes multiplies a CRC by x^8n modulo the polynomial.</remarks>
     public static uint Combine(uint first, uint second, long secondBytes)
     {
         var factor = One;

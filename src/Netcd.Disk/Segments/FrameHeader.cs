@@ -2,12 +2,14 @@ using System.Buffers.Binary;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>The eight bytes before a record: its length, and in etcd 3.4 how many zeros pad it to a multiple of 8.</summary>
+/// <summary>
+/// The 8-byte length field before a record. In etcd 3.4 it also holds the number of zeros that pad the record to a multiple of 8.
+/// </summary>
 internal readonly record struct FrameHeader(int RecordBytes, int PaddingBytes)
 {
     public const int Bytes = sizeof(ulong);
 
-    /// <summary>More than any record that etcd or netcd writes: a client's body is 10 MiB at most.</summary>
+    /// <summary>Larger than any record that etcd or netcd writes: a request body is at most 10 MiB.</summary>
     public const int RecordBytesMax = 64 * 1024 * 1024;
 
     private const int PaddingShift = 56;
@@ -17,10 +19,10 @@ internal readonly record struct FrameHeader(int RecordBytes, int PaddingBytes)
 
     public long FrameBytes => (long)Bytes + RecordBytes + PaddingBytes;
 
-    /// <summary>Writes the field of a record without padding.</summary>
+    /// <summary>Writes the length field of an unpadded record.</summary>
     public void WriteTo(Span<byte> field) => BinaryPrimitives.WriteUInt64LittleEndian(field, (ulong)RecordBytes);
 
-    /// <summary>False for a field that no etcd writes. Zero is legal here: it ends the segment.</summary>
+    /// <summary>Parses a length field. Returns false for one that no etcd writes. Zero is valid and marks the end of the segment.</summary>
     public static bool TryParse(ReadOnlySpan<byte> field, out FrameHeader header)
     {
         var raw = BinaryPrimitives.ReadUInt64LittleEndian(field);

@@ -2,18 +2,18 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>The fields of one encoded record (walpb.Record) and where its data is.</summary>
-/// <param name="Type">As written; it may be one that this version does not know.</param>
-/// <param name="Crc">The chain's sum after this record.</param>
-/// <param name="DataStart">Offset of the data from the record's first byte.</param>
-/// <param name="Bytes">Length of the whole record: the fields show it without the frame's length.</param>
+/// <summary>The parsed fields of an encoded record (walpb.Record), and the location of its data.</summary>
+/// <param name="Type">The type as written, which may be unknown to this version.</param>
+/// <param name="Crc">The running CRC after this record.</param>
+/// <param name="DataStart">The offset of the data from the start of the record.</param>
+/// <param name="Bytes">The length of the record, derived from its fields rather than from the frame header.</param>
 internal readonly record struct RecordLayout(RecordType Type, uint Crc, int DataStart, int Bytes)
 {
     private const byte TypeTag = 0x08;
     private const byte CrcTag = 0x10;
     private const byte DataTag = 0x1a;
 
-    /// <summary>Reads the fields in the one order in which every etcd writes them; false for anything else.</summary>
+    /// <summary>Parses the fields in the order in which every etcd writes them. Returns false for anything else.</summary>
     public static bool TryParse(ReadOnlySpan<byte> input, out RecordLayout layout)
     {
         layout = default;

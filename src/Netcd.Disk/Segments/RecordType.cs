@@ -1,15 +1,15 @@
 namespace Netcd.Disk.Segments;
 
-/// <summary>What a record's data is; the numbers are those of etcd's walpb.</summary>
+/// <summary>The type of a WAL record. The values are those of etcd's walpb.</summary>
 internal enum RecordType
 {
     Metadata = 1,
     Entry = 2,
     State = 3,
 
-    /// <summary>The chain's sum at the head of a segment; without data.</summary>
+    /// <summary>The running CRC at the start of a segment. Has no data.</summary>
     Crc = 4,
 
-    /// <summary>A snapshot was or will be taken at this place of the log.</summary>
+    /// <summary>Marks a log position at which a snapshot was or will be taken.</summary>
     SnapshotMarker = 5,
 }

@@ -6,29 +6,29 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>Encodes framed records, one behind the other, into a buffer that is used again and again.</summary>
+/// <summary>Encodes consecutive framed records into a reusable buffer.</summary>
 internal sealed class RecordWriter
 {
-    private const int HeadBytesMax = FrameHeader.Bytes + 4 + (3 * 10);
-    private const int KeptBytesMax = 4 * 1024 * 1024;
+    private const int OverheadBytesMax = FrameHeader.Bytes + 4 + (3 * 10);
+    private const int RetainedBytesMax = 4 * 1024 * 1024;
 
     private ArrayBufferWriter<byte> _data = new();
     private byte[] _frames = new byte[4096];
     private int _count;
 
-    /// <summary>The chain's sum after the last record.</summary>
+    /// <summary>The running CRC after the last record.</summary>
     public uint Crc { get; private set; }
 
     public ReadOnlySpan<byte> Frames => _frames.AsSpan(0, _count);
 
-    /// <summary>Forgets all records and continues the chain at <paramref name="crc"/>.</summary>
-    public void Begin(uint crc)
+    /// <summary>Clears the buffer and continues the CRC chain from <paramref name="crc"/>.</summary>
+    public void Reset(uint crc)
     {
         Crc = crc;
         _count = 0;
-        if (_frames.Length > KeptBytesMax) // One huge batch must not hold its memory for ever.
+        if (_frames.Length > RetainedBytesMax) // Do not keep the memory of one huge batch forever.
         {
-            _frames = new byte[KeptBytesMax];
+            _frames = new byte[RetainedBytesMax];
             _data = new ArrayBufferWriter<byte>();
         }
     }
@@ -63,7 +63,7 @@ internal sealed class RecordWriter
         Add(RecordType.SnapshotMarker, hasData: true);
     }
 
-    /// <summary>Appends zeros, which are no record.</summary>
+    /// <summary>Appends zeros after the records, to preallocate file space.</summary>
     public void AddZeros(int count)
     {
         Reserve(count);
@@ -77,7 +77,7 @@ internal sealed class RecordWriter
     {
         var data = hasData ? _data.WrittenSpan : [];
         Crc = Crc32C.Update(Crc, data);
-        Reserve(HeadBytesMax + data.Length);
+        Reserve(OverheadBytesMax + data.Length);
         var frame = _frames.AsSpan(_count);
         var record = frame[FrameHeader.Bytes..];
         record[0] = 0x08;

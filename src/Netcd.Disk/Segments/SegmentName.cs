@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>A segment's place in the WAL and the index of the first entry that may have been written to it.</summary>
+/// <summary>A segment's sequence number, and the index of the first entry that may have been written to it.</summary>
 internal readonly record struct SegmentName(ulong Sequence, ulong Index)
 {
     public const string Suffix = ".wal";
@@ -10,7 +10,7 @@ internal readonly record struct SegmentName(ulong Sequence, ulong Index)
     private const int NumberChars = 16;
     private const int NameChars = NumberChars + 1 + NumberChars + 4;
 
-    /// <summary>Null when the name is not that of a segment.</summary>
+    /// <summary>Parses a file name. Returns null if it is not a segment name.</summary>
     public static SegmentName? Parse(string name)
     {
         var isNamed = name.Length == NameChars && name[NumberChars] == '-' &&

@@ -2,9 +2,9 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>Reads the records of one segment in order and checks frame, fields and chain of each.</summary>
+/// <summary>Reads the records of one segment in order, and checks the frame, fields and CRC of each.</summary>
 /// <param name="file">The segment.</param>
-/// <param name="crc">The chain's sum at the end of the previous segment; null accepts the sum at this one's head.</param>
+/// <param name="crc">The running CRC at the end of the previous segment; null to accept the one at the start of this segment.</param>
 internal sealed class SegmentReader(IFile file, uint? crc)
 {
     private const int BufferBytesMin = 4096;
@@ -16,28 +16,28 @@ internal sealed class SegmentReader(IFile file, uint? crc)
     private int _dataStart;
     private int _dataBytes;
 
-    /// <summary>Where the next frame begins: behind the last good one.</summary>
+    /// <summary>The offset of the next frame, just after the last valid one.</summary>
     public long Offset { get; private set; }
 
-    /// <summary>The chain's sum after the last good record; null before the first.</summary>
+    /// <summary>The running CRC after the last valid record; null before the first.</summary>
     public uint? Crc { get; private set; } = crc;
 
     public RecordType Type { get; private set; }
 
-    /// <summary>Where the frame of the last good record begins.</summary>
+    /// <summary>The offset of the last valid record's frame.</summary>
     public long FrameOffset { get; private set; }
 
-    /// <summary>The last good record's data; valid until the next call of <see cref="Next"/>.</summary>
+    /// <summary>The data of the last valid record. Usable until the next call to <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Data => _buffer.AsSpan(_dataStart, _dataBytes);
 
-    /// <summary>Whether a frame so far was padded, as only etcd 3.4 writes them.</summary>
+    /// <summary>Whether any frame so far was padded, which only etcd 3.4 does.</summary>
     public bool HasPadding { get; private set; }
 
-    /// <summary>After <see cref="Next"/> was false: what is wrong at <see cref="Offset"/>; null at the clean end.</summary>
-    /// <remarks>A length field of zero counts as the end; whether only zeros follow is not looked at.</remarks>
+    /// <summary>After <see cref="Next"/> has returned false: what is wrong at <see cref="Offset"/>, or null at a clean end.</summary>
+    /// <remarks>A length field of zero counts as the end. This class does not check that only zeros follow.</remarks>
     public string? Problem { get; private set; }
 
-    /// <summary>Moves to the next record. False at the end and at the first frame that is not whole.</summary>
+    /// <summary>Advances to the next record. Returns false at the end, or at the first invalid frame.</summary>
     public bool Next()
     {
         var available = Fill(FrameHeader.Bytes);
@@ -67,8 +67,8 @@ internal sealed class SegmentReader(IFile file, uint? crc)
         return Check(View(frameBytes).Slice(FrameHeader.Bytes, header.RecordBytes), frameBytes);
     }
 
-    /// <summary>Takes the record here as if this header stood before it. False if it does not fit.</summary>
-    public bool TakeAs(FrameHeader header)
+    /// <summary>Reads the record at the current offset as if it had this header. Returns false if it does not match.</summary>
+    public bool TryReadWithHeader(FrameHeader header)
     {
         var frameBytes = (int)header.FrameBytes;
         return Fill(frameBytes) == frameBytes && Check(View(frameBytes)[FrameHeader.Bytes..], frameBytes);
@@ -103,7 +103,7 @@ internal sealed class SegmentReader(IFile file, uint? crc)
 
     private ReadOnlySpan<byte> View(int count) => _buffer.AsSpan((int)(Offset - _bufferOffset), count);
 
-    /// <summary>Gets up to <paramref name="count"/> bytes from <see cref="Offset"/> into the buffer; returns how many.</summary>
+    /// <summary>Buffers up to <paramref name="count"/> bytes from <see cref="Offset"/>, and returns how many are available.</summary>
     private int Fill(int count)
     {
         var start = (int)(Offset - _bufferOffset);

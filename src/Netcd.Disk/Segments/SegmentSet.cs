@@ -4,23 +4,23 @@ using Netcd.Raft;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>The segments that this process holds locked, oldest first. Released ones may be purged.</summary>
-/// <param name="fileSystem">Where they are.</param>
-/// <param name="path">Their directory.</param>
-/// <param name="flag">The flag that chose it, for the operator.</param>
+/// <summary>The WAL segments that this process has locked, oldest first. Released segments may be purged.</summary>
+/// <param name="fileSystem">The file system.</param>
+/// <param name="path">The WAL directory.</param>
+/// <param name="flag">The flag that sets the directory, for error messages.</param>
 internal sealed class SegmentSet(IFileSystem fileSystem, string path, string flag) : IDisposable
 {
     public const string BrokenSuffix = ".broken";
 
     private const string TemporarySuffix = ".tmp";
 
-    private readonly List<HeldSegment> _held = [];
+    private readonly List<LockedSegment> _locked = [];
 
-    public IReadOnlyList<HeldSegment> Held => _held;
+    public IReadOnlyList<LockedSegment> Locked => _locked;
 
-    public HeldSegment Newest => _held[^1];
+    public LockedSegment Newest => _locked[^1];
 
-    /// <summary>Whether <see cref="Add"/> failed so late that the new segment may or may not be there.</summary>
+    /// <summary>Whether <see cref="Add"/> failed so late that the new segment may or may not be durable.</summary>
     public bool IsUncertain { get; private set; }
 
     /// <summary>Opens and locks all segments.</summary>
@@ -30,17 +30,17 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
         {
             if (SegmentName.Parse(name) is { } segment)
             {
-                _held.Add(new HeldSegment(segment, OpenLocked(Path.Combine(path, name))));
+                _locked.Add(new LockedSegment(segment, OpenLocked(Path.Combine(path, name))));
             }
             else if (!name.EndsWith(TemporarySuffix, StringComparison.Ordinal) &&
                 !name.EndsWith(BrokenSuffix, StringComparison.Ordinal))
             {
-                Log.UnknownWalName(logger, name, path);
+                DiskLog.UnknownWalName(logger, name, path);
             }
         }
     }
 
-    /// <summary>Removes half-made segments: ours, those of etcd 2.3 and the prepared ones of etcd 3.4.</summary>
+    /// <summary>Removes temporary segments: those of netcd and etcd 2.3, and the preallocated ones of etcd 3.4.</summary>
     public void RemoveTemporaries(ILogger logger)
     {
         foreach (var name in fileSystem.List(path))
@@ -48,25 +48,25 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
             if (name.EndsWith(TemporarySuffix, StringComparison.Ordinal))
             {
                 fileSystem.DeleteFile(Path.Combine(path, name));
-                Log.RemovedTemporary(logger, name);
+                DiskLog.RemovedTemporary(logger, name);
             }
         }
     }
 
-    /// <summary>Makes a segment that is there with its whole head or not at all.</summary>
+    /// <summary>Creates a segment atomically, with its header records.</summary>
     /// <param name="index">The first index that may be written to it.</param>
-    /// <param name="head">Its first records.</param>
-    public void Add(ulong index, ReadOnlySpan<byte> head)
+    /// <param name="header">Its first records.</param>
+    public void Add(ulong index, ReadOnlySpan<byte> header)
     {
-        var name = new SegmentName(_held.Count == 0 ? 0 : Newest.Name.Sequence + 1, index);
+        var name = new SegmentName(_locked.Count == 0 ? 0 : Newest.Name.Sequence + 1, index);
         var target = Path.Combine(path, name.ToString());
         var temporary = target + TemporarySuffix;
         IFile? file = null;
         try
         {
-            file = fileSystem.Open(temporary, FileUse.CreatePrivate);
-            Invariant.Holds(file.TryLock()); // Nobody else may know a file that did not exist.
-            file.Write(offset: 0, head);
+            file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate);
+            Invariant.Holds(file.TryLock()); // No other process can hold a lock on a new file.
+            file.Write(offset: 0, header);
             file.Sync();
             fileSystem.Rename(temporary, target);
             file.Path = target;
@@ -77,44 +77,44 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
             throw;
         }
 
-        _held.Add(new HeldSegment(name, file));
+        _locked.Add(new LockedSegment(name, file));
         IsUncertain = true;
         fileSystem.SyncDirectory(path);
         IsUncertain = false;
     }
 
-    /// <summary>Forgets the only segment, which the next <see cref="Add"/> then replaces in one step.</summary>
-    public void ForgetUnfinished()
+    /// <summary>Closes the only segment, so that the next <see cref="Add"/> replaces it atomically.</summary>
+    public void AbandonUnfinished()
     {
-        Invariant.Holds(_held.Count == 1 && Newest.Name == default(SegmentName));
+        Invariant.Holds(_locked.Count == 1 && Newest.Name == default(SegmentName));
         Dispose();
     }
 
-    /// <summary>Unlocks the segments before the one that may hold the entry of this index.</summary>
+    /// <summary>Unlocks the segments before the one that may contain this index.</summary>
     public void Release(ulong index)
     {
-        while (_held.Count > 1 && _held[1].Name.Index < index)
+        while (_locked.Count > 1 && _locked[1].Name.Index < index)
         {
-            _held[0].Dispose();
-            _held.RemoveAt(0);
+            _locked[0].Dispose();
+            _locked.RemoveAt(0);
         }
     }
 
     public void Dispose()
     {
-        foreach (var segment in _held)
+        foreach (var segment in _locked)
         {
             segment.Dispose();
         }
 
-        _held.Clear();
+        _locked.Clear();
     }
 
     private IFile OpenLocked(string file)
     {
         try
         {
-            var opened = fileSystem.Open(file, FileUse.Edit);
+            var opened = fileSystem.Open(file, FileOpenMode.Edit);
             if (opened.TryLock())
             {
                 return opened;
@@ -124,7 +124,7 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
         }
         catch (DiskFailedException failure) when (failure.Error == DiskError.Locked)
         {
-            // Reported below, as when only the second kind of lock is held.
+            // Reported below, like a failure of the second kind of lock.
         }
 
         throw DataDirectoryException.LockedElsewhere(file, flag);
@@ -142,7 +142,7 @@ internal sealed class SegmentSet(IFileSystem fileSystem, string path, string fla
         }
         catch (DiskFailedException)
         {
-            // The next start removes it; the first failure is the one to report.
+            // The next start removes it. Report the original failure instead.
         }
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>The data of a snapshot marker (walpb.Snapshot).</summary>
+/// <summary>Encodes and decodes a snapshot marker (walpb.Snapshot).</summary>
 internal static class SnapshotMarkerCodec
 {
     public static void Encode(IBufferWriter<byte> output, EntryId id)
@@ -29,7 +29,8 @@ internal static class SnapshotMarkerCodec
                     term = reader.Varint();
                     break;
                 case 3:
-                    reader.Bytes(); // The members, as etcd 3.5 adds them. A number here is that of a state: the type is damaged.
+                    // The members, which etcd 3.5 adds. A varint here would belong to a state, meaning that the record type is corrupt.
+                    reader.Bytes();
                     break;
                 default:
                     reader.Skip();

@@ -2,29 +2,29 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>Tells a write that a crash cut off from damage to records that were acknowledged.</summary>
+/// <summary>Distinguishes a torn write from corruption of acknowledged records.</summary>
 /// <remarks>
-/// A disk writes whole sectors, and what was not written reads as zeros or lies behind the end of the file. So a torn
-/// write misses whole sectors; anything else is damage. And one write is synced before the next one is begun, so
-/// records that belong to a later write prove that the place in question was once whole.
+/// A disk writes whole sectors, and an unwritten sector reads as zeros or lies past the end of the file. So a torn write lacks whole
+/// sectors, and anything else is corruption. Also, each write is synced before the next one starts, so records of a later write prove
+/// that the bad record was once intact.
 /// </remarks>
 internal sealed class TailExaminer
 {
     private const int SectorBytes = 512;
     private const int ChunkBytes = 1024 * 1024;
 
-    private readonly byte[] _tail; // Up to one zero sector behind the last byte that is not zero.
+    private readonly byte[] _tail; // Extends to one zero sector past the last non-zero byte.
     private readonly long _offset;
 
     private TailExaminer(byte[] tail, long offset) => (_tail, _offset) = (tail, offset);
 
-    /// <summary>Judges what follows the place where <paramref name="reader"/> stopped.</summary>
+    /// <summary>Classifies what follows the offset at which <paramref name="reader"/> stopped.</summary>
     public static (TailVerdict Verdict, string Problem) Examine(IFile file, SegmentReader reader) =>
-        Of(file, reader)?.Judge(reader) ?? (TailVerdict.Clean, "");
+        Of(file, reader)?.Classify(reader) ?? (TailVerdict.Clean, "");
 
     /// <summary>
-    /// The header of a whole record here, if its part of a sector reads as zeros. A sector that was not written looks like
-    /// that, and so may damage; the record tells what stood there. Null if there is none.
+    /// Reconstructs the header of an intact record whose part of a sector reads as zeros, as after an unwritten sector or corruption.
+    /// The record itself shows what the header was. Returns null if there is no such record.
     /// </summary>
     public static FrameHeader? FindLostHeader(IFile file, SegmentReader reader)
     {
@@ -40,7 +40,7 @@ internal sealed class TailExaminer
             return null;
         }
 
-        // Up to the end of the last sector that is not zero, so that a missing sector can be told from a missing end.
+        // Read past the last non-zero sector, to distinguish a missing sector from a missing end.
         var tailEnd = Math.Min(file.Length, (end + (2 * SectorBytes)) / SectorBytes * SectorBytes);
         var tail = new byte[tailEnd - reader.Offset];
         var count = file.Read(reader.Offset, tail);
@@ -48,7 +48,7 @@ internal sealed class TailExaminer
         return new TailExaminer(tail, reader.Offset);
     }
 
-    /// <summary>The offset behind the last byte that is not zero, at least <paramref name="start"/>.</summary>
+    /// <summary>Returns the offset after the last non-zero byte, but at least <paramref name="start"/>.</summary>
     public static long FindLastNonZero(IFile file, long start)
     {
         var buffer = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, file.Length - start))];
@@ -67,7 +67,7 @@ internal sealed class TailExaminer
         }
     }
 
-    private (TailVerdict Verdict, string Problem) Judge(SegmentReader reader)
+    private (TailVerdict Verdict, string Problem) Classify(SegmentReader reader)
     {
         if (FindIntactRecord(reader.Crc) is { } recordBytes)
         {
@@ -76,15 +76,15 @@ internal sealed class TailExaminer
         }
 
         var problem = reader.Problem ?? "the length field is zero, but other bytes follow";
-        if (LaterRecords.Find(_tail.AsSpan(1)) is { } later)
+        if (LaterWriteScanner.Find(_tail.AsSpan(1)) is { } later)
         {
             return (TailVerdict.Damaged, $"{problem}, and records that were written later follow at byte {_offset + 1 + later}");
         }
 
-        return (MissesSector() ? TailVerdict.Torn : TailVerdict.Damaged, problem);
+        return (HasMissingSector() ? TailVerdict.Torn : TailVerdict.Damaged, problem);
     }
 
-    /// <summary>The length of the record here, if its fields and its place in the chain prove it whole.</summary>
+    /// <summary>Returns the length of the record at this offset, if its fields and CRC prove it intact.</summary>
     private int? FindIntactRecord(uint? crc)
     {
         if (_tail.Length <= FrameHeader.Bytes ||
@@ -99,7 +99,7 @@ internal sealed class TailExaminer
 
     private FrameHeader? FindLostHeader(uint? crc, int lostBytes)
     {
-        if (!IsZero(start: lostBytes - SectorBytes) || FindIntactRecord(crc) is not { } recordBytes)
+        if (!IsZeroSector(start: lostBytes - SectorBytes) || FindIntactRecord(crc) is not { } recordBytes)
         {
             return null;
         }
@@ -110,7 +110,7 @@ internal sealed class TailExaminer
         return field[lostBytes..].SequenceEqual(_tail.AsSpan(lostBytes, FrameHeader.Bytes - lostBytes)) ? header : null;
     }
 
-    private bool MissesSector()
+    private bool HasMissingSector()
     {
         if (_tail.Length < FrameHeader.Bytes)
         {
@@ -120,13 +120,13 @@ internal sealed class TailExaminer
         var isHeader = FrameHeader.TryParse(_tail, out var header);
         if (isHeader && header.FrameBytes > _tail.Length)
         {
-            return true; // The rest of it is behind the end of the file or in the zeros that the tail leaves out.
+            return true; // The rest of the frame is past the end of the file, or in the zeros that the buffer omits.
         }
 
         var frameBytes = isHeader ? header.FrameBytes : FrameHeader.Bytes;
         for (var start = -(int)(_offset % SectorBytes); start < frameBytes; start += SectorBytes)
         {
-            if (IsZero(start))
+            if (IsZeroSector(start))
             {
                 return true;
             }
@@ -135,8 +135,8 @@ internal sealed class TailExaminer
         return false;
     }
 
-    /// <summary>Whether the sector that begins at <paramref name="start"/> is zero from the tail's first byte on.</summary>
-    private bool IsZero(int start)
+    /// <summary>Returns whether the sector at <paramref name="start"/> is all zeros, ignoring any part before the tail.</summary>
+    private bool IsZeroSector(int start)
     {
         var from = Math.Max(0, start);
         var to = Math.Min(_tail.Length, start + SectorBytes);

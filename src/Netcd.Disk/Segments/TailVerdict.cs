@@ -1,14 +1,14 @@
 namespace Netcd.Disk.Segments;
 
-/// <summary>What is behind the last good record of the newest segment.</summary>
+/// <summary>What follows the last valid record of the newest segment.</summary>
 internal enum TailVerdict
 {
-    /// <summary>Nothing, or zeros written ahead.</summary>
+    /// <summary>Nothing, or preallocated zeros.</summary>
     Clean,
 
-    /// <summary>A write that never was acknowledged, cut off by a crash.</summary>
+    /// <summary>A write that was interrupted by a crash and never acknowledged.</summary>
     Torn,
 
-    /// <summary>Something that may have been acknowledged.</summary>
+    /// <summary>Corrupt data that may have been acknowledged.</summary>
     Damaged,
 }

@@ -2,34 +2,36 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>What the segments say from a snapshot on.</summary>
+/// <summary>The contents of the WAL from a snapshot onward.</summary>
 internal sealed class WalContents
 {
     public WalMetadata? Metadata { get; set; }
 
     public HardState State { get; set; }
 
-    /// <summary>The entries after the snapshot, without gaps; a later record has replaced an earlier one.</summary>
+    /// <summary>The entries after the snapshot, without gaps. A later record for an index replaces an earlier one.</summary>
     public List<Entry> Entries { get; } = [];
 
-    /// <summary>Whether the snapshot's marker was met.</summary>
+    /// <summary>Whether the snapshot's marker was found.</summary>
     public bool HasMarker { get; set; }
 
-    /// <summary>The index of the last entry or marker written; names the next segment.</summary>
+    /// <summary>The index of the last entry or marker written. Determines the name of the next segment.</summary>
     public ulong LastIndex { get; set; }
 
-    /// <summary>Where the last save in the newest segment began, at the latest: its sync may have failed.</summary>
+    /// <summary>A lower bound for the offset of the newest segment's last save, whose fsync may have failed.</summary>
     public long LastSaveOffset { get; set; }
 
     /// <summary>The end of the last record in the newest segment.</summary>
     public long TailOffset { get; set; }
 
-    /// <summary>The chain's sum there.</summary>
+    /// <summary>The running CRC at <see cref="TailOffset"/>.</summary>
     public uint TailCrc { get; set; }
 
-    /// <summary>The headers of whole records that read as zeros in the newest segment, and where they belong.</summary>
+    /// <summary>
+    /// The reconstructed headers of intact records in the newest segment whose own headers read as zeros, with their offsets.
+    /// </summary>
     public List<(long Offset, FrameHeader Header)> LostHeaders { get; } = [];
 
-    /// <summary>Whether something cut off by a crash follows it.</summary>
+    /// <summary>A description of the torn write after the last record; null if there is none.</summary>
     public string? TornTail { get; set; }
 }

@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>The data of a metadata record (etcdserverpb.Metadata).</summary>
+/// <summary>Encodes and decodes a metadata record (etcdserverpb.Metadata).</summary>
 internal static class WalMetadataCodec
 {
     public static void Encode(IBufferWriter<byte> output, WalMetadata metadata)

@@ -4,19 +4,21 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
-/// <summary>Reads a chain of segments from the snapshot with which the member starts.</summary>
-/// <param name="segments">All segments that are there, oldest first.</param>
-/// <param name="start">The snapshot; <see cref="EntryId.Zero"/>: none.</param>
-internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId start)
+/// <summary>Reads the WAL segments from the snapshot that the member starts from.</summary>
+/// <param name="segments">All existing segments, oldest first.</param>
+/// <param name="start">The snapshot; <see cref="EntryId.Zero"/> if there is none.</param>
+internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId start)
 {
     private readonly WalContents _contents = new();
-    private ulong? _termAtStart; // Of the entry at the snapshot's index, if the log has one.
+    private ulong? _termAtStart; // The term of the entry at the snapshot's index, if the log has one.
 
-    /// <summary>Throws <see cref="WalCorruptException"/> for everything but a torn last write, which is reported.</summary>
+    /// <summary>
+    /// Reads the WAL. Reports a torn last write in the result, and throws <see cref="WalCorruptException"/> for any other damage.
+    /// </summary>
     public WalContents Read()
     {
         var first = FindFirst();
-        uint? crc = segments[first].Name.Sequence == 0 ? 0 : null; // The chain begins in the first segment.
+        uint? crc = segments[first].Name.Sequence == 0 ? 0 : null; // The CRC chain starts at 0 in the first segment.
         for (var i = first; i < segments.Count; i++)
         {
             crc = ReadSegment(i, crc);
@@ -25,7 +27,7 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         return _contents;
     }
 
-    /// <summary>The newest segment that may begin before the snapshot's entry; none after it may be missing.</summary>
+    /// <summary>Finds the newest segment that starts at or before the snapshot's index, and checks that no later one is missing.</summary>
     private int FindFirst()
     {
         var first = segments.Count - 1;
@@ -58,8 +60,8 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         var segment = segments[number];
         var reader = new SegmentReader(segment.File, previousCrc);
         var isNewest = number == segments.Count - 1;
-        var lastSave = new LastSave();
-        for (var position = 0; reader.Next() || (isNewest && TakeWithoutHeader(segment, reader)); position++)
+        var lastSave = new LastSaveTracker();
+        for (var position = 0; reader.Next() || (isNewest && TryRecoverHeader(segment, reader)); position++)
         {
             Accept(segment, reader, position);
             lastSave.Add(reader.Type, reader.FrameOffset);
@@ -71,9 +73,9 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         return _contents.TailCrc;
     }
 
-    private bool TakeWithoutHeader(HeldSegment segment, SegmentReader reader)
+    private bool TryRecoverHeader(LockedSegment segment, SegmentReader reader)
     {
-        if (TailExaminer.FindLostHeader(segment.File, reader) is not { } header || !reader.TakeAs(header))
+        if (TailExaminer.FindLostHeader(segment.File, reader) is not { } header || !reader.TryReadWithHeader(header))
         {
             return false;
         }
@@ -82,7 +84,7 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         return true;
     }
 
-    private void Finish(HeldSegment segment, SegmentReader reader, bool isNewest)
+    private void Finish(LockedSegment segment, SegmentReader reader, bool isNewest)
     {
         var (verdict, problem) = TailExaminer.Examine(segment.File, reader);
         if (verdict == TailVerdict.Damaged || (verdict == TailVerdict.Torn && !isNewest))
@@ -99,11 +101,11 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         _contents.TornTail = verdict == TailVerdict.Torn ? problem : null;
     }
 
-    private void Accept(HeldSegment segment, SegmentReader reader, int position)
+    private void Accept(LockedSegment segment, SegmentReader reader, int position)
     {
         try
         {
-            if (RecordShape.FindProblem(reader.Type, reader.Data, position) is { } problem)
+            if (RecordValidator.FindProblem(reader.Type, reader.Data, position) is { } problem)
             {
                 throw Corrupt(segment, reader.FrameOffset, problem);
             }
@@ -134,7 +136,7 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         }
     }
 
-    private void AcceptMetadata(HeldSegment segment, SegmentReader reader)
+    private void AcceptMetadata(LockedSegment segment, SegmentReader reader)
     {
         var metadata = WalMetadataCodec.Decode(reader.Data);
         if (_contents.Metadata is { } known && known != metadata)
@@ -146,14 +148,14 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         _contents.Metadata = metadata;
     }
 
-    private void AcceptEntry(HeldSegment segment, SegmentReader reader)
+    private void AcceptEntry(LockedSegment segment, SegmentReader reader)
     {
         var entry = EntryCodec.Decode(reader.Data);
         _contents.LastIndex = entry.Index;
         var entries = _contents.Entries;
         if (entry.Index <= start.Index)
         {
-            entries.Clear(); // A new leader rewrote the log from here on (Raft §5.3).
+            entries.Clear(); // A new leader overwrote the log from here on (Raft §5.3).
             _termAtStart = entry.Index == start.Index ? entry.Term : null;
             return;
         }
@@ -165,7 +167,7 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
                 $"{start.Index + (ulong)entries.Count}: those between are missing");
         }
 
-        entries.RemoveRange((int)position, entries.Count - (int)position); // A new leader rewrote the end (Raft §5.3).
+        entries.RemoveRange((int)position, entries.Count - (int)position); // A new leader overwrote the end of the log (Raft §5.3).
         entries.Add(entry);
     }
 
@@ -180,10 +182,10 @@ internal sealed class WalReader(IReadOnlyList<HeldSegment> segments, EntryId sta
         _contents.HasMarker = true;
         if (_termAtStart is { } term && term != start.Term)
         {
-            _contents.Entries.Clear(); // The snapshot came from a leader and replaced a log that had gone another way.
+            _contents.Entries.Clear(); // The snapshot came from a leader and replaced a log that had diverged.
         }
     }
 
-    private static WalCorruptException Corrupt(HeldSegment segment, long offset, string problem) =>
+    private static WalCorruptException Corrupt(LockedSegment segment, long offset, string problem) =>
         new(segment.File.Path, offset, problem);
 }

@@ -4,10 +4,8 @@ using Netcd.Disk.Segments;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>Streams into a file, sums up what it wrote and never lets much of it stay unsynced.</summary>
-/// <remarks>
-/// A file system may make the WAL's sync wait for all that is unsynced. Writing in small synced pieces keeps that short.
-/// </remarks>
+/// <summary>Streams data to a file, computes its CRC, and limits the amount of unsynced data.</summary>
+/// <remarks>A file system may make the WAL's fsync wait for all unsynced data. Syncing in small chunks keeps that wait short.</remarks>
 internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<byte>
 {
     private const int BufferBytes = 256 * 1024;
@@ -19,10 +17,10 @@ internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<
     private long _offset = offset;
     private long _unsyncedBytes;
 
-    /// <summary>The sum of everything flushed, from 0.</summary>
+    /// <summary>The CRC of everything flushed so far.</summary>
     public uint Crc { get; private set; }
 
-    /// <summary>How many bytes were flushed.</summary>
+    /// <summary>The number of bytes flushed so far.</summary>
     public long Bytes => _offset - _start;
 
     public void Advance(int count) => _count += count;

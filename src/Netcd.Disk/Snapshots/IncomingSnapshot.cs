@@ -5,10 +5,8 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>
-/// A snapshot that comes from a leader: a file beside the others that counts for nothing until the directory adopts it.
-/// </summary>
-/// <remarks>One thread at a time. Disposing of it deletes the file unless it was adopted.</remarks>
+/// <summary>A snapshot being received from a leader. It is a temporary file with no effect until the data directory installs it.</summary>
+/// <remarks>Not thread-safe. Disposing of it deletes the file unless it was installed.</remarks>
 public sealed class IncomingSnapshot : IDisposable
 {
     private const int ChunkBytes = 1024 * 1024;
@@ -16,44 +14,44 @@ public sealed class IncomingSnapshot : IDisposable
     private readonly IFileSystem _fileSystem;
     private readonly string _path;
     private readonly IFile _file;
-    private readonly SnapshotFrame _frame;
-    private bool _isAdopted;
+    private readonly SnapshotEncoder _encoder;
+    private bool _isInstalled;
 
     internal IncomingSnapshot(IFileSystem fileSystem, string path, Dialect dialect)
     {
         _fileSystem = fileSystem;
         _path = path;
-        _file = fileSystem.Open(path, FileUse.CreateShared);
-        _frame = new SnapshotFrame(_file, dialect);
+        _file = fileSystem.Open(path, FileOpenMode.CreateShared);
+        _encoder = new SnapshotEncoder(_file, dialect);
     }
 
-    /// <summary>Takes the store's JSON.</summary>
-    public IBufferWriter<byte> Data => _frame.Data;
+    /// <summary>Receives the v2 store's JSON.</summary>
+    public IBufferWriter<byte> Data => _encoder.Data;
 
-    /// <summary>Its place in the log; null until it is finished.</summary>
+    /// <summary>The snapshot's term, index and members; null until it is finished.</summary>
     public SnapshotMetadata? Metadata { get; private set; }
 
-    /// <summary>Makes the file whole and durable, when all of the data was taken.</summary>
+    /// <summary>Completes and syncs the file. Call it after all data has been written.</summary>
     public void Finish(SnapshotMetadata metadata)
     {
         Invariant.Holds(Metadata is null);
-        _frame.Finish(metadata);
+        _encoder.Finish(metadata);
         Metadata = metadata;
     }
 
-    /// <summary>The data in chunks, once it is finished; each is valid until the next one is taken.</summary>
+    /// <summary>Reads the data of the finished file in chunks. Each is valid until the next one is read.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> ReadData()
     {
         Invariant.Holds(Metadata is not null);
-        var buffer = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, _frame.DataBytes))];
-        for (long done = 0; done < _frame.DataBytes;)
+        var buffer = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, _encoder.DataBytes))];
+        for (long done = 0; done < _encoder.DataBytes;)
         {
-            var wanted = (int)Math.Min(buffer.Length, _frame.DataBytes - done);
-            var count = _file.Read(SnapshotFrame.DataOffset + done, buffer.AsSpan(0, wanted));
+            var wanted = (int)Math.Min(buffer.Length, _encoder.DataBytes - done);
+            var count = _file.Read(SnapshotEncoder.DataOffset + done, buffer.AsSpan(0, wanted));
             if (count == 0)
             {
                 throw new SnapshotCorruptException(
-                    _path, SnapshotFrame.DataOffset + done, "the file became shorter while it was read");
+                    _path, SnapshotEncoder.DataOffset + done, "the file became shorter while it was read");
             }
 
             yield return buffer.AsMemory(0, count);
@@ -64,20 +62,20 @@ public sealed class IncomingSnapshot : IDisposable
     public void Dispose()
     {
         _file.Dispose();
-        if (!_isAdopted)
+        if (!_isInstalled)
         {
             SnapshotWriter.Discard(_fileSystem, _path);
         }
     }
 
-    /// <summary>Gives the file its lasting name, durably.</summary>
+    /// <summary>Renames the file to its final name, durably.</summary>
     internal void MoveTo(string directory)
     {
         Invariant.Holds(Metadata is not null);
-        if (!_isAdopted)
+        if (!_isInstalled)
         {
             _fileSystem.Rename(_path, Path.Combine(directory, SnapshotName.Format(Metadata!.Id))); // Checked above.
-            _isAdopted = true;
+            _isInstalled = true;
         }
 
         _fileSystem.SyncDirectory(directory);

@@ -7,12 +7,12 @@ using Netcd.Wire;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>A snapshot file whose checksum was verified.</summary>
-/// <param name="Path">The file.</param>
-/// <param name="Metadata">Its place in the log and the members there.</param>
-/// <param name="Dialect">In which it was written.</param>
-/// <param name="DataOffset">Where its data begins.</param>
-/// <param name="DataBytes">How long its data is.</param>
+/// <summary>A snapshot file whose checksum has been verified.</summary>
+/// <param name="Path">The path of the file.</param>
+/// <param name="Metadata">The snapshot's term, index and members.</param>
+/// <param name="Dialect">The dialect that it was written in.</param>
+/// <param name="DataOffset">The offset of the data.</param>
+/// <param name="DataBytes">The length of the data.</param>
 internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dialect Dialect, long DataOffset, long DataBytes)
 {
     private const int ChunkBytes = 1024 * 1024;
@@ -20,15 +20,15 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
     private const int CrcField = 1;
     private const int SnapshotField = 2;
 
-    /// <summary>Reads the file once; throws <see cref="SnapshotCorruptException"/> if anything about it is wrong.</summary>
+    /// <summary>Reads and verifies the file. Throws <see cref="SnapshotCorruptException"/> if it is invalid.</summary>
     public static SnapshotFile Open(IFileSystem fileSystem, string path)
     {
-        using var file = fileSystem.Open(path, FileUse.Read);
+        using var file = fileSystem.Open(path, FileOpenMode.Read);
         uint? crc = null;
-        FileField? snapshot = null;
+        ProtoFileField? snapshot = null;
         for (var offset = 0L; offset < file.Length;)
         {
-            var field = FileField.Read(file, offset, file.Length);
+            var field = ProtoFileField.Read(file, offset, file.Length);
             crc = field.Number == CrcField ? (uint)field.Value : crc;
             snapshot = field.Number == SnapshotField ? field : snapshot;
             offset = field.End;
@@ -43,10 +43,10 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         return ReadContent(file, content);
     }
 
-    /// <summary>The data in chunks; each is valid until the next one is taken.</summary>
+    /// <summary>Reads the data in chunks. Each is valid until the next one is read.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> ReadData(IFileSystem fileSystem)
     {
-        using var file = fileSystem.Open(Path, FileUse.Read);
+        using var file = fileSystem.Open(Path, FileOpenMode.Read);
         var buffer = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, DataBytes))];
         for (long done = 0; done < DataBytes;)
         {
@@ -61,7 +61,7 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         }
     }
 
-    private static void Verify(IFile file, FileField content, uint expected)
+    private static void Verify(IFile file, ProtoFileField content, uint expected)
     {
         var buffer = new byte[(int)Math.Min(ChunkBytes, content.Bytes)];
         uint actual = 0;
@@ -83,13 +83,13 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         }
     }
 
-    private static SnapshotFile ReadContent(IFile file, FileField content)
+    private static SnapshotFile ReadContent(IFile file, ProtoFileField content)
     {
         long dataOffset = content.Start, dataBytes = 0;
         (SnapshotMetadata Content, Dialect Dialect)? metadata = null;
         for (var offset = content.Start; offset < content.End;)
         {
-            var field = FileField.Read(file, offset, content.End);
+            var field = ProtoFileField.Read(file, offset, content.End);
             if (field.Number == 1)
             {
                 (dataOffset, dataBytes) = (field.Start, field.Bytes);
@@ -107,7 +107,7 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
             : throw new SnapshotCorruptException(file.Path, content.Start, "the metadata is missing");
     }
 
-    private static (SnapshotMetadata Content, Dialect Dialect) ReadMetadata(IFile file, FileField field)
+    private static (SnapshotMetadata Content, Dialect Dialect) ReadMetadata(IFile file, ProtoFileField field)
     {
         if (field.Bytes > MetadataBytesMax)
         {
@@ -118,7 +118,7 @@ internal sealed record SnapshotFile(string Path, SnapshotMetadata Metadata, Dial
         file.Read(field.Start, bytes);
         try
         {
-            return (SnapshotMetadataCodec.Decode(bytes), SnapshotMetadataCodec.DialectOf(bytes));
+            return (SnapshotMetadataCodec.Decode(bytes), SnapshotMetadataCodec.DetectDialect(bytes));
         }
         catch (WireFormatException malformed)
         {

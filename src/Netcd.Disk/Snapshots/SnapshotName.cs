@@ -3,7 +3,7 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>The name of a snapshot file; names sort by term, then index.</summary>
+/// <summary>Formats and parses snapshot file names, which sort by term and then by index.</summary>
 internal static class SnapshotName
 {
     public const string Suffix = ".snap";
@@ -13,7 +13,7 @@ internal static class SnapshotName
 
     public static string Format(EntryId id) => $"{id.Term:x16}-{id.Index:x16}{Suffix}";
 
-    /// <summary>Null when the name is not that of a snapshot.</summary>
+    /// <summary>Parses a file name. Returns null if it is not a snapshot name.</summary>
     public static EntryId? Parse(string name)
     {
         var isNamed = name.Length == NameChars && name[NumberChars] == '-' &&

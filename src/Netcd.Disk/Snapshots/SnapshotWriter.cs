@@ -5,13 +5,13 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>Writes a snapshot file that is there whole or not at all.</summary>
+/// <summary>Writes a snapshot file atomically.</summary>
 internal static class SnapshotWriter
 {
-    /// <summary>Unfinished files begin like this, so that etcd 3.4 removes them as well.</summary>
+    /// <summary>The prefix of temporary files. etcd 3.4 also removes files with this prefix.</summary>
     public const string TemporaryPrefix = "tmp";
 
-    /// <summary>Returns the length of the file, which is durable then.</summary>
+    /// <summary>Writes the file and returns its length. Durable on return.</summary>
     public static long Write(
         IFileSystem fileSystem,
         string directory,
@@ -25,11 +25,11 @@ internal static class SnapshotWriter
         try
         {
             long bytes;
-            using (var file = fileSystem.Open(temporary, FileUse.CreateShared))
+            using (var file = fileSystem.Open(temporary, FileOpenMode.CreateShared))
             {
-                var frame = new SnapshotFrame(file, dialect);
-                writeData(frame.Data);
-                bytes = frame.Finish(metadata);
+                var encoder = new SnapshotEncoder(file, dialect);
+                writeData(encoder.Data);
+                bytes = encoder.Finish(metadata);
             }
 
             fileSystem.Rename(temporary, Path.Combine(directory, name));
@@ -46,7 +46,7 @@ internal static class SnapshotWriter
         }
     }
 
-    /// <summary>Deletes an unfinished file as well as it can.</summary>
+    /// <summary>Deletes a temporary file on a best-effort basis.</summary>
     public static void Discard(IFileSystem fileSystem, string temporary)
     {
         try
@@ -58,7 +58,7 @@ internal static class SnapshotWriter
         }
         catch (DiskFailedException)
         {
-            // The next start removes it; the first failure is the one to report.
+            // The next start removes it. Report the original failure instead.
         }
     }
 }

@@ -12,11 +12,11 @@ public sealed record HostUrl(string Scheme, string Host, int Port)
     /// <summary>The socket file of a URL such as "unix:///run/etcd.sock"; null if the URL has the form "host:port".</summary>
     public string? SocketPath { get; private init; }
 
-    /// <summary>Whether TLS is spoken there.</summary>
+    /// <summary>Whether the URL uses TLS.</summary>
     public bool IsSecure => Scheme is "https" or "unixs";
 
     /// <summary>Whether it is a Unix socket, whose path is <see cref="Authority"/>.</summary>
-    public bool IsSocketFile => Scheme is "unix" or "unixs";
+    public bool IsUnixSocket => Scheme is "unix" or "unixs";
 
     /// <summary>"host:port", with the brackets that an IPv6 address needs; or the socket's path.</summary>
     public string Authority => SocketPath ?? (Host.Contains(':', StringComparison.Ordinal)
@@ -28,21 +28,21 @@ public sealed record HostUrl(string Scheme, string Host, int Port)
         string text, [NotNullWhen(true)] out HostUrl? url, [NotNullWhen(false)] out string? problem)
     {
         text = text.Trim();
-        var shown = UrlPassword.Mask(text);
+        var redacted = UrlPassword.Mask(text);
         url = null;
         var schemeEnd = text.IndexOf("://", StringComparison.Ordinal);
         var scheme = schemeEnd < 0 ? "" : text[..schemeEnd].ToLowerInvariant();
         if (scheme is not ("http" or "https" or "unix" or "unixs"))
         {
-            problem = $"URL scheme must be http, https, unix, or unixs: {shown}";
+            problem = $"URL scheme must be http, https, unix, or unixs: {redacted}";
             return false;
         }
 
         var rest = text[(schemeEnd + 3)..];
         var authorityEnd = rest.IndexOfAny(['/', '?', '#']);
         var authority = authorityEnd < 0 ? rest : rest[..authorityEnd];
-        problem = SplitAuthority(authority, shown, out var host, out var port)
-            ?? ProblemWithRest(authorityEnd < 0 ? "" : rest[authorityEnd..], shown);
+        problem = SplitAuthority(authority, redacted, out var host, out var port)
+            ?? ValidateSuffix(authorityEnd < 0 ? "" : rest[authorityEnd..], redacted);
         url = problem is null ? new HostUrl(scheme, host, port) : null;
         if (url is null && scheme is "unix" or "unixs" && rest.Length > 0 && rest.IndexOfAny(['?', '#', '\0']) < 0)
         {
@@ -54,7 +54,7 @@ public sealed record HostUrl(string Scheme, string Host, int Port)
 
     public override string ToString() => $"{Scheme}://{Authority}";
 
-    private static string? ProblemWithRest(string rest, string text) => rest switch
+    private static string? ValidateSuffix(string rest, string text) => rest switch
     {
         "" => null,
         ['/', ..] => $"URL must not contain a path: {text}",

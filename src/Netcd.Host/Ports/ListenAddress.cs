@@ -32,7 +32,7 @@ public static class ListenAddress
 
     private static EndPoint ToEndPoint(HostUrl url, string flag)
     {
-        if (url.IsSocketFile)
+        if (url.IsUnixSocket)
         {
             try
             {
@@ -46,7 +46,7 @@ public static class ListenAddress
 
         var address = Resolve(url, flag);
         return new IPEndPoint(
-            IsWildcard(address) && Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : address, // As Go: 0.0.0.0 and [::] mean both families.
+            IsWildcard(address) && Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : address, // As in Go, 0.0.0.0 and [::] both mean dual-stack.
             url.Port);
     }
 

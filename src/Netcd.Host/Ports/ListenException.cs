@@ -33,7 +33,7 @@ public sealed class ListenException : IOException
     }
 
     /// <summary>The address conflicts with another URL of this server.</summary>
-    internal static ListenException TakenByItself(EndPoint endPoint, HostUrl url, string flag, HostUrl taken) =>
+    internal static ListenException ConflictsWithOwnUrl(EndPoint endPoint, HostUrl url, string flag, HostUrl taken) =>
         new($"{Listen(endPoint)}: bind: address already in use (by this server itself, which listens on {taken}: give {url} "
             + $"in {flag} another port)");
 

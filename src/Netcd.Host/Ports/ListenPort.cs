@@ -11,9 +11,9 @@ namespace Netcd.Host.Ports;
 /// <param name="Tls">The certificates; may be null if no URL is secure.</param>
 public sealed record ListenPort(PortKind Kind, IReadOnlyList<HostUrl> Urls, Socket Socket, ITlsSource? Tls)
 {
-    public bool SpeaksHttp => Urls.Any(url => !url.IsSecure);
+    public bool ServesHttp => Urls.Any(url => !url.IsSecure);
 
-    public bool SpeaksHttps => Urls.Any(url => url.IsSecure);
+    public bool ServesHttps => Urls.Any(url => url.IsSecure);
 
     /// <summary>The bound address, with the port that the system chose if the URL says 0.</summary>
     public EndPoint EndPoint { get; } = Socket.LocalEndPoint ?? throw new ArgumentException("The socket is not bound.", nameof(Socket));

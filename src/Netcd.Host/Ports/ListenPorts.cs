@@ -17,7 +17,7 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
     /// <param name="urls">The URLs.</param>
     /// <param name="setting">The flag or option that lists them, for error messages.</param>
     /// <param name="tls">The certificates; may be null if no URL is secure.</param>
-    /// <exception cref="ListenException">An address cannot be used; the message says why and what to do.</exception>
+    /// <exception cref="ListenException">An address cannot be used. The message says why and what to do.</exception>
     public void Open(PortKind kind, IEnumerable<HostUrl> urls, string setting, ITlsSource? tls)
     {
         var before = _ports.Count;
@@ -60,7 +60,7 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
                 : null;
             throw conflict is null
                 ? ListenException.CannotBind(endPoint, failure, setting)
-                : ListenException.TakenByItself(endPoint, url, setting, conflict.Urls[0]);
+                : ListenException.ConflictsWithOwnUrl(endPoint, url, setting, conflict.Urls[0]);
         }
     }
 }

@@ -10,9 +10,9 @@ public sealed record PortLimits(ConnectionLimit Peers, ConnectionLimit Metrics, 
 
     /// <summary>The limits for a member that shares its process with another program.</summary>
     public static PortLimits Default { get; } = new(
-        new(512, EndsIdle: true, "other members need a few only, so see who else connects there"),
-        new(64, EndsIdle: true, "the metrics port is for a few observers, so see who else connects there"),
-        new(8192, EndsIdle: false, "have programs keep their connections, or ask another member"));
+        new(512, EvictsIdle: true, "peers need only a few, so check what else connects there"),
+        new(64, EvictsIdle: true, "the metrics port is for a few observers, so see who else connects there"),
+        new(8192, EvictsIdle: false, "have programs keep their connections, or ask another member"));
 
     /// <summary>Divides a process's file descriptors among the ports. A member that cannot open a data file has to stop.</summary>
     public static PortLimits ForOpenFiles(int maxOpenFiles)
@@ -23,7 +23,7 @@ public sealed record PortLimits(ConnectionLimit Peers, ConnectionLimit Metrics, 
         return new(
             Default.Peers with { ConnectionsMax = peers },
             Default.Metrics with { ConnectionsMax = metrics },
-            new(total - peers - metrics, EndsIdle: false,
+            new(total - peers - metrics, EvictsIdle: false,
                 $"raise the limit of open files, which is {maxOpenFiles} (ulimit -n, or LimitNOFILE= of a systemd unit)"));
     }
 

@@ -7,29 +7,29 @@ using Netcd.Transport;
 namespace Netcd.Host.Ports;
 
 /// <summary>Logs rejected connections with the reason. It limits the rate, because rejected clients retry. Thread-safe.</summary>
-public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : IRefusedConnections
+public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : IRejectedConnectionListener
 {
     /// <summary>The most lines in one period. Each address gets one line for each reason.</summary>
     internal const int LinesMax = 50;
 
-    private readonly RepeatedLines _lines = new(time);
-    private readonly RepeatedLines _allLines = new(time); // Separate: many addresses would evict this counter.
+    private readonly LogThrottle _lines = new(time);
+    private readonly LogThrottle _allLines = new(time); // Separate: many addresses would evict this counter.
 
-    public void Refused(RefusedConnection connection)
+    public void OnRejected(RejectedConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
         var address = (connection.From as IPEndPoint)?.Address.ToString() ?? "unknown";
         var cause = connection.Reason.Split(": current time", 2)[0];
-        if (_lines.MayPass($"{address} {cause}", linesMax: 1, out var held) &&
-            _allLines.MayPass("all", LinesMax, out var heldOfAll))
+        if (_lines.ShouldLog($"{address} {cause}", linesMax: 1, out var held) &&
+            _allLines.ShouldLog("all", LinesMax, out var heldOfAll))
         {
             MemberHostLog.ConnectionRejected(
                 logger, connection.From?.ToString() ?? "unknown", connection.Reason, Sanitize(connection.ServerName),
-                AdviceOn(connection), new HeldLines(held + heldOfAll));
+                AdviceOn(connection), new SuppressedLines(held + heldOfAll));
         }
     }
 
-    private static string AdviceOn(RefusedConnection connection) => connection.Reason switch
+    private static string AdviceOn(RejectedConnection connection) => connection.Reason switch
     {
         TlsFailures.NotTls => "; it has to use https",
         { } reason when reason.StartsWith("http: client sent a TLS", StringComparison.Ordinal) => "; it has to use http",

@@ -17,11 +17,11 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
 
     private const X509ChainStatusFlags Unknown = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
 
-    /// <summary>Why the certificate is refused; null if it is not.</summary>
+    /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
 
     /// <summary>The result for a client's certificate.</summary>
-    public ClientVerdict OnClient { get; private set; } = new(Refusal: null);
+    public ClientCertificateResult OnClient { get; private set; } = new(Error: null);
 
     /// <summary>The policy for building the chain.</summary>
     public X509ChainPolicy Policy
@@ -49,7 +49,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             Refusal = $"tls: failed to verify client certificate: {Refusal}";
         }
 
-        OnClient = new ClientVerdict(Refusal)
+        OnClient = new ClientCertificateResult(Refusal)
         {
             CommonNames = Refusal is null && chain is not null
                 ? [.. ChainUpToCa(chain).Take(rules.ReportsIssuerNames ? int.MaxValue : 1)
@@ -118,7 +118,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             _ when (status & X509ChainStatusFlags.NotTimeValid) != 0 =>
                 "a certificate of its chain has expired or is not yet valid",
             _ when (status & X509ChainStatusFlags.NotSignatureValid) != 0 =>
-                $"{UnknownAuthority} (its signature does not fit)",
+                $"{UnknownAuthority} (its signature does not match)",
             _ when (status & X509ChainStatusFlags.InvalidBasicConstraints) != 0 =>
                 elements.Skip(1).FirstOrDefault(element => !MayIssue(element.Certificate)) is { } issuer
                     ? $"{UnknownAuthority} (possibly because of \"x509: invalid signature: parent certificate cannot sign this "
@@ -164,7 +164,7 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         }
 
         return rules.AllowedHostnames.Count > 0 && !rules.AllowedHostnames.Any(host => IsValidFor(certificate, host))
-            ? $"client certificate authentication failed: it is not made out to {string.Join(" or ", rules.AllowedHostnames)}"
+            ? $"client certificate authentication failed: it is not valid for {string.Join(" or ", rules.AllowedHostnames)}"
             : null;
     }
 

@@ -8,11 +8,11 @@ namespace Netcd.Host.Tls;
 /// <summary>The server side of TLS on one kind of port. Thread-safe.</summary>
 /// <param name="source">The rules and certificates.</param>
 /// <param name="time">Checks their validity period.</param>
-/// <param name="speaksHttp2">Whether ALPN offers HTTP/2.</param>
-internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool speaksHttp2) : ITlsServer
+/// <param name="servesHttp2">Whether ALPN offers HTTP/2.</param>
+internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool servesHttp2) : ITlsServer
 {
     /// <summary>Prefers HTTP/2, as etcd does: proxies offer both protocols for gRPC.</summary>
-    private static readonly List<SslApplicationProtocol> Both = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
+    private static readonly List<SslApplicationProtocol> AlpnProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
 
     public ServerHandshake Begin()
     {
@@ -30,7 +30,7 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool speak
                 RemoteCertificateValidationCallback = requiresCertificate ? verifier.Verify : null,
                 AllowRenegotiation = false,
                 AllowTlsResume = !requiresCertificate, // A session ticket lacks the intermediates.
-                ApplicationProtocols = speaksHttp2 ? Both : null, // No ALPN means HTTP/1.1.
+                ApplicationProtocols = servesHttp2 ? AlpnProtocols : null, // No ALPN means HTTP/1.1.
             },
             () => verifier.OnClient);
     }
@@ -38,6 +38,6 @@ internal sealed class TlsServer(ITlsSource source, TimeProvider time, bool speak
     public async ValueTask<string?> CheckAsync(
         X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken) =>
         source.Policy.VerifiesClientAddress && client is not null && from is IPEndPoint remote
-            ? await AddressCheck.FindProblemAsync(client, remote.Address, cancellationToken)
+            ? await PeerAddressCheck.FindProblemAsync(client, remote.Address, cancellationToken)
             : null;
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Http.Accepting;
 
-/// <summary>How many connections there may be at a time, and what becomes of further ones.</summary>
-/// <param name="ConnectionsMax">Those beyond it wait until another ends.</param>
-/// <param name="EndsIdle">Whether each of those makes the connection end whose client has been silent longest.</param>
-/// <param name="Advice">What an operator can do about it, for the log.</param>
-public sealed record ConnectionLimit(int ConnectionsMax, bool EndsIdle, string Advice);
+/// <summary>The limit on concurrent connections, and what happens when it is reached.</summary>
+/// <param name="ConnectionsMax">The limit. Further connections wait until one closes.</param>
+/// <param name="EvictsIdle">Whether each waiting connection evicts the connection that has been idle longest.</param>
+/// <param name="Advice">A hint for the operator, logged when the limit is reached.</param>
+public sealed record ConnectionLimit(int ConnectionsMax, bool EvictsIdle, string Advice);

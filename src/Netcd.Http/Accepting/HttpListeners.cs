@@ -11,12 +11,12 @@ using Microsoft.Extensions.Options;
 namespace Netcd.Http.Accepting;
 
 /// <summary>
-/// Accepts connections on sockets that listen already and hands each to a handler. It is Kestrel without its HTTP: the
-/// handler is the end of the pipeline.
+/// Accepts connections on sockets that are already listening and passes each to a handler. Uses Kestrel without its HTTP layer: the
+/// handler terminates the connection pipeline.
 /// </summary>
 public sealed class HttpListeners : IAsyncDisposable
 {
-    /// <summary>How long requests may take to end once the server stops; what still waits then is cut off.</summary>
+    /// <summary>The grace period for requests at shutdown. Those still running after it are aborted.</summary>
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<EndPoint, Socket> _sockets = [];
@@ -28,17 +28,19 @@ public sealed class HttpListeners : IAsyncDisposable
         var transport = new SocketTransportFactory(
             Options.Create(new SocketTransportOptions
             {
-                Backlog = ListenSocket.WaitingConnectionsMax,
-                IOQueueCount = 0, // Straight on the pool: requests never block its threads, and a hop less is faster.
+                Backlog = ListenSocket.Backlog,
+                IOQueueCount = 0, // Use the thread pool directly: requests never block its threads, and this saves a thread hop.
                 UnsafePreferInlineScheduling = true,
                 CreateBoundListenSocket = endPoint => _sockets[endPoint],
             }),
             loggers);
         _server = new KestrelServer(
-            Options.Create(_options), new LimitedListeners(transport, limit, loggers), loggers);
+            Options.Create(_options), new LimitedListenerFactory(transport, limit, loggers), loggers);
     }
 
-    /// <summary>Takes over a socket that listens, whose connections <paramref name="handler"/> gets; before the start only.</summary>
+    /// <summary>
+    /// Takes ownership of a listening socket and routes its connections to <paramref name="handler"/>. Call it before starting.
+    /// </summary>
     public void Add(Socket socket, ConnectionHandler handler)
     {
         var endPoint = socket.LocalEndPoint ?? throw new ArgumentException("The socket is not bound.", nameof(socket));
@@ -46,7 +48,7 @@ public sealed class HttpListeners : IAsyncDisposable
         _options.Listen(endPoint, listen => listen.Run(handler.OnConnectedAsync));
     }
 
-    /// <summary>Begins to accept; without sockets it does nothing, whereas Kestrel would open one of its own choice.</summary>
+    /// <summary>Starts accepting. Does nothing if there are no sockets, since Kestrel would bind a default address.</summary>
     public Task StartAsync(CancellationToken cancellationToken) => _sockets.Count > 0
         ? _server.StartAsync(new NoApplication(), cancellationToken)
         : Task.CompletedTask;
@@ -63,7 +65,7 @@ public sealed class HttpListeners : IAsyncDisposable
         _server.Dispose();
     }
 
-    /// <summary>Never reached: connections end in their handler.</summary>
+    /// <summary>Never called: the connection handlers terminate the pipeline.</summary>
     private sealed class NoApplication : IHttpApplication<IFeatureCollection>
     {
         public IFeatureCollection CreateContext(IFeatureCollection contextFeatures) => contextFeatures;

@@ -3,13 +3,13 @@ using System.Net.Sockets;
 
 namespace Netcd.Http.Accepting;
 
-/// <summary>Opens sockets that listen; connections wait in the queue of one until somebody accepts them.</summary>
+/// <summary>Opens listening sockets. Connections wait in the backlog until they are accepted.</summary>
 public static class ListenSocket
 {
-    private const int KeepAliveSeconds = 30; // As etcd: a client that vanished is noticed within minutes.
+    private const int KeepAliveSeconds = 30; // As in etcd. Detects a vanished client within minutes.
 
-    /// <summary>The longest queue of connections that nobody accepted yet; on Linux the system has the same limit.</summary>
-    public const int WaitingConnectionsMax = 4096;
+    /// <summary>The listen backlog. Matches the system limit on Linux.</summary>
+    public const int Backlog = 4096;
 
     /// <exception cref="SocketException">The address cannot be used.</exception>
     public static Socket Open(EndPoint endPoint)
@@ -18,17 +18,17 @@ public static class ListenSocket
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, protocol);
         try
         {
-            if (endPoint is IPEndPoint place)
+            if (endPoint is IPEndPoint ipEndPoint)
             {
-                Prepare(socket, place);
+                ConfigureTcp(socket, ipEndPoint);
             }
             else
             {
-                RemoveLeftOver(endPoint);
+                RemoveStaleSocketFile(endPoint);
             }
 
             socket.Bind(endPoint);
-            socket.Listen(WaitingConnectionsMax);
+            socket.Listen(Backlog);
             return socket;
         }
         catch
@@ -38,9 +38,9 @@ public static class ListenSocket
         }
     }
 
-    private static void Prepare(Socket socket, IPEndPoint place)
+    private static void ConfigureTcp(Socket socket, IPEndPoint endPoint)
     {
-        if (place.Address.Equals(IPAddress.IPv6Any))
+        if (endPoint.Address.Equals(IPAddress.IPv6Any))
         {
             socket.DualMode = true;
         }
@@ -51,8 +51,8 @@ public static class ListenSocket
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
     }
 
-    /// <summary>A server that was killed leaves the file of its socket, on which nobody else could ever listen.</summary>
-    private static void RemoveLeftOver(EndPoint endPoint)
+    /// <summary>Deletes the Unix socket file left by a killed server, which would make bind fail.</summary>
+    private static void RemoveStaleSocketFile(EndPoint endPoint)
     {
         var file = new FileInfo(endPoint.ToString() ?? "");
         if (!file.Exists || file.Length > 0)

@@ -8,7 +8,9 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Http.Bridging;
 
-/// <summary>A connection in memory for one request of HTTP/2. It has the client's address and certificate, and ends with the request.</summary>
+/// <summary>
+/// An in-memory connection that carries one HTTP/2 request and closes with it. It has the client's address and certificate.
+/// </summary>
 internal sealed class BridgedConnection : ConnectionContext
 {
     private readonly HttpContext _request;

@@ -11,28 +11,30 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Http.Bridging;
 
-/// <summary>Writes a request of HTTP/2 as one of HTTP/1.1.</summary>
+/// <summary>Writes an HTTP/2 request as an HTTP/1.1 request.</summary>
 internal static class BridgedRequest
 {
-    private const int SocketKeyBytes = 16; // RFC 6455 §4.1.
+    private const int WebSocketKeyBytes = 16; // RFC 6455 §4.1.
 
-    /// <summary>Writes the head. What would be several lines there, or no header at all, is refused.</summary>
-    /// <param name="request">As it came.</param>
-    /// <param name="protocol">What the client wants to speak from then on (RFC 8441), such as <c>websocket</c>; null for a plain request.</param>
-    /// <param name="output">Of no use after a refusal.</param>
-    public static HeadProblem TryWriteHead(HttpRequest request, string? protocol, PipeWriter output)
+    /// <summary>Writes the request head. Rejects values that would span several lines or would not be valid headers in HTTP/1.1.</summary>
+    /// <param name="request">The HTTP/2 request.</param>
+    /// <param name="protocol">
+    /// The protocol of an extended CONNECT (RFC 8441), such as <c>websocket</c>, or null for a plain request.
+    /// </param>
+    /// <param name="output">The destination. Unusable after a rejection.</param>
+    public static HeadError TryWriteHead(HttpRequest request, string? protocol, PipeWriter output)
     {
         var target = HeaderDecoding.UnwrapTarget(request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         var method = protocol is null ? request.Method : HttpMethods.Get;
         if (!GoToken.IsToken(Write(output, method)) || WriteTarget(output, target).ContainsAnyInRange((byte)0, (byte)' '))
         {
-            return HeadProblem.Malformed;
+            return HeadError.Malformed;
         }
 
         output.Write(" HTTP/1.1\r\nHost: "u8);
         if (!GoToken.IsHeaderValue(Write(output, request.Headers.Host.ToString())))
         {
-            return HeadProblem.MalformedHost;
+            return HeadError.MalformedHost;
         }
 
         output.Write("\r\n"u8);
@@ -40,35 +42,35 @@ internal static class BridgedRequest
         {
             foreach (var value in values)
             {
-                if (!IsOfTheConnection(name, value ?? "") && WriteHeader(output, name, value ?? "") is not HeadProblem.None and var problem)
+                if (!IsHopByHop(name, value ?? "") && WriteHeader(output, name, value ?? "") is not HeadError.None and var problem)
                 {
                     return problem;
                 }
             }
         }
 
-        Write(output, protocol is null ? EndOf(request) : EndOf(protocol));
-        return HeadProblem.None;
+        Write(output, protocol is null ? FinalHeaders(request) : FinalHeaders(protocol));
+        return HeadError.None;
     }
 
-    /// <summary>Whether the length of the body is unknown, so that it has to be sent in chunks.</summary>
+    /// <summary>Whether the body's length is unknown, so it needs chunked encoding.</summary>
     public static bool IsChunked(HttpRequest request) => request.ContentLength is null
         && request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true };
 
-    /// <summary>Sends what the client sends, as fast as it is read. The output is complete then, or cut if the client is gone.</summary>
-    /// <param name="body">What the client sends.</param>
-    /// <param name="isChunked">Whether it has to be framed.</param>
-    /// <param name="output">With the head, which is sent first.</param>
-    /// <param name="answered">Nobody needs the rest any more.</param>
-    public static async Task SendAsync(PipeReader body, bool isChunked, PipeWriter output, CancellationToken answered)
+    /// <summary>Copies the request body with backpressure. Then completes the output, with an error if the client disconnected.</summary>
+    /// <param name="body">The client's request body.</param>
+    /// <param name="isChunked">Whether to use chunked encoding.</param>
+    /// <param name="output">Already holds the head, which is flushed first.</param>
+    /// <param name="responseDone">Cancelled when the response is done and the rest of the body is not needed.</param>
+    public static async Task SendAsync(PipeReader body, bool isChunked, PipeWriter output, CancellationToken responseDone)
     {
-        Exception? cut = null;
+        Exception? error = null;
         try
         {
-            var isRead = !(await output.FlushAsync(answered)).IsCompleted;
-            while (isRead)
+            var shouldContinue = !(await output.FlushAsync(responseDone)).IsCompleted;
+            while (shouldContinue)
             {
-                var read = await body.ReadAsync(answered);
+                var read = await body.ReadAsync(responseDone);
                 WritePiece(output, read.Buffer, isChunked);
                 body.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted && isChunked)
@@ -76,18 +78,18 @@ internal static class BridgedRequest
                     output.Write("0\r\n\r\n"u8);
                 }
 
-                isRead = !(await output.FlushAsync(answered)).IsCompleted && !read.IsCompleted;
+                shouldContinue = !(await output.FlushAsync(responseDone)).IsCompleted && !read.IsCompleted;
             }
         }
-        catch (OperationCanceledException) when (answered.IsCancellationRequested)
+        catch (OperationCanceledException) when (responseDone.IsCancellationRequested)
         {
         }
-        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            cut = new ConnectionResetException("The client is gone.", gone); // Half a body must not pass for a whole one.
+            error = new ConnectionResetException("The client is gone.", exception); // A partial body must not look complete.
         }
 
-        await output.CompleteAsync(cut);
+        await output.CompleteAsync(error);
     }
 
     private static ReadOnlySpan<byte> WriteTarget(PipeWriter output, string target)
@@ -96,32 +98,33 @@ internal static class BridgedRequest
         return Write(output, target);
     }
 
-    private static HeadProblem WriteHeader(PipeWriter output, string name, string value)
+    private static HeadError WriteHeader(PipeWriter output, string name, string value)
     {
         if (!GoToken.IsToken(Write(output, name)))
         {
-            return HeadProblem.InvalidHeaderName;
+            return HeadError.InvalidHeaderName;
         }
 
         output.Write(": "u8);
         if (!GoToken.IsHeaderValue(Write(output, value)))
         {
-            return HeadProblem.InvalidHeaderValue;
+            return HeadError.InvalidHeaderValue;
         }
 
         output.Write("\r\n"u8);
-        return HeadProblem.None;
+        return HeadError.None;
     }
 
-    /// <summary>Whether a header is about the connection or the framing, which are others here.</summary>
-    private static bool IsOfTheConnection(string name, string value) => name.StartsWith(':') || name.ToUpperInvariant() switch
+    /// <summary>Whether a header concerns the connection or the framing. The bridge writes its own.</summary>
+    private static bool IsHopByHop(string name, string value) => name.StartsWith(':') || name.ToUpperInvariant() switch
     {
-        "HOST" or "CONTENT-LENGTH" or "TRANSFER-ENCODING" or "CONNECTION" or "KEEP-ALIVE" or "PROXY-CONNECTION" or "UPGRADE" or "TE" => true,
-        "EXPECT" => value.Equals("100-continue", StringComparison.OrdinalIgnoreCase), // HTTP/2 has told the client to go on.
+        "HOST" or "CONTENT-LENGTH" or "TRANSFER-ENCODING" or "CONNECTION" or "KEEP-ALIVE" or "PROXY-CONNECTION" or "UPGRADE" or "TE" =>
+            true,
+        "EXPECT" => value.Equals("100-continue", StringComparison.OrdinalIgnoreCase), // The HTTP/2 server has already sent 100 Continue.
         _ => false,
     };
 
-    private static string EndOf(HttpRequest request)
+    private static string FinalHeaders(HttpRequest request)
     {
         var framing = request.ContentLength is { } bytes ? string.Create(CultureInfo.InvariantCulture, $"Content-Length: {bytes}\r\n")
             : IsChunked(request) ? "Transfer-Encoding: chunked\r\n"
@@ -129,16 +132,16 @@ internal static class BridgedRequest
         return $"{framing}Connection: close\r\n\r\n";
     }
 
-    /// <summary>HTTP/1.1 also wants a key, which tells old servers from those that know the protocol.</summary>
-    private static string EndOf(string protocol) =>
+    /// <summary>An HTTP/1.1 upgrade also needs a key, which distinguishes WebSocket servers from older ones.</summary>
+    private static string FinalHeaders(string protocol) =>
         $"Connection: Upgrade\r\nUpgrade: {(protocol == "websocket" ? protocol : "unknown")}\r\n"
-        + $"Sec-WebSocket-Key: {Convert.ToBase64String(RandomNumberGenerator.GetBytes(SocketKeyBytes))}\r\n\r\n";
+        + $"Sec-WebSocket-Key: {Convert.ToBase64String(RandomNumberGenerator.GetBytes(WebSocketKeyBytes))}\r\n\r\n";
 
     private static void WritePiece(PipeWriter output, in ReadOnlySequence<byte> piece, bool isChunked)
     {
         if (piece.IsEmpty)
         {
-            return; // An empty chunk would be the last.
+            return; // An empty chunk would end the body.
         }
 
         if (isChunked)
@@ -157,7 +160,7 @@ internal static class BridgedRequest
         }
     }
 
-    /// <summary>Gives what was written, valid until more is.</summary>
+    /// <summary>Returns the bytes written. They are valid until the next write.</summary>
     private static ReadOnlySpan<byte> Write(PipeWriter output, string text)
     {
         var span = output.GetSpan(text.Length);

@@ -9,12 +9,12 @@ using Netcd.Http.Responses;
 namespace Netcd.Http.Bridging;
 
 /// <summary>
-/// Has requests that come over HTTP/2 answered by what speaks HTTP/1.1, each over a connection of its own in memory. So there is one
-/// set of handlers, with the same answers and limits. A feature of each connection that has it.
+/// Serves HTTP/2 requests with the HTTP/1.1 handler, each over its own in-memory connection. Both protocols thus share their handlers,
+/// responses and limits. Attached to a connection as a feature.
 /// </summary>
 internal sealed class Http1Bridge
 {
-    /// <summary>How long the head of a request may be; to be allowed by what speaks HTTP/2, too.</summary>
+    /// <summary>The maximum size of a request head. The HTTP/2 server must allow the same.</summary>
     public const int HeadBytesMax = RequestHead.BytesMax;
 
     private readonly ConnectionHandler _http1;
@@ -24,8 +24,8 @@ internal sealed class Http1Bridge
     public Http1Bridge(ConnectionHandler http1, ConnectionContext client, TimeProvider time) =>
         (_http1, _client, _time) = (http1, client, time);
 
-    /// <summary>Puts this before what answers gRPC, which etcd knows by the same word.</summary>
-    public static RequestDelegate Before(RequestDelegate grpc) => context =>
+    /// <summary>Middleware that runs before the gRPC handler. It detects gRPC requests by the same content type as etcd.</summary>
+    public static RequestDelegate Middleware(RequestDelegate grpc) => context =>
         context.Request.ContentType?.Contains("application/grpc", StringComparison.Ordinal) != true
         && context.Features.Get<Http1Bridge>() is { } bridge
             ? bridge.ServeAsync(context)
@@ -33,45 +33,46 @@ internal sealed class Http1Bridge
 
     private async Task ServeAsync(HttpContext context)
     {
-        var socket = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } asked ? asked : null;
-        var (request, answer) = (new Pipe(), new Pipe());
-        var passing = new BridgedAnswer(answer.Reader, context.Response, _time);
-        var problem = BridgedRequest.TryWriteHead(context.Request, socket?.Protocol, request.Writer);
-        if (problem != HeadProblem.None)
+        var upgrade = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } connect ? connect : null;
+        var (request, response) = (new Pipe(), new Pipe());
+        var bridged = new BridgedResponse(response.Reader, context.Response, _time);
+        var problem = BridgedRequest.TryWriteHead(context.Request, upgrade?.Protocol, request.Writer);
+        if (problem != HeadError.None)
         {
-            answer.Writer.Write(RefusalPage.Of(problem));
-            await answer.Writer.CompleteAsync();
-            await passing.TryPassOnAsync();
+            response.Writer.Write(HeadErrorPage.For(problem));
+            await response.Writer.CompleteAsync();
+            await bridged.TryForwardAsync();
             return;
         }
 
-        using var answered = new CancellationTokenSource();
-        Task sending = socket is null
-            ? BridgedRequest.SendAsync(context.Request.BodyReader, BridgedRequest.IsChunked(context.Request), request.Writer, answered.Token)
+        using var responseDone = new CancellationTokenSource();
+        Task sending = upgrade is null
+            ? BridgedRequest.SendAsync(
+                context.Request.BodyReader, BridgedRequest.IsChunked(context.Request), request.Writer, responseDone.Token)
             : request.Writer.FlushAsync(CancellationToken.None).AsTask();
         var serving = _http1.OnConnectedAsync(
-            new BridgedConnection(context, _client, new Duplex(request.Reader, answer.Writer)));
+            new BridgedConnection(context, _client, new Duplex(request.Reader, response.Writer)));
         try
         {
-            if (!await passing.TryPassOnAsync() && socket is not null)
+            if (!await bridged.TryForwardAsync() && upgrade is not null)
             {
                 await sending;
-                var stream = await socket.AcceptAsync();
-                sending = BridgedRequest.SendAsync(PipeReader.Create(stream), isChunked: false, request.Writer, answered.Token);
-                await passing.PassSocketAsync(stream);
+                var stream = await upgrade.AcceptAsync();
+                sending = BridgedRequest.SendAsync(PipeReader.Create(stream), isChunked: false, request.Writer, responseDone.Token);
+                await bridged.ForwardUpgradedAsync(stream);
             }
         }
-        catch (Exception broken) when (broken is IOException or OperationCanceledException or TimeoutException)
+        catch (Exception exception) when (exception is IOException or OperationCanceledException or TimeoutException)
         {
-            context.Abort(); // Tells the client that the end is missing.
+            context.Abort(); // Lets the client see that the response is incomplete.
         }
         finally
         {
-            await answered.CancelAsync();
-            await answer.Reader.CompleteAsync();
+            await responseDone.CancelAsync();
+            await response.Reader.CompleteAsync();
             await sending;
             await request.Writer.CompleteAsync();
-            await serving; // A write goes on without its client.
+            await serving; // A write runs to completion even if its client is gone.
         }
     }
 

@@ -9,65 +9,65 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Http.Connections;
 
-/// <summary>One connection: serves its requests one after the other until either side ends it.</summary>
+/// <summary>Serves the requests of one connection in order, until either side closes it.</summary>
 internal sealed class HttpConnection
 {
-    /// <summary>How long an ending connection reads on, so that no reset overtakes the response.</summary>
+    /// <summary>How long a closing connection keeps reading (lingering close), so that a TCP reset does not discard the response.</summary>
     private static readonly TimeSpan LingerTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// After how many bytes of heads a connection gives up its thread. One whose next request is always there already
-    /// would otherwise keep it for good, and all other connections of that thread would starve.
+    /// The bytes of request heads after which a connection yields its thread. Otherwise a connection whose next request is always ready
+    /// would keep the thread forever and starve its other connections.
     /// </summary>
-    private const int HeadBytesInTurnMax = 256 << 10;
+    private const int YieldAfterHeadBytes = 256 << 10;
 
-    /// <summary>What a request counts for at least: 128 small ones are a turn.</summary>
+    /// <summary>The minimum that a request counts toward that limit, so 128 small requests cause a yield.</summary>
     private const int HeadBytesMin = 2 << 10;
 
-    private readonly HttpServer _server;
+    private readonly HttpServerContext _server;
     private readonly ConnectionContext _connection;
     private readonly PipeReader _input;
     private readonly PipeWriter _output;
     private readonly CancellationToken _closeRequested;
     private readonly RequestHead _head = new();
     private readonly HttpExchange _exchange;
-    private readonly SilenceLimit _silence;
-    private readonly RequestWait _wait;
+    private readonly StallTimeout _timeout;
+    private readonly IdleTracker _idle;
 
     private CancellationTokenSource? _aborted;
 
-    public HttpConnection(HttpServer server, ConnectionContext connection)
+    public HttpConnection(HttpServerContext server, ConnectionContext connection)
     {
         _server = server;
         _connection = connection;
         _input = connection.Transport.Input;
-        _output = SocketOutput.Of(connection, server.TimeProvider);
+        _output = SocketOutput.For(connection, server.TimeProvider);
         _closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
             ?? CancellationToken.None;
         Tls = connection.Features.Get<TlsPeer>();
-        _wait = connection.Features.Get<RequestWait>() ?? new RequestWait(Disconnect);
-        _silence = new SilenceLimit(server.TimeProvider, () => _wait.TryEnd());
-        var body = new BodyReader(_input, _output, _silence, _wait, server.BodyMemory);
+        _idle = connection.Features.Get<IdleTracker>() ?? new IdleTracker(Disconnect);
+        _timeout = new StallTimeout(server.TimeProvider, () => _idle.TryClose());
+        var body = new BodyReader(_input, _output, _timeout, _idle, server.BodyMemory);
         _exchange = new HttpExchange(this, _head, body, server.Date, _output);
     }
 
-    /// <summary>The server is stopping: no further request on this connection.</summary>
+    /// <summary>Whether the server is stopping, so this connection takes no more requests.</summary>
     public bool IsClosing => _closeRequested.IsCancellationRequested;
 
-    /// <summary>Somebody waited for <see cref="Aborted"/> and it fired.</summary>
+    /// <summary>Whether <see cref="Aborted"/> was requested and has been cancelled.</summary>
     public bool IsAborted => _aborted is { IsCancellationRequested: true };
 
-    /// <summary>Fires when the client is gone or the server stops. Made on first use: few requests wait.</summary>
+    /// <summary>Cancelled when the client disconnects or the server stops. Created lazily, since few requests wait.</summary>
     public CancellationToken Aborted => (_aborted ??= CancellationTokenSource.CreateLinkedTokenSource(
         _connection.ConnectionClosed, _closeRequested)).Token;
 
-    /// <summary>A write found out before the transport told.</summary>
-    public void ClientIsGone() => _aborted?.Cancel();
+    /// <summary>Signals a disconnect that a write detected before the transport reported it.</summary>
+    public void OnClientDisconnected() => _aborted?.Cancel();
 
     public void Disconnect() =>
-        _connection.Abort(new ConnectionAbortedException("The other side takes too long."));
+        _connection.Abort(new ConnectionAbortedException("The peer timed out."));
 
-    /// <summary>The connection itself, for a handler that speaks another protocol from now on.</summary>
+    /// <summary>Returns the raw connection, for a handler that switches protocols.</summary>
     public Stream OpenStream() => new TransportStream(_input, _output);
 
     public System.Net.EndPoint? RemoteEndPoint => _connection.RemoteEndPoint;
@@ -77,20 +77,20 @@ internal sealed class HttpConnection
 
     public async Task RunAsync()
     {
-        var closing = _closeRequested.UnsafeRegister(static state => ((HttpConnection)state!).WakeUp(), this);
-        _wait.EndBy(_input.CancelPendingRead);
+        var closing = _closeRequested.UnsafeRegister(static state => ((HttpConnection)state!).CancelPendingIo(), this);
+        _idle.SetCloseAction(_input.CancelPendingRead);
         try
         {
             await ServeAsync();
         }
-        catch (Exception exception) when (IsOfTheConnection(exception))
+        catch (Exception exception) when (IsDisconnect(exception))
         {
-            Log.ConnectionBroke(_server.Logger, exception);
+            HttpLog.ConnectionBroke(_server.Logger, exception);
         }
         finally
         {
-            _silence.End();
-            closing.Unregister(); // Without waiting: this may run inside the callback.
+            _timeout.Close();
+            closing.Unregister(); // Unregister does not wait, which matters because this may run inside the callback.
             _exchange.Release();
             _head.Reset(leadingBreaksMax: 0);
             _aborted?.Dispose();
@@ -100,10 +100,10 @@ internal sealed class HttpConnection
         }
     }
 
-    /// <summary>The one loop of a connection. One method, so that a request costs no state machine.</summary>
+    /// <summary>The connection's request loop. It is one method, so that a request allocates no async state machine.</summary>
     private async Task ServeAsync()
     {
-        var turn = 0L;
+        var bytesSinceYield = 0L;
         var headBytes = 0L;
         var isNew = true;
         var thread = Environment.CurrentManagedThreadId;
@@ -112,10 +112,11 @@ internal sealed class HttpConnection
             var reading = _input.ReadAsync();
             if ((isNew || _head.HasBegun) && !reading.IsCompleted)
             {
-                _silence.Start(); // Between two requests a client may wait for as long as it likes.
+                _timeout.Start(); // There is no timeout between requests.
             }
 
-            // A handler that waited goes on in the thread that ended its wait, such as the driver's: the next request must not take that.
+            // A handler that awaited resumes on the thread that completed its wait, such as the driver's. The next request must not run
+            // there.
             var read = thread == Environment.CurrentManagedThreadId
                 ? await reading
                 : await reading.AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -132,13 +133,13 @@ internal sealed class HttpConnection
             {
                 if (_head.LooksLikeTls)
                 {
-                    problem = HeadProblem.Malformed; // It waits for an answer, and may have no line break for us.
+                    problem = HeadError.Malformed; // A TLS client waits for a reply and may never send a line break.
                 }
                 else if (read.IsCompleted)
                 {
-                    problem = _head.HasBegun ? HeadProblem.Malformed : HeadProblem.Ended;
+                    problem = _head.HasBegun ? HeadError.Malformed : HeadError.Ended;
                 }
-                else if (_wait.IsOver || (IsClosing && !_head.HasBegun))
+                else if (_idle.IsClosed || (IsClosing && !_head.HasBegun))
                 {
                     return;
                 }
@@ -148,14 +149,14 @@ internal sealed class HttpConnection
                 }
             }
 
-            _silence.Stop();
-            if (problem != HeadProblem.None)
+            _timeout.Stop();
+            if (problem != HeadError.None)
             {
-                await RefuseAsync(problem);
+                await RejectAsync(problem);
                 return;
             }
 
-            if (!_wait.TryServe())
+            if (!_idle.TryMarkBusy())
             {
                 return;
             }
@@ -163,34 +164,35 @@ internal sealed class HttpConnection
             isNew = false;
             thread = Environment.CurrentManagedThreadId;
             _exchange.Start();
-            if (!_exchange.TryAnswerItself())
+            if (!_exchange.TryRespondDirectly())
             {
                 try
                 {
                     await _server.Handler.HandleAsync(_exchange);
                 }
-                catch (Exception exception) when (!IsOfTheConnection(exception))
+                catch (Exception exception) when (!IsDisconnect(exception))
                 {
                     if (exception is OutOfMemoryException)
                     {
-                        Log.NoMemory(_server.Logger);
+                        HttpLog.NoMemory(_server.Logger);
                     }
                     else
                     {
-                        Log.HandlerFailed(_server.Logger, exception);
+                        HttpLog.HandlerFailed(_server.Logger, exception);
                     }
 
                     return;
                 }
             }
 
-            var end = await _exchange.FinishAsync();
+            var disposition = await _exchange.FinishAsync();
             var wasPost = _exchange.Method == RequestMethod.Post;
             _exchange.Release();
-            _head.Reset(leadingBreaksMax: wasPost ? 4 : 0); // RFC 9112 §2.2, for the clients that Go has in mind.
-            if (end != ExchangeEnd.KeepAlive || IsClosing)
+            // RFC 9112 §2.2. Like Go, tolerate clients that send line breaks after a POST body.
+            _head.Reset(leadingBreaksMax: wasPost ? 4 : 0);
+            if (disposition != ConnectionDisposition.KeepAlive || IsClosing)
             {
-                if (end == ExchangeEnd.CloseUnread)
+                if (disposition == ConnectionDisposition.CloseUnread)
                 {
                     await LingerAsync();
                 }
@@ -198,23 +200,23 @@ internal sealed class HttpConnection
                 return;
             }
 
-            _wait.WaitAgain();
-            turn += Math.Max(headBytes, HeadBytesMin);
+            _idle.MarkIdle();
+            bytesSinceYield += Math.Max(headBytes, HeadBytesMin);
             headBytes = 0;
-            if (turn >= HeadBytesInTurnMax)
+            if (bytesSinceYield >= YieldAfterHeadBytes)
             {
-                turn = 0;
+                bytesSinceYield = 0;
                 await Task.Yield();
             }
         }
     }
 
-    /// <summary>The client broke off, or a handler gave up its wait for that: not a fault of ours.</summary>
-    private bool IsOfTheConnection(Exception exception) =>
+    /// <summary>Whether the client disconnected, or a handler's wait was cancelled for that reason. Neither is a server error.</summary>
+    private bool IsDisconnect(Exception exception) =>
         exception is ConnectionResetException or ConnectionAbortedException ||
         (exception is OperationCanceledException && IsAborted);
 
-    /// <summary>The end of a refused or of a cut request, or further ones, may lie there.</summary>
+    /// <summary>Zeroes unread input, which may hold the rest of a rejected or truncated request, or pipelined requests.</summary>
     private void WipeUnread()
     {
         try
@@ -225,36 +227,36 @@ internal sealed class HttpConnection
                 _input.AdvanceTo(unread.Buffer.End);
             }
         }
-        catch (Exception exception) when (IsOfTheConnection(exception))
+        catch (Exception exception) when (IsDisconnect(exception))
         {
-            // The pipe of a connection that was reset gives nothing out any more.
+            // The pipe of a reset connection returns no more data.
         }
     }
 
-    private async Task RefuseAsync(HeadProblem problem)
+    private async Task RejectAsync(HeadError problem)
     {
-        if (problem == HeadProblem.Ended)
+        if (problem == HeadError.Ended)
         {
             return;
         }
 
-        var page = RefusalPage.Of(problem);
-        Log.HeadRefused(_server.Logger, problem);
+        var page = HeadErrorPage.For(problem);
+        HttpLog.HeadRefused(_server.Logger, problem);
         if (_head.LooksLikeTls)
         {
-            _server.Refusals?.Refused(
-                new RefusedConnection(RemoteEndPoint, "http: client sent a TLS handshake to a plain HTTP port"));
+            _server.Rejections?.OnRejected(
+                new RejectedConnection(RemoteEndPoint, "http: client sent a TLS handshake to a plain HTTP port"));
         }
 
         _output.Write(page);
         await _output.FlushAsync();
-        if (problem == HeadProblem.TooLarge)
+        if (problem == HeadError.TooLarge)
         {
             await LingerAsync();
         }
     }
 
-    /// <summary>Reads on without looking until the client ends or has had time to read the response.</summary>
+    /// <summary>Discards input until the client closes or has had time to read the response.</summary>
     private async Task LingerAsync()
     {
         using var timeout = new CancellationTokenSource(LingerTime, _server.TimeProvider);
@@ -276,8 +278,8 @@ internal sealed class HttpConnection
         }
     }
 
-    /// <summary>An idle connection ends now; one that streams to a slow client stops to wait for it.</summary>
-    private void WakeUp()
+    /// <summary>On shutdown, closes an idle connection at once, and cancels a streaming response's wait for a slow client.</summary>
+    private void CancelPendingIo()
     {
         _input.CancelPendingRead();
         if (_aborted is not null)

@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace Netcd.Http.Connections;
 
-/// <summary>Bytes that are written but not sent. Holds no memory while it is empty.</summary>
+/// <summary>A pooled buffer for bytes that are written but not yet sent. Holds no memory while empty.</summary>
 public sealed class PooledBuffer : IBufferWriter<byte>
 {
-    private const int BytesFirst = 512;
+    private const int InitialBytes = 512;
 
     private byte[] _bytes = [];
     private int _written;
@@ -53,7 +53,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>
 
         var needed = checked(_written + bytes);
         var doubled = (int)Math.Min(Array.MaxLength, 2L * _bytes.Length);
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(BytesFirst, Math.Max(needed, doubled)));
+        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(InitialBytes, Math.Max(needed, doubled)));
         Written.CopyTo(larger);
         if (_bytes.Length > 0)
         {

@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 
 namespace Netcd.Http.Connections;
 
-/// <summary>Wipes what a client sent where it was received.</summary>
+/// <summary>Zeroes client data in the receive buffers.</summary>
 internal static class SecretBytes
 {
-    /// <summary>Wipes bytes of a pipe, to be called before it is advanced past them: from then on they are others'.</summary>
+    /// <summary>Zeroes bytes of a pipe. Call it before advancing past them, since the memory may be reused after that.</summary>
     public static void Wipe(this in ReadOnlySequence<byte> received)
     {
         foreach (var segment in received)

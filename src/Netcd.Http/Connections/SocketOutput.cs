@@ -7,33 +7,33 @@ using Netcd.Http.Tls;
 namespace Netcd.Http.Connections;
 
 /// <summary>
-/// The sending side of a connection, straight to its socket: a flush is one system call on the caller's thread and
-/// waits only if the client reads too slowly. Kestrel's own costs a second pipe and a loop for each connection, a
-/// quarter of the work of telling a watcher of an event.
+/// Writes a connection's output directly to its socket. A flush is one system call on the caller's thread, and waits only if the client
+/// reads too slowly. Kestrel's output needs a second pipe and a send loop per connection, which is a quarter of the cost of sending an
+/// event to a watcher.
 /// </summary>
 internal sealed class SocketOutput : PipeWriter
 {
-    /// <summary>A client that takes less in <see cref="SilenceLimit.TimeMax"/> counts as gone.</summary>
-    private const int PieceBytes = 64 << 10;
+    /// <summary>A client that reads less than this within <see cref="StallTimeout.TimeMax"/> counts as disconnected.</summary>
+    private const int ChunkBytes = 64 << 10;
 
     private readonly Socket _socket;
     private readonly PipeWriter _kestrel;
     private readonly TimeProvider _time;
     private readonly PooledBuffer _buffer = new();
-    private volatile CancellationTokenSource? _waiting; // Never disposed: once its timer is off it holds nothing.
+    private volatile CancellationTokenSource? _pendingFlush; // Never disposed: it holds no resources once its timer is stopped.
     private volatile bool _isCancelled;
     private bool _isClientGone;
 
     private SocketOutput(Socket socket, PipeWriter kestrel, TimeProvider time)
     {
-        socket.Blocking = false; // Or a send to a slow client would hold up the thread.
+        socket.Blocking = false; // Otherwise a send to a slow client would block the thread.
         _socket = socket;
         _kestrel = kestrel;
         _time = time;
     }
 
-    /// <summary>The output of a connection: straight to the socket, unless something in between transforms the bytes.</summary>
-    public static PipeWriter Of(ConnectionContext connection, TimeProvider time) =>
+    /// <summary>Returns the writer for a connection: directly to the socket, unless a layer such as TLS transforms the bytes.</summary>
+    public static PipeWriter For(ConnectionContext connection, TimeProvider time) =>
         connection.Features.Get<IConnectionSocketFeature>() is { } feature
         && connection.Features.Get<TlsPeer>() is null
             ? new SocketOutput(feature.Socket, connection.Transport.Output, time)
@@ -45,7 +45,7 @@ internal sealed class SocketOutput : PipeWriter
 
     public override void Advance(int bytes) => _buffer.Advance(bytes);
 
-    /// <summary>Sends everything. The result is completed if the client is gone.</summary>
+    /// <summary>Sends all buffered bytes. The result has <c>IsCompleted</c> set if the client disconnected.</summary>
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         var rest = _buffer.Written;
@@ -53,7 +53,7 @@ internal sealed class SocketOutput : PipeWriter
         {
             if (!TrySend(rest, out var sent))
             {
-                return SendSlowlyAsync(_buffer.Written.Length - rest.Length);
+                return SendRemainingAsync(_buffer.Written.Length - rest.Length);
             }
 
             rest = rest[sent..];
@@ -63,21 +63,21 @@ internal sealed class SocketOutput : PipeWriter
         return new ValueTask<FlushResult>(Result());
     }
 
-    /// <summary>Ends a flush that waits for a slow client; without one, the next that would.</summary>
+    /// <summary>Cancels the flush that is waiting for a slow client. If there is none, cancels the next one that would wait.</summary>
     public override void CancelPendingFlush()
     {
         _isCancelled = true;
-        _waiting?.Cancel();
+        _pendingFlush?.Cancel();
     }
 
-    /// <summary>Sends no more. Kestrel then closes its side of the connection.</summary>
+    /// <summary>Stops sending. Kestrel then closes its side of the connection.</summary>
     public override void Complete(Exception? exception = null)
     {
         _buffer.Clear();
         _kestrel.Complete(exception);
     }
 
-    /// <summary>False if the client does not take any more at present.</summary>
+    /// <summary>Returns false if the send would block.</summary>
     private bool TrySend(ReadOnlySpan<byte> bytes, out int sent)
     {
         try
@@ -94,10 +94,10 @@ internal sealed class SocketOutput : PipeWriter
         }
     }
 
-    private async ValueTask<FlushResult> SendSlowlyAsync(int sent)
+    private async ValueTask<FlushResult> SendRemainingAsync(int sent)
     {
-        var cancellation = new CancellationTokenSource(SilenceLimit.TimeMax, _time);
-        _waiting = cancellation;
+        var cancellation = new CancellationTokenSource(StallTimeout.TimeMax, _time);
+        _pendingFlush = cancellation;
         try
         {
             if (_isCancelled)
@@ -107,14 +107,14 @@ internal sealed class SocketOutput : PipeWriter
 
             while (sent < _buffer.Written.Length)
             {
-                var piece = _buffer.WrittenMemory.Slice(sent, Math.Min(_buffer.Written.Length - sent, PieceBytes));
+                var piece = _buffer.WrittenMemory.Slice(sent, Math.Min(_buffer.Written.Length - sent, ChunkBytes));
                 sent += await _socket.SendAsync(piece, SocketFlags.None, cancellation.Token);
-                cancellation.CancelAfter(SilenceLimit.TimeMax);
+                cancellation.CancelAfter(StallTimeout.TimeMax);
             }
         }
         catch (OperationCanceledException)
         {
-            _isClientGone = !_isCancelled; // It never reads.
+            _isClientGone = !_isCancelled; // Timed out: the client is not reading.
         }
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
@@ -122,7 +122,7 @@ internal sealed class SocketOutput : PipeWriter
         }
         finally
         {
-            _waiting = null;
+            _pendingFlush = null;
             cancellation.CancelAfter(Timeout.InfiniteTimeSpan);
             _buffer.Clear();
         }

@@ -3,25 +3,25 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Http.Forms;
 
-/// <summary>Reads the pairs of a query or form body one by one, by the rules of Go's url.ParseQuery.</summary>
+/// <summary>Reads the pairs of a query string or form body one at a time, by the rules of Go's url.ParseQuery.</summary>
 /// <remarks>
-/// A pair with a bad escape or a semicolon is skipped and remembered in <see cref="Error"/>; reading goes on, so read
-/// to the end before judging. It keeps no pairs: a body of a million parameters costs no memory.
+/// A pair with a bad escape or a semicolon is skipped and recorded in <see cref="Error"/>. Reading continues, so check the error at the
+/// end. Pairs are not stored, so a body with a million parameters needs no extra memory.
 /// </remarks>
 public ref struct FormReader(ReadOnlySpan<byte> text)
 {
     private ReadOnlySpan<byte> _rest = text;
 
-    /// <summary>The decoded name, raw bytes; never shares memory with what Read decodes next.</summary>
+    /// <summary>The decoded name as raw bytes. Later calls to Read do not overwrite it.</summary>
     public ReadOnlySpan<byte> Name { get; private set; }
 
-    /// <summary>The decoded value, raw bytes; empty if the pair has no equals sign.</summary>
+    /// <summary>The decoded value as raw bytes. Empty if the pair has no equals sign.</summary>
     public ReadOnlySpan<byte> Value { get; private set; }
 
-    /// <summary>Go's text for the first malformed pair so far, null if there is none.</summary>
+    /// <summary>Go's error message for the first malformed pair so far, or null.</summary>
     public string? Error { get; private set; }
 
-    /// <summary>Moves to the next well-formed pair; false at the end.</summary>
+    /// <summary>Moves to the next well-formed pair. Returns false at the end.</summary>
     public bool Read()
     {
         while (!_rest.IsEmpty)
@@ -31,7 +31,7 @@ public ref struct FormReader(ReadOnlySpan<byte> text)
             _rest = ampersand < 0 ? default : _rest[(ampersand + 1)..];
             if (pair.Contains((byte)';'))
             {
-                // The last semicolon replaces an earlier error; that is how Go's loop is written.
+                // As in Go, a semicolon error overwrites an earlier error.
                 Error = "invalid semicolon separator in query";
                 continue;
             }
@@ -67,7 +67,7 @@ public ref struct FormReader(ReadOnlySpan<byte> text)
             return true;
         }
 
-        var bad = PercentCoding.IndexOfBadEscape(text);
+        var bad = PercentEncoding.IndexOfBadEscape(text);
         if (bad >= 0)
         {
             Error ??= "invalid URL escape " + GoQuote.Quote(text.Slice(bad, Math.Min(3, text.Length - bad)));
@@ -75,7 +75,7 @@ public ref struct FormReader(ReadOnlySpan<byte> text)
         }
 
         var buffer = new byte[text.Length];
-        decoded = buffer.AsSpan(0, PercentCoding.Decode(text, buffer, plusIsSpace: true));
+        decoded = buffer.AsSpan(0, PercentEncoding.Decode(text, buffer, plusIsSpace: true));
         return true;
     }
 }

@@ -2,20 +2,20 @@ using System.Text;
 
 namespace Netcd.Http.Forms;
 
-/// <summary>A Content-Type value, judged as Go's mime.ParseMediaType does.</summary>
-/// <param name="Name">The type in lower case, empty if the value has none. Known even with a bad parameter.</param>
-/// <param name="Error">Go's text for what is wrong, null if nothing is.</param>
+/// <summary>A Content-Type value, parsed as Go's mime.ParseMediaType does.</summary>
+/// <param name="Name">The media type in lower case, or empty if there is none. Set even if a parameter is invalid.</param>
+/// <param name="Error">Go's error message, or null if the value is valid.</param>
 public readonly record struct MediaType(string Name, string? Error)
 {
-    private const string Special = "()<>@,;:\\\"/[]?=";
+    private const string TSpecials = "()<>@,;:\\\"/[]?=";
 
     public static MediaType Parse(ReadOnlySpan<byte> value)
     {
-        // As text, because Go trims Unicode blanks here; what is not UTF-8 is no token either way.
+        // Decode first, because Go trims Unicode whitespace here. Invalid UTF-8 is not a token either way.
         var text = Encoding.UTF8.GetString(value);
         var semicolon = text.IndexOf(';', StringComparison.Ordinal);
         var name = text.AsSpan(0, semicolon < 0 ? text.Length : semicolon).Trim().ToString().ToLowerInvariant();
-        if (ErrorOfName(name) is { } error)
+        if (ValidateName(name) is { } error)
         {
             return new MediaType(string.Empty, error);
         }
@@ -23,7 +23,7 @@ public readonly record struct MediaType(string Name, string? Error)
         return semicolon < 0 ? new MediaType(name, Error: null) : ParseParameters(name, text.AsSpan(semicolon));
     }
 
-    private static string? ErrorOfName(string name)
+    private static string? ValidateName(string name)
     {
         var type = TokenLength(name);
         if (type == 0)
@@ -63,7 +63,7 @@ public readonly record struct MediaType(string Name, string? Error)
 
             if (!TryReadParameter(ref rest, out var parameter))
             {
-                // One semicolon too many at the end is forgiven.
+                // One trailing semicolon is allowed.
                 return rest.Trim() is ";"
                     ? new MediaType(name, Error: null)
                     : new MediaType(name, "mime: invalid media parameter");
@@ -76,7 +76,7 @@ public readonly record struct MediaType(string Name, string? Error)
         }
     }
 
-    /// <summary>Reads <c>; name=value</c>; moves <paramref name="rest"/> only if it is well-formed.</summary>
+    /// <summary>Reads <c>; name=value</c>. Advances <paramref name="rest"/> only if the parameter is well-formed.</summary>
     private static bool TryReadParameter(ref ReadOnlySpan<char> rest, out string parameter)
     {
         parameter = string.Empty;
@@ -105,7 +105,9 @@ public readonly record struct MediaType(string Name, string? Error)
         return true;
     }
 
-    /// <summary>The length with both quotes; 0 if the end is missing. Only special characters can be escaped.</summary>
+    /// <summary>
+    /// Returns the length including both quotes, or 0 if the closing quote is missing. Only special characters can be escaped.
+    /// </summary>
     private static int QuotedLength(ReadOnlySpan<char> text)
     {
         for (var i = 1; i < text.Length; i++)
@@ -116,7 +118,7 @@ public readonly record struct MediaType(string Name, string? Error)
                     return i + 1;
                 case '\r' or '\n':
                     return 0;
-                case '\\' when i + 1 < text.Length && Special.Contains(text[i + 1], StringComparison.Ordinal):
+                case '\\' when i + 1 < text.Length && TSpecials.Contains(text[i + 1], StringComparison.Ordinal):
                     i++;
                     break;
                 default:
@@ -131,7 +133,7 @@ public readonly record struct MediaType(string Name, string? Error)
     {
         var length = 0;
         while (length < text.Length && text[length] is > ' ' and < '\x7f' &&
-            !Special.Contains(text[length], StringComparison.Ordinal))
+            !TSpecials.Contains(text[length], StringComparison.Ordinal))
         {
             length++;
         }

@@ -38,7 +38,8 @@ internal static class HeaderDecoding
     private static bool IsValidHost(ReadOnlySpan<byte> authority)
     {
         var colon = authority.LastIndexOf((byte)':');
-        var hasPort = colon >= 0 && colon < authority.Length - 1 && !authority[(colon + 1)..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
+        var hasPort = colon >= 0 && colon < authority.Length - 1
+            && !authority[(colon + 1)..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
         var host = hasPort ? authority[..colon] : authority;
         return host is [(byte)'[', .. var address, (byte)']']
             ? address.Length >= 3 && !address.ContainsAnyExcept(IPv6Bytes)

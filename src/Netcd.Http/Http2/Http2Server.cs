@@ -29,19 +29,19 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
     private readonly Lazy<Task<KestrelServer>> _kestrel;
 
     /// <param name="options">The limits.</param>
-    /// <param name="grpc">Handles every request that is not bridged to HTTP/1.1 (see <see cref="BridgedHttp2"/>).</param>
+    /// <param name="grpc">Handles every request that is not bridged to HTTP/1.1 (see <see cref="BridgingHttp2Handler"/>).</param>
     public Http2Server(Http2Options options, RequestDelegate grpc)
     {
         _options = options;
 
         // On the pool: the thread that read the preface serves other connections, too.
-        _kestrel = new(() => Task.Run(() => StartAsync(new Http2Application(Http1Bridge.Before(grpc)))));
+        _kestrel = new(() => Task.Run(() => StartAsync(new Http2Application(Http1Bridge.Middleware(grpc)))));
     }
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        if (connection.Features.Get<RequestWait>() is { } wait && !wait.TryServe())
+        if (connection.Features.Get<IdleTracker>() is { } wait && !wait.TryMarkBusy())
         {
             return; // The connection limit has just evicted it.
         }
@@ -117,7 +117,8 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         public StreamState CreateContext(IFeatureCollection contextFeatures)
         {
             var container = (IHostContextContainer<StreamState>)contextFeatures;
-            var stream = container.HostContext ??= new StreamState(new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
+            var stream = container.HostContext ??= new StreamState(
+                new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
             stream.Http.Initialize(contextFeatures);
             stream.Pings?.OnStreamOpened();
             return stream;

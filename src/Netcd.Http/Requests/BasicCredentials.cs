@@ -3,18 +3,18 @@ using System.Buffers.Text;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>Reads the Authorization header of HTTP Basic (RFC 7617) as Go does.</summary>
+/// <summary>Parses the Authorization header of HTTP Basic authentication (RFC 7617) as Go does.</summary>
 public static class BasicCredentials
 {
-    private static readonly SearchValues<byte> Blanks = SearchValues.Create(" \t\r\n"u8);
+    private static readonly SearchValues<byte> Whitespace = SearchValues.Create(" \t\r\n"u8);
 
     private static ReadOnlySpan<byte> Scheme => "Basic "u8;
 
-    /// <summary>Decodes name and password, which are split at the first colon.</summary>
+    /// <summary>Decodes the user name and password, split at the first colon.</summary>
     /// <param name="header">The header's value.</param>
-    /// <param name="buffer">At least as long as the header, or the header itself. To be wiped by the caller.</param>
-    /// <param name="name">Lies in the buffer.</param>
-    /// <param name="password">Lies in the buffer.</param>
+    /// <param name="buffer">Scratch space at least as long as the header. May be the header itself. The caller must zero it.</param>
+    /// <param name="name">A slice of the buffer.</param>
+    /// <param name="password">A slice of the buffer.</param>
     public static bool TryRead(
         ReadOnlySpan<byte> header, Span<byte> buffer, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> password)
     {
@@ -38,22 +38,22 @@ public static class BasicCredentials
         return true;
     }
 
-    /// <summary>Base64 without blanks; bits behind the last byte may be anything, as Go has it.</summary>
+    /// <summary>Decodes base64 without whitespace. As in Go, the unused bits after the last byte may have any value.</summary>
     private static bool TryDecode(ReadOnlySpan<byte> text, Span<byte> buffer, out int bytes)
     {
         bytes = 0;
-        if (text.Length % 4 != 0 || text.ContainsAny(Blanks))
+        if (text.Length % 4 != 0 || text.ContainsAny(Whitespace))
         {
             return false;
         }
 
         text.CopyTo(buffer);
         var copy = buffer[..text.Length];
-        ClearLastBits(copy);
+        ClearUnusedBits(copy);
         return Base64.DecodeFromUtf8InPlace(copy, out bytes) == OperationStatus.Done;
     }
 
-    private static void ClearLastBits(Span<byte> text)
+    private static void ClearUnusedBits(Span<byte> text)
     {
         var (at, mask) = text switch
         {

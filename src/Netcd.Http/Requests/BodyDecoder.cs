@@ -4,26 +4,28 @@ using Netcd.GoText;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>What <see cref="BodyDecoder.Next"/> found.</summary>
+/// <summary>The result of <see cref="BodyDecoder.Next"/>.</summary>
 internal enum BodyStep
 {
     /// <summary>The next part of the body.</summary>
     Data,
 
     /// <summary>More input is needed.</summary>
-    More,
+    NeedMore,
     Complete,
     Failed,
 }
 
-/// <summary>Unframes a request body: by Content-Length, or chunked with extensions and trailers.</summary>
-/// <remarks>The limits and error texts are those of Go's net/http.</remarks>
+/// <summary>Decodes the framing of a request body: Content-Length, or chunked with extensions and trailers.</summary>
+/// <remarks>The limits and error messages are those of Go's net/http.</remarks>
 internal struct BodyDecoder
 {
     /// <summary>Go reads chunk-size lines and trailers through a buffer of this size.</summary>
     private const int LineBytesMax = 4096;
 
-    /// <summary>How much of a body may be chunk extensions and the like, beyond 16 bytes a chunk and twice its data.</summary>
+    /// <summary>
+    /// The limit on framing overhead such as chunk extensions, beyond an allowance per chunk of 16 bytes plus twice its data.
+    /// </summary>
     private const int ExcessBytesMax = 16 << 10;
 
     private const int ExcessPerChunk = 16;
@@ -43,15 +45,15 @@ internal struct BodyDecoder
         Failed,
     }
 
-    /// <summary>Go's text for what is wrong, null while nothing is.</summary>
+    /// <summary>Go's error message, or null if there is no error.</summary>
     public string? Error { get; private set; }
 
     public readonly bool IsDone => _state == State.Done;
 
-    /// <summary>Bytes of a body with Content-Length that are still to come; 0 for a chunked one.</summary>
-    public readonly long KnownLeft => _state == State.Length ? _left : 0;
+    /// <summary>The remaining bytes of a body with a Content-Length. 0 for a chunked body.</summary>
+    public readonly long KnownRemaining => _state == State.Length ? _left : 0;
 
-    public void Start(HeadFacts facts)
+    public void Start(HeaderSummary facts)
     {
         Error = null;
         _excess = 0;
@@ -59,11 +61,11 @@ internal struct BodyDecoder
         _state = facts.IsChunked ? State.ChunkSize : _left > 0 ? State.Length : State.Done;
     }
 
-    /// <summary>The next part of the body, at most <paramref name="bytesMax"/> bytes.</summary>
-    /// <param name="input">What arrived; moved past what is used.</param>
-    /// <param name="isLast">No more input will come.</param>
+    /// <summary>Decodes the next part of the body, at most <paramref name="bytesMax"/> bytes.</summary>
+    /// <param name="input">The received bytes. Advanced past those consumed.</param>
+    /// <param name="isLast">Whether this is the end of the input.</param>
     /// <param name="bytesMax">At least 1.</param>
-    /// <param name="data">The part, for <see cref="BodyStep.Data"/>; points into the input.</param>
+    /// <param name="data">For <see cref="BodyStep.Data"/>, the part as a slice of the input.</param>
     public BodyStep Next(
         ref ReadOnlySequence<byte> input, bool isLast, long bytesMax, out ReadOnlySequence<byte> data)
     {
@@ -79,9 +81,9 @@ internal struct BodyDecoder
                 State.ChunkEnd => ReadChunkEnd(ref input),
                 _ => ReadTrailer(ref input, isLast),
             };
-            if (step == BodyStep.More && isLast)
+            if (step == BodyStep.NeedMore && isLast)
             {
-                return FailAtEnd();
+                return FailAtEof();
             }
 
             if (step != BodyStep.Data || !data.IsEmpty)
@@ -96,7 +98,7 @@ internal struct BodyDecoder
         data = input.Slice(0, Math.Min(input.Length, Math.Min(_left, bytesMax)));
         if (data.IsEmpty)
         {
-            return BodyStep.More;
+            return BodyStep.NeedMore;
         }
 
         input = input.Slice(data.End);
@@ -109,18 +111,18 @@ internal struct BodyDecoder
         return BodyStep.Data;
     }
 
-    /// <summary>Steps without data answer <see cref="BodyStep.Data"/> too: "go on".</summary>
+    /// <summary>Steps that yield no data also return <see cref="BodyStep.Data"/>, which makes the loop continue.</summary>
     private BodyStep ReadChunkSize(ref ReadOnlySequence<byte> input)
     {
         var end = input.Slice(0, Math.Min(input.Length, LineBytesMax - 1)).PositionOf((byte)'\n');
         if (end is null)
         {
-            return input.Length < LineBytesMax - 1 ? BodyStep.More : Fail("header line too long");
+            return input.Length < LineBytesMax - 1 ? BodyStep.NeedMore : Fail("header line too long");
         }
 
         var line = input.Slice(0, end.Value);
         input = input.Slice(input.GetPosition(1, end.Value));
-        _excess += line.Length + 3; // With the line feed, and what ends the data.
+        _excess += line.Length + 3; // Includes the line feed and the CRLF after the data.
         if (!TryParseSize(line, out var size))
         {
             return BodyStep.Failed;
@@ -137,7 +139,7 @@ internal struct BodyDecoder
         return BodyStep.Data;
     }
 
-    /// <summary>Strict, as Go is by now: a proxy that reads the line otherwise sees other requests in the same bytes.</summary>
+    /// <summary>Strict, like current Go, to prevent request smuggling through a proxy that parses the line differently.</summary>
     private bool TryParseSize(ReadOnlySequence<byte> line, out long size)
     {
         size = 0;
@@ -178,7 +180,7 @@ internal struct BodyDecoder
             size = (size << 4) | (uint)(char.IsAsciiDigit(digit) ? digit - '0' : (digit | 0x20) - 'a' + 10);
         }
 
-        // Sixteen digits may pass the range of a signed number; nobody sends so much, so all that is the same.
+        // Sixteen digits can overflow a signed long. No client sends that much, so saturate.
         size = size < 0 ? long.MaxValue : size;
         return true;
     }
@@ -187,7 +189,7 @@ internal struct BodyDecoder
     {
         if (input.Length < 2)
         {
-            return BodyStep.More;
+            return BodyStep.NeedMore;
         }
 
         if (!StartsWithLineEnd(input))
@@ -204,7 +206,7 @@ internal struct BodyDecoder
     {
         if (input.Length < 2)
         {
-            return isLast ? Fail("http: unexpected EOF reading trailer") : BodyStep.More;
+            return isLast ? Fail("http: unexpected EOF reading trailer") : BodyStep.NeedMore;
         }
 
         if (StartsWithLineEnd(input))
@@ -222,13 +224,13 @@ internal struct BodyDecoder
         {
             return isLast || text.Length == LineBytesMax
                 ? Fail("http: suspiciously long trailer after chunked body")
-                : BodyStep.More;
+                : BodyStep.NeedMore;
         }
 
         return SkipTrailerLines(text, ref input);
     }
 
-    /// <summary>Trailer fields are checked and dropped: nothing of etcd reads them.</summary>
+    /// <summary>Validates and discards trailer fields, which etcd never reads.</summary>
     private BodyStep SkipTrailerLines(ReadOnlySpan<byte> text, ref ReadOnlySequence<byte> input)
     {
         if (text[0] is (byte)' ' or (byte)'\t')
@@ -263,8 +265,8 @@ internal struct BodyDecoder
         return two.SequenceEqual("\r\n"u8);
     }
 
-    /// <summary>A body cut short by the end of the connection leaves nothing to get out of step with.</summary>
-    private BodyStep FailAtEnd()
+    /// <summary>Fails a truncated body. The connection has closed, so there is no later request to misframe.</summary>
+    private BodyStep FailAtEof()
     {
         var hadLength = _state == State.Length;
         Fail("unexpected EOF");

@@ -8,76 +8,76 @@ using Netcd.Http.Connections;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>Reads the body of the current request of a connection.</summary>
+/// <summary>Reads the body of a connection's current request.</summary>
 internal sealed class BodyReader(
-    PipeReader input, PipeWriter output, SilenceLimit silence, RequestWait wait, BodyMemory memory)
+    PipeReader input, PipeWriter output, StallTimeout timeout, IdleTracker idle, BodyMemoryLimiter memory)
 {
-    /// <summary>Go reads this much of a body that the handler left, to keep the connection.</summary>
+    /// <summary>Go drains up to this much of a body that the handler left unread, to keep the connection alive.</summary>
     public const int UnreadBytesMax = 256 << 10;
 
-    private const int ArrayBytesFirst = 64 << 10;
+    private const int InitialArrayBytes = 64 << 10;
 
-    /// <summary>Larger arrays are few, and a pool would round them up and keep them.</summary>
+    /// <summary>Larger arrays are rare, and a pool would round them up and retain them.</summary>
     private const int PooledBytesMax = 1 << 20;
 
-    /// <summary>How much is read before the thread goes to others: a byte to a chunk costs them most.</summary>
-    private const int BytesInTurnMax = 256 << 10;
+    /// <summary>The bytes to read before yielding the thread. The worst case for other connections is a body of one-byte chunks.</summary>
+    private const int YieldAfterBytes = 256 << 10;
 
     private BodyDecoder _decoder;
-    private bool _mustContinue;
+    private bool _mustSendContinue;
     private bool _isSecret;
-    private int _promisedBytes;
+    private int _reservedBytes;
     private byte[] _bytes = [];
 
-    /// <summary>Whether all of the body was read, so that the next request can follow.</summary>
+    /// <summary>Whether the whole body was read, so the next request can follow.</summary>
     public bool IsDone => _decoder.IsDone;
 
-    /// <summary>The client wanted a word before it sends the body: nobody knows whether it sends it unasked.</summary>
+    /// <summary>Whether the client sent Expect: 100-continue. Without that response, it may or may not send the body.</summary>
     public bool Expected100 { get; private set; }
 
-    /// <summary>The client may go on sending for long: the rest was not even read away.</summary>
+    /// <summary>Whether the rest of the body was not drained, so the client may keep sending for a long time.</summary>
     public bool IsTooLongToSkip { get; private set; }
 
-    /// <summary>It was not read, since memory had no room for it.</summary>
-    public bool HadNoRoom { get; private set; }
+    /// <summary>Whether the body was rejected for lack of memory.</summary>
+    public bool WasOutOfMemory { get; private set; }
 
-    public void Start(HeadFacts facts)
+    public void Start(HeaderSummary facts)
     {
         _decoder.Start(facts);
-        _mustContinue = Expected100 = facts.ExpectsContinue;
-        IsTooLongToSkip = HadNoRoom = _isSecret = false;
+        _mustSendContinue = Expected100 = facts.ExpectsContinue;
+        IsTooLongToSkip = WasOutOfMemory = _isSecret = false;
     }
 
-    /// <summary>From here on what is read of the body is wiped: at once where it was received, the copy on release.</summary>
-    public void KeepSecret() => _isSecret = true;
+    /// <summary>Zeroes what is read from now on: the receive buffer at once, and the copy on release.</summary>
+    public void MarkSecret() => _isSecret = true;
 
-    /// <summary>Reads the body to its end, or to one byte more than <paramref name="bytesMax"/>.</summary>
-    public ValueTask<RequestBody> ReadAsync(int bytesMax) => ReadAsync(bytesMax, keeps: true);
+    /// <summary>Reads the body to its end, or to one byte past <paramref name="bytesMax"/>.</summary>
+    public ValueTask<RequestBody> ReadAsync(int bytesMax) => ReadAsync(bytesMax, keepBytes: true);
 
-    /// <summary>The same for a body that nobody wants: only whether it comes whole is told.</summary>
-    public ValueTask<RequestBody> DropAsync(int bytesMax) => ReadAsync(bytesMax, keeps: false);
+    /// <summary>Reads and discards the body. The result says only whether it was complete.</summary>
+    public ValueTask<RequestBody> DiscardAsync(int bytesMax) => ReadAsync(bytesMax, keepBytes: false);
 
-    private ValueTask<RequestBody> ReadAsync(int bytesMax, bool keeps) => IsDone
-        ? ValueTask.FromResult(new RequestBody(BodyStatus.Complete, Bytes: default, Error: null)) // There is none.
-        : ReadAllAsync(bytesMax, keeps);
+    private ValueTask<RequestBody> ReadAsync(int bytesMax, bool keepBytes) => IsDone
+        ? ValueTask.FromResult(new RequestBody(BodyStatus.Complete, Bytes: default, Error: null)) // There is no body.
+        : ReadAllAsync(bytesMax, keepBytes);
 
-    private async ValueTask<RequestBody> ReadAllAsync(int bytesMax, bool keeps)
+    private async ValueTask<RequestBody> ReadAllAsync(int bytesMax, bool keepBytes)
     {
         var length = 0;
-        var turn = 0L;
+        var bytesSinceYield = 0L;
         while (true)
         {
-            if (keeps && !await HasRoomAsync(length, bytesMax))
+            if (keepBytes && !await TryReserveMemoryAsync(length, bytesMax))
             {
-                HadNoRoom = true;
+                WasOutOfMemory = true;
                 Abandon();
-                return new RequestBody(BodyStatus.Failed, Bytes: default, "too little memory for so large a request body, try again later");
+                return new RequestBody(BodyStatus.Failed, Bytes: default, "not enough memory for this request body, try again later");
             }
 
-            await ContinueAsync();
+            await SendContinueAsync();
             var read = await ReceiveAsync(CancellationToken.None);
             var rest = read.Buffer;
-            turn += rest.Length;
+            bytesSinceYield += rest.Length;
             var step = BodyStep.Failed;
             try
             {
@@ -89,9 +89,9 @@ internal sealed class BodyReader(
                         break;
                     }
 
-                    if (keeps)
+                    if (keepBytes)
                     {
-                        Reserve(length, (int)data.Length);
+                        EnsureCapacity(length, (int)data.Length);
                         data.CopyTo(_bytes.AsSpan(length));
                     }
 
@@ -104,30 +104,30 @@ internal sealed class BodyReader(
             }
             finally
             {
-                Advance(read.Buffer, rest, step, wipes: _isSecret || !keeps); // Also if there is no memory for it.
+                Advance(read.Buffer, rest, step, wipes: _isSecret || !keepBytes); // Even if allocating the buffer failed.
             }
 
             switch (step)
             {
-                case BodyStep.More when turn >= BytesInTurnMax:
-                    turn = 0;
+                case BodyStep.NeedMore when bytesSinceYield >= YieldAfterBytes:
+                    bytesSinceYield = 0;
                     await Task.Yield();
                     continue;
-                case BodyStep.More:
+                case BodyStep.NeedMore:
                     continue;
                 case BodyStep.Complete:
-                    return new RequestBody(BodyStatus.Complete, _bytes.AsMemory(0, keeps ? length : 0), Error: null);
+                    return new RequestBody(BodyStatus.Complete, _bytes.AsMemory(0, keepBytes ? length : 0), Error: null);
                 case BodyStep.Data:
-                    return new RequestBody(BodyStatus.TooLarge, _bytes.AsMemory(0, keeps ? length : 0), "http: POST too large");
+                    return new RequestBody(BodyStatus.TooLarge, _bytes.AsMemory(0, keepBytes ? length : 0), "http: POST too large");
                 case BodyStep.Failed:
                 default:
-                    return new RequestBody(BodyStatus.Failed, _bytes.AsMemory(0, keeps ? length : 0), _decoder.Error);
+                    return new RequestBody(BodyStatus.Failed, _bytes.AsMemory(0, keepBytes ? length : 0), _decoder.Error);
             }
         }
     }
 
-    /// <summary>Reads the next part of the body; 0 bytes are its end.</summary>
-    /// <exception cref="IOException">The body is broken; the text is Go's.</exception>
+    /// <summary>Reads the next part of the body. Returns 0 at its end.</summary>
+    /// <exception cref="IOException">The body is malformed. The message is Go's.</exception>
     public async ValueTask<int> ReadPartAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         if (IsDone || buffer.IsEmpty)
@@ -135,7 +135,7 @@ internal sealed class BodyReader(
             return 0;
         }
 
-        await ContinueAsync();
+        await SendContinueAsync();
         while (true)
         {
             var read = await ReceiveAsync(cancellationToken);
@@ -146,7 +146,7 @@ internal sealed class BodyReader(
             Advance(read.Buffer, rest, step, _isSecret);
             switch (step)
             {
-                case BodyStep.More:
+                case BodyStep.NeedMore:
                     continue;
                 case BodyStep.Data:
                     return length;
@@ -159,14 +159,14 @@ internal sealed class BodyReader(
         }
     }
 
-    /// <summary>Leaves the rest unread, however long it is: the connection ends with this exchange.</summary>
+    /// <summary>Leaves the rest unread, whatever its length. The connection closes after this exchange.</summary>
     public void Abandon() => IsTooLongToSkip = !IsDone;
 
-    /// <summary>Reads and drops what the handler left of the body.</summary>
-    /// <returns>False if that is too much, or the body is broken: the connection cannot be used again.</returns>
+    /// <summary>Drains the part of the body that the handler left unread.</summary>
+    /// <returns>False if that part is too long or malformed, so the connection cannot be reused.</returns>
     public async ValueTask<bool> SkipAsync()
     {
-        if (IsTooLongToSkip || _decoder.KnownLeft >= UnreadBytesMax)
+        if (IsTooLongToSkip || _decoder.KnownRemaining >= UnreadBytesMax)
         {
             IsTooLongToSkip = true;
             return false;
@@ -185,8 +185,8 @@ internal sealed class BodyReader(
             }
             while (step == BodyStep.Data && left > 0);
 
-            Advance(read.Buffer, rest, step, wipes: true); // No handler has looked at it, and said whether it is secret.
-            if (step != BodyStep.More)
+            Advance(read.Buffer, rest, step, wipes: true); // No handler has said whether it is secret, so assume that it is.
+            if (step != BodyStep.NeedMore)
             {
                 IsTooLongToSkip = step == BodyStep.Data;
                 return step == BodyStep.Complete;
@@ -197,10 +197,10 @@ internal sealed class BodyReader(
     public void Release()
     {
         ReturnArray();
-        if (_promisedBytes > 0)
+        if (_reservedBytes > 0)
         {
-            memory.Release(_promisedBytes);
-            _promisedBytes = 0;
+            memory.Release(_reservedBytes);
+            _reservedBytes = 0;
         }
     }
 
@@ -218,19 +218,19 @@ internal sealed class BodyReader(
         _bytes = [];
     }
 
-    /// <summary>Asks for memory once the body turns out to be large; false if there is none in time.</summary>
-    private ValueTask<bool> HasRoomAsync(int length, int bytesMax)
+    /// <summary>Reserves memory once the body turns out to be large. Returns false if none becomes available in time.</summary>
+    private ValueTask<bool> TryReserveMemoryAsync(int length, int bytesMax)
     {
-        var knownBytes = (int)Math.Min(length + _decoder.KnownLeft, bytesMax);
-        return _promisedBytes > 0 || knownBytes <= BodyMemory.SmallBytesMax
+        var knownBytes = (int)Math.Min(length + _decoder.KnownRemaining, bytesMax);
+        return _reservedBytes > 0 || knownBytes <= BodyMemoryLimiter.SmallBytesMax
             ? ValueTask.FromResult(result: true)
-            : AskAsync(_decoder.KnownLeft > 0 ? knownBytes : bytesMax);
+            : ReserveAsync(_decoder.KnownRemaining > 0 ? knownBytes : bytesMax);
 
-        async ValueTask<bool> AskAsync(int bytes)
+        async ValueTask<bool> ReserveAsync(int bytes)
         {
-            var hasRoom = await memory.TryTakeAsync(bytes);
-            _promisedBytes = hasRoom ? bytes : 0;
-            return hasRoom;
+            var isReserved = await memory.TryReserveAsync(bytes);
+            _reservedBytes = isReserved ? bytes : 0;
+            return isReserved;
         }
     }
 
@@ -241,12 +241,12 @@ internal sealed class BodyReader(
             all.Slice(0, rest.Start).Wipe();
         }
 
-        input.AdvanceTo(rest.Start, step == BodyStep.More ? rest.End : rest.Start);
+        input.AdvanceTo(rest.Start, step == BodyStep.NeedMore ? rest.End : rest.Start);
     }
 
     /// <summary>
-    /// Reads on. A client that is silent for too long ends its connection, and so may the server before, where another needs
-    /// the place.
+    /// Waits for more input. The connection is closed if the client stalls for too long, or earlier if another connection needs its
+    /// slot.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> ReceiveAsync(CancellationToken cancellationToken)
@@ -258,47 +258,47 @@ internal sealed class BodyReader(
         }
 
         ReadResult read;
-        bool goesOn;
-        silence.Start();
-        wait.WaitAgain();
+        bool isOpen;
+        timeout.Start();
+        idle.MarkIdle();
         try
         {
             read = await reading;
         }
         finally
         {
-            silence.Stop();
-            goesOn = wait.TryServe();
+            timeout.Stop();
+            isOpen = idle.TryMarkBusy();
         }
 
-        return goesOn
+        return isOpen
             ? read
-            : throw new ConnectionAbortedException("The client was silent for too long in the middle of its request.");
+            : throw new ConnectionAbortedException("The client timed out in the middle of its request.");
     }
 
-    private async ValueTask ContinueAsync()
+    private async ValueTask SendContinueAsync()
     {
-        if (_mustContinue)
+        if (_mustSendContinue)
         {
-            _mustContinue = false;
+            _mustSendContinue = false;
             output.Write("HTTP/1.1 100 Continue\r\n\r\n"u8);
             await output.FlushAsync();
         }
     }
 
-    /// <summary>Grows with what arrives; with what Content-Length claims only if that was promised.</summary>
-    private void Reserve(int length, int more)
+    /// <summary>Grows the buffer as data arrives. Trusts Content-Length only if that much memory was reserved.</summary>
+    private void EnsureCapacity(int length, int more)
     {
         if (length + more <= _bytes.Length)
         {
             return;
         }
 
-        var size = _decoder.KnownLeft > 0 && _promisedBytes > 0 ? Math.Max(length + more, _promisedBytes + 1)
+        var size = _decoder.KnownRemaining > 0 && _reservedBytes > 0 ? Math.Max(length + more, _reservedBytes + 1)
             : _bytes.Length == 0 ? more
-            : Math.Max(length + more, Math.Max(ArrayBytesFirst, _bytes.Length * 2));
+            : Math.Max(length + more, Math.Max(InitialArrayBytes, _bytes.Length * 2));
         var larger = _isSecret || size > PooledBytesMax
-            ? GC.AllocateUninitializedArray<byte>(size, pinned: _isSecret) // The collector would leave copies where it moves it from.
+            ? GC.AllocateUninitializedArray<byte>(size, pinned: _isSecret) // The GC would leave a copy behind when it moves the array.
             : ArrayPool<byte>.Shared.Rent(size);
         _bytes.AsSpan(0, length).CopyTo(larger);
         ReturnArray();

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>The bytes that may stand in the tokens and header values of HTTP, as Go takes them.</summary>
+/// <summary>The bytes that Go allows in HTTP tokens and header values.</summary>
 internal static class GoToken
 {
     private static readonly SearchValues<byte> TokenBytes = SearchValues.Create(

@@ -1,4 +1,4 @@
 namespace Netcd.Http.Requests;
 
 /// <summary>One header line of a request.</summary>
-internal readonly record struct HeaderField(Part Name, Part Value);
+internal readonly record struct HeaderField(HeadRange Name, HeadRange Value);

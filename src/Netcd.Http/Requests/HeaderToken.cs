@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>Looks for a word in a header value, in the two ways in which Go does.</summary>
+/// <summary>Searches a header value for a token, in the two ways that Go does.</summary>
 internal static class HeaderToken
 {
     /// <summary>Whether <paramref name="token"/> is a whole element of a comma-separated list.</summary>
@@ -26,7 +26,7 @@ internal static class HeaderToken
         }
     }
 
-    /// <summary>Whether <paramref name="token"/> stands between blanks, commas or the ends of the value.</summary>
+    /// <summary>Whether <paramref name="token"/> appears delimited by whitespace, commas or the ends of the value.</summary>
     public static bool IsAnywhereIn(ReadOnlySpan<byte> value, ReadOnlySpan<byte> token)
     {
         foreach (var range in value.SplitAny(" ,\t"u8))

@@ -4,18 +4,18 @@ using System.Text;
 
 namespace Netcd.Http.Requests;
 
-/// <summary>The head of one request: collects its bytes, finds its end, and takes it apart line by line.</summary>
+/// <summary>Buffers the head of one request, finds its end and parses it line by line.</summary>
 /// <remarks>
-/// Its memory is rented while there is a request and given back between two. Parts are places, not spans, because the
-/// array grows while the head arrives. A line is judged as soon as it is complete, as Go does.
+/// The buffer is rented for each request and returned between requests. Parts are offsets rather than spans, because the array grows as
+/// the head arrives. Each line is validated as soon as it is complete, as in Go.
 /// </remarks>
 internal sealed class RequestHead
 {
     /// <summary>Go's DefaultMaxHeaderBytes and the slop that it adds for its read buffer.</summary>
     public const int BytesMax = (1 << 20) + 4096;
 
-    private const int ArrayBytesFirst = 256;
-    private const int FieldsFirst = 8;
+    private const int InitialArrayBytes = 256;
+    private const int InitialFields = 8;
 
     private byte[] _bytes = [];
     private int _length;
@@ -23,36 +23,36 @@ internal sealed class RequestHead
     private int _lineStart;
     private int _lineCount;
     private bool _lastFieldSkipped;
-    private HeaderField[] _fields = new HeaderField[FieldsFirst];
+    private HeaderField[] _fields = new HeaderField[InitialFields];
     private int _fieldCount;
     private int _leadingBreaksLeft;
-    private HeadProblem _problem;
+    private HeadError _problem;
     private bool _hasCredentials;
     private bool _isWellFormed;
 
     public RequestLine Line { get; private set; }
 
     /// <summary>The decoded path.</summary>
-    public Part Path { get; private set; }
+    public HeadRange Path { get; private set; }
 
-    /// <summary>What the header fields mean for the connection; valid once the head is complete.</summary>
-    public HeadFacts Facts { get; private set; }
+    /// <summary>What the header fields mean for the connection. Valid once the head is complete.</summary>
+    public HeaderSummary Summary { get; private set; }
 
     /// <summary>Whether any byte of this request has arrived.</summary>
     public bool HasBegun => _length > 0;
 
-    /// <summary>Whether it begins like the record of a TLS handshake, which no HTTP request does.</summary>
+    /// <summary>Whether it starts like a TLS handshake record, which no HTTP request does.</summary>
     public bool LooksLikeTls => _length > 0 && _bytes[0] == 22;
 
-    /// <summary>Whether its bytes are to be wiped: only one that was read to its end is known to be without a password.</summary>
+    /// <summary>Whether its bytes must be zeroed. Only a fully parsed head is known to contain no password.</summary>
     public bool MayHoldCredentials => _hasCredentials || !_isWellFormed;
 
     public ReadOnlySpan<byte> Text => _bytes;
 
     public ReadOnlySpan<HeaderField> Fields => _fields.AsSpan(0, _fieldCount);
 
-    /// <summary>Forgets the request and gives the memory back.</summary>
-    /// <param name="leadingBreaksMax">Line-end bytes to ignore before the next request line.</param>
+    /// <summary>Clears the request and returns its buffer to the pool.</summary>
+    /// <param name="leadingBreaksMax">How many CR or LF bytes to ignore before the next request line.</param>
     public void Reset(int leadingBreaksMax)
     {
         if (_bytes.Length > 0)
@@ -69,16 +69,16 @@ internal sealed class RequestHead
         _length = _searched = _lineStart = _lineCount = _fieldCount = 0;
         _lastFieldSkipped = _hasCredentials = _isWellFormed = false;
         _leadingBreaksLeft = leadingBreaksMax;
-        _problem = HeadProblem.None;
+        _problem = HeadError.None;
         if (_fields.Length > 64)
         {
-            _fields = new HeaderField[FieldsFirst];
+            _fields = new HeaderField[InitialFields];
         }
     }
 
-    /// <summary>Takes bytes of <paramref name="input"/> up to the end of the head, and moves it past them.</summary>
-    /// <returns>True once the head is complete or refused (<paramref name="problem"/>).</returns>
-    public bool Read(ref ReadOnlySequence<byte> input, out HeadProblem problem)
+    /// <summary>Consumes <paramref name="input"/> up to the end of the head.</summary>
+    /// <returns>True once the head is complete or is rejected with <paramref name="problem"/>.</returns>
+    public bool Read(ref ReadOnlySequence<byte> input, out HeadError problem)
     {
         while (!input.IsEmpty)
         {
@@ -93,7 +93,7 @@ internal sealed class RequestHead
             _leadingBreaksLeft = 0;
             var before = _length;
             var taken = Math.Min(segment.Length, BytesMax - _length);
-            var end = segment[..taken].IndexOf("\r\n\r\n"u8); // What follows need not be copied.
+            var end = segment[..taken].IndexOf("\r\n\r\n"u8); // Avoids copying what follows the head.
             taken = end < 0 ? taken : end + 4;
             Append(segment[..taken]);
             if (ReadLines())
@@ -106,12 +106,12 @@ internal sealed class RequestHead
             input = input.Slice(taken);
             if (_length == BytesMax)
             {
-                problem = HeadProblem.TooLarge;
+                problem = HeadError.TooLarge;
                 return true;
             }
         }
 
-        problem = HeadProblem.None;
+        problem = HeadError.None;
         return false;
     }
 
@@ -147,7 +147,7 @@ internal sealed class RequestHead
                 end--;
             }
 
-            var line = new Part(_lineStart, end - _lineStart);
+            var line = new HeadRange(_lineStart, end - _lineStart);
             _lineStart = _searched;
             if (_lineCount++ > 0 && line.Length == 0)
             {
@@ -157,20 +157,20 @@ internal sealed class RequestHead
 
             if (!(_lineCount == 1 ? TryReadRequestLine(line) : TryReadHeaderLine(line)))
             {
-                _problem = HeadProblem.Malformed;
+                _problem = HeadError.Malformed;
                 return true;
             }
         }
     }
 
-    private bool TryReadRequestLine(Part line)
+    private bool TryReadRequestLine(HeadRange line)
     {
         var isWellFormed = RequestLine.TryParse(_bytes, line, out var parsed);
         Line = parsed;
         return isWellFormed;
     }
 
-    private bool TryReadHeaderLine(Part line)
+    private bool TryReadHeaderLine(HeadRange line)
     {
         var text = line.Of(_bytes);
         if (text[0] is (byte)' ' or (byte)'\t')
@@ -184,7 +184,7 @@ internal sealed class RequestHead
             return false;
         }
 
-        // Go skips a field without a name instead of refusing it.
+        // Go skips a field without a name instead of rejecting it.
         _lastFieldSkipped = colon == 0;
         if (!_lastFieldSkipped)
         {
@@ -194,15 +194,15 @@ internal sealed class RequestHead
             }
 
             _hasCredentials |= Ascii.EqualsIgnoreCase(text[..colon], "Authorization"u8);
-            var value = Trim(new Part(line.Start + colon + 1, line.Length - colon - 1));
-            _fields[_fieldCount++] = new HeaderField(new Part(line.Start, colon), value);
+            var value = Trim(new HeadRange(line.Start + colon + 1, line.Length - colon - 1));
+            _fields[_fieldCount++] = new HeaderField(new HeadRange(line.Start, colon), value);
         }
 
         return true;
     }
 
-    /// <summary>A line that starts with a blank belongs to the field before it (folding, RFC 9112 §5.2).</summary>
-    private bool TryReadContinuation(Part line)
+    /// <summary>Appends a line that starts with whitespace to the previous field (line folding, RFC 9112 §5.2).</summary>
+    private bool TryReadContinuation(HeadRange line)
     {
         if (_lineCount == 2)
         {
@@ -211,7 +211,7 @@ internal sealed class RequestHead
 
         if (!_lastFieldSkipped)
         {
-            // Joined in place: at least a line end and a blank stood between the two, so there is room for one blank.
+            // Join in place. At least a line break and a space separated the two parts, so there is room for one space.
             ref var field = ref _fields[_fieldCount - 1];
             var more = Trim(line);
             var start = field.Value.Start;
@@ -220,27 +220,27 @@ internal sealed class RequestHead
             more.Of(_bytes).CopyTo(_bytes.AsSpan(end + 1));
             end += 1 + more.Length;
             start += field.Value.Length == 0 ? 1 : 0;
-            field = field with { Value = new Part(start, end - start) };
+            field = field with { Value = new HeadRange(start, end - start) };
         }
 
         return true;
     }
 
-    private Part Trim(Part part)
+    private HeadRange Trim(HeadRange part)
     {
         var text = part.Of(_bytes);
         var withoutStart = text.TrimStart(" \t"u8);
-        return new Part(part.End - withoutStart.Length, withoutStart.TrimEnd(" \t"u8).Length);
+        return new HeadRange(part.End - withoutStart.Length, withoutStart.TrimEnd(" \t"u8).Length);
     }
 
-    private HeadProblem Complete()
+    private HeadError Complete()
     {
-        // What was copied with it is of its body or of the next request, and as secret as those.
+        // Bytes copied past the head belong to the body or the next request, and may be secret.
         _bytes.AsSpan(_searched, _length - _searched).Clear();
         _length = _searched;
-        var problem = HeadFacts.TryRead(this, out var facts);
-        Facts = facts;
-        if (problem == HeadProblem.None)
+        var problem = HeaderSummary.TryRead(this, out var facts);
+        Summary = facts;
+        if (problem == HeadError.None)
         {
             DecodePath();
             _isWellFormed = true;
@@ -249,35 +249,35 @@ internal sealed class RequestHead
         return problem;
     }
 
-    /// <summary>The decoded path goes behind the head, unless it is the same bytes.</summary>
+    /// <summary>Stores the decoded path after the head, unless it has no escapes.</summary>
     private void DecodePath()
     {
         var url = Line.Url.Path;
-        var raw = new Part(Line.Target.Start + url.Start, url.Length);
+        var raw = new HeadRange(Line.Target.Start + url.Start, url.Length);
         Path = raw;
         if (raw.Of(_bytes).Contains((byte)'%'))
         {
             var start = _searched;
-            Reserve(start + raw.Length);
-            Path = new Part(start, PercentCoding.Decode(raw.Of(_bytes), _bytes.AsSpan(start), plusIsSpace: false));
+            EnsureCapacity(start + raw.Length);
+            Path = new HeadRange(start, PercentEncoding.Decode(raw.Of(_bytes), _bytes.AsSpan(start), plusIsSpace: false));
         }
     }
 
     private void Append(ReadOnlySpan<byte> bytes)
     {
-        Reserve(_length + bytes.Length);
+        EnsureCapacity(_length + bytes.Length);
         bytes.CopyTo(_bytes.AsSpan(_length));
         _length += bytes.Length;
     }
 
-    private void Reserve(int bytes)
+    private void EnsureCapacity(int bytes)
     {
         if (bytes <= _bytes.Length)
         {
             return;
         }
 
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(ArrayBytesFirst, Math.Max(bytes, _bytes.Length * 2)));
+        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(InitialArrayBytes, Math.Max(bytes, _bytes.Length * 2)));
         _bytes.AsSpan(0, _length).CopyTo(larger);
         if (_bytes.Length > 0)
         {

@@ -1,9 +1,9 @@
 namespace Netcd.Http.Requests;
 
 /// <summary>The first line of a request: method, target and version.</summary>
-internal readonly record struct RequestLine(Part Method, Part Target, RequestTarget Url, int Major, int Minor)
+internal readonly record struct RequestLine(HeadRange Method, HeadRange Target, RequestTarget Url, int Major, int Minor)
 {
-    public static bool TryParse(ReadOnlySpan<byte> head, Part line, out RequestLine parsed)
+    public static bool TryParse(ReadOnlySpan<byte> head, HeadRange line, out RequestLine parsed)
     {
         parsed = default;
         var text = line.Of(head);
@@ -20,8 +20,8 @@ internal readonly record struct RequestLine(Part Method, Part Target, RequestTar
             return false;
         }
 
-        var method = new Part(line.Start, methodLength);
-        var target = new Part(method.End + 1, targetLength);
+        var method = new HeadRange(line.Start, methodLength);
+        var target = new HeadRange(method.End + 1, targetLength);
         var version = rest[(targetLength + 1)..];
         if (!GoToken.IsToken(method.Of(head)) || !TryParseVersion(version, out var major, out var minor))
         {

@@ -1,8 +1,8 @@
 namespace Netcd.Http.Requests;
 
-/// <summary>Takes a request target apart as Go's url.ParseRequestURI does.</summary>
-/// <remarks>All parts are places in the target. The path is checked but not yet decoded.</remarks>
-internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
+/// <summary>Parses a request target as Go's url.ParseRequestURI does.</summary>
+/// <remarks>All parts are ranges in the target. The path is validated but not decoded.</remarks>
+internal readonly record struct RequestTarget(HeadRange Path, HeadRange Query, HeadRange Host)
 {
     public static bool TryParse(ReadOnlySpan<byte> target, bool isConnect, out RequestTarget parsed)
     {
@@ -24,7 +24,7 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
 
         if (target is [(byte)'*'])
         {
-            parsed = new RequestTarget(new Part(0, 1), Query: default, Host: default);
+            parsed = new RequestTarget(new HeadRange(0, 1), Query: default, Host: default);
             return true;
         }
 
@@ -45,11 +45,11 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
             return TryParsePathAndQuery(target, schemeLength + 1, host: default, out parsed);
         }
 
-        // An opaque URL such as "a:b" has no path, and so goes to the root.
+        // An opaque URL such as "a:b" has no path, so it maps to the root.
         return TryParseOpaque(target, schemeLength + 1, out parsed);
     }
 
-    /// <summary>0 if there is none: a scheme is a letter, then letters, digits and "+-.", then a colon.</summary>
+    /// <summary>Returns 0 if there is no scheme. A scheme is a letter, then letters, digits and "+-.", then a colon.</summary>
     private static int SchemeLength(ReadOnlySpan<byte> target)
     {
         for (var i = 0; i < target.Length; i++)
@@ -60,8 +60,8 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
                 return i;
             }
 
-            var isLater = char.IsAsciiDigit((char)c) || c is (byte)'+' or (byte)'-' or (byte)'.';
-            if (!char.IsAsciiLetter((char)c) && (i == 0 || !isLater))
+            var isAllowedAfterFirst = char.IsAsciiDigit((char)c) || c is (byte)'+' or (byte)'-' or (byte)'.';
+            if (!char.IsAsciiLetter((char)c) && (i == 0 || !isAllowedAfterFirst))
             {
                 return 0;
             }
@@ -72,9 +72,9 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
 
     private static bool TryParseOpaque(ReadOnlySpan<byte> target, int start, out RequestTarget parsed)
     {
-        var question = target[start..].IndexOf((byte)'?');
-        var query = question < 0 ? default : new Part(start + question + 1, target.Length - start - question - 1);
-        parsed = new RequestTarget(new Part(start, 0), query, Host: default);
+        var questionMark = target[start..].IndexOf((byte)'?');
+        var query = questionMark < 0 ? default : new HeadRange(start + questionMark + 1, target.Length - start - questionMark - 1);
+        parsed = new RequestTarget(new HeadRange(start, 0), query, Host: default);
         return true;
     }
 
@@ -97,19 +97,19 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
             return false;
         }
 
-        var host = new Part(authorityStart + at + 1, authority.Length - at - 1);
+        var host = new HeadRange(authorityStart + at + 1, authority.Length - at - 1);
         return IsHostAndPort(host.Of(target)) && TryParsePathAndQuery(target, pathStart, host, out parsed);
     }
 
     private static bool TryParsePathAndQuery(
-        ReadOnlySpan<byte> target, int pathStart, Part host, out RequestTarget parsed)
+        ReadOnlySpan<byte> target, int pathStart, HeadRange host, out RequestTarget parsed)
     {
         var rest = target[pathStart..];
-        var question = rest.IndexOf((byte)'?');
-        var path = new Part(pathStart, question < 0 ? rest.Length : question);
-        var query = question < 0 ? default : new Part(path.End + 1, rest.Length - question - 1);
+        var questionMark = rest.IndexOf((byte)'?');
+        var path = new HeadRange(pathStart, questionMark < 0 ? rest.Length : questionMark);
+        var query = questionMark < 0 ? default : new HeadRange(path.End + 1, rest.Length - questionMark - 1);
         parsed = new RequestTarget(path, query, host);
-        return PercentCoding.IsWellFormed(path.Of(target));
+        return PercentEncoding.IsWellFormed(path.Of(target));
     }
 
     private static bool IsUserInfo(ReadOnlySpan<byte> text)
@@ -122,7 +122,7 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
             }
         }
 
-        return PercentCoding.IsWellFormed(text);
+        return PercentEncoding.IsWellFormed(text);
     }
 
     private static bool IsHostAndPort(ReadOnlySpan<byte> host)
@@ -154,10 +154,10 @@ internal readonly record struct RequestTarget(Part Path, Part Query, Part Host)
             }
         }
 
-        return PercentCoding.IsWellFormed(host);
+        return PercentEncoding.IsWellFormed(host);
     }
 
-    /// <summary>Escapes in a host name are for other scripts, and for the percent sign itself.</summary>
+    /// <summary>In a host name, only non-ASCII bytes and the percent sign may be escaped.</summary>
     private static bool IsHostEscape(ReadOnlySpan<byte> text) =>
         text.StartsWith("%25"u8) || (text.Length > 1 && text[1] is not (>= (byte)'0' and <= (byte)'7'));
 }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Netcd.Http.Responses;
 
-/// <summary>The line <c>Date: ...</c> of this second, formatted once a second for all connections.</summary>
+/// <summary>Caches the <c>Date</c> header line for all connections, and formats it at most once per second.</summary>
 internal sealed class DateHeader(TimeProvider timeProvider)
 {
     private static readonly int LineBytes = "Date: Mon, 02 Jan 2006 15:04:05 GMT\r\n".Length;

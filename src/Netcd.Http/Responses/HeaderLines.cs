@@ -2,29 +2,29 @@ using System.Buffers;
 
 namespace Netcd.Http.Responses;
 
-/// <summary>The header lines that a handler added, ready to send, in Go's order: by name.</summary>
+/// <summary>The headers that a handler added, serialized and sorted by name as in Go.</summary>
 internal sealed class HeaderLines
 {
-    private const int TextBytesFirst = 256;
-    private const int LinesFirst = 8;
+    private const int InitialTextBytes = 256;
+    private const int InitialLines = 8;
 
     private byte[] _text = [];
     private int _textBytes;
     private Line[] _lines = [];
     private int _count;
 
-    /// <summary>The bytes that <see cref="CopyTo"/> writes.</summary>
+    /// <summary>The number of bytes that <see cref="CopyTo"/> writes.</summary>
     public int Bytes => _textBytes;
 
     public void Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         value = value.Trim(" \t\r\n"u8);
         var start = _textBytes;
-        Reserve(name.Length + value.Length + ": \r\n".Length);
+        EnsureCapacity(name.Length + value.Length + ": \r\n".Length);
         Append(name);
         Append(": "u8);
         Append(value);
-        OneLine(_text.AsSpan(_textBytes - value.Length, value.Length));
+        ReplaceLineBreaks(_text.AsSpan(_textBytes - value.Length, value.Length));
         Append("\r\n"u8);
         Insert(new Line(start, name.Length, _textBytes - start));
     }
@@ -41,7 +41,7 @@ internal sealed class HeaderLines
         return written;
     }
 
-    /// <summary>Forgets the lines and gives the memory back.</summary>
+    /// <summary>Clears the lines and returns the buffer to the pool.</summary>
     public void Clear()
     {
         if (_text.Length > 0)
@@ -54,7 +54,7 @@ internal sealed class HeaderLines
         _count = 0;
     }
 
-    private void Reserve(int bytes)
+    private void EnsureCapacity(int bytes)
     {
         var needed = _textBytes + bytes;
         if (needed <= _text.Length)
@@ -62,7 +62,7 @@ internal sealed class HeaderLines
             return;
         }
 
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, TextBytesFirst));
+        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, InitialTextBytes));
         _text.AsSpan(0, _textBytes).CopyTo(larger);
         if (_text.Length > 0)
         {
@@ -78,29 +78,29 @@ internal sealed class HeaderLines
         _textBytes += bytes.Length;
     }
 
-    /// <summary>A line break in a value would start a header of its own (response splitting).</summary>
-    private static void OneLine(Span<byte> value)
+    /// <summary>Prevents response splitting: a line break in a value would start a new header.</summary>
+    private static void ReplaceLineBreaks(Span<byte> value)
     {
         value.Replace((byte)'\r', (byte)' ');
         value.Replace((byte)'\n', (byte)' ');
     }
 
-    /// <summary>Lines of one name keep the order in which they were added.</summary>
+    /// <summary>A stable insertion: lines with the same name keep their order.</summary>
     private void Insert(Line line)
     {
         if (_count == _lines.Length)
         {
-            Array.Resize(ref _lines, Math.Max(LinesFirst, _count * 2));
+            Array.Resize(ref _lines, Math.Max(InitialLines, _count * 2));
         }
 
-        var place = _count++;
-        while (place > 0 && Name(line).SequenceCompareTo(Name(_lines[place - 1])) < 0)
+        var index = _count++;
+        while (index > 0 && Name(line).SequenceCompareTo(Name(_lines[index - 1])) < 0)
         {
-            _lines[place] = _lines[place - 1];
-            place--;
+            _lines[index] = _lines[index - 1];
+            index--;
         }
 
-        _lines[place] = line;
+        _lines[index] = line;
     }
 
     private ReadOnlySpan<byte> Name(Line line) => _text.AsSpan(line.Start, line.NameBytes);

@@ -6,13 +6,13 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Http.Responses;
 
-/// <summary>Writes one response at a time into the connection, framed as Go's net/http frames it.</summary>
+/// <summary>Writes one response at a time to the connection, with the framing of Go's net/http.</summary>
 internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 {
-    /// <summary>Go knows the length of a body if the handler ends before it has written more than this.</summary>
+    /// <summary>Go sends a Content-Length if the handler returns without writing more than this.</summary>
     private const int KnownLengthBytesMax = 2048;
 
-    /// <summary>Room for status line, Date, Content-Length, Content-Type, Connection, Transfer-Encoding and the end.</summary>
+    /// <summary>Room for the status line, Date, Content-Length, Content-Type, Connection, Transfer-Encoding and the blank line.</summary>
     private const int FixedHeadBytesMax = 256;
 
     private const int UnknownLength = -1;
@@ -33,19 +33,19 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     public int StatusCode { get; set; }
 
-    /// <summary>The headers are out.</summary>
+    /// <summary>Whether the headers have been written.</summary>
     public bool HasStarted { get; private set; }
 
-    /// <summary>Nothing more is sent.</summary>
+    /// <summary>Whether the response was aborted, so nothing more is sent.</summary>
     public bool IsAborted => _isAborted;
 
     public IBufferWriter<byte> Body => _body;
 
-    public void Start(int minorVersion, RequestMethod method, HeadFacts facts, bool isClosing)
+    public void Start(int minorVersion, RequestMethod method, HeaderSummary facts, bool isClosing)
     {
         StatusCode = 200;
         HasStarted = false;
-        _willClose = isClosing || facts.HasDoubtfulLength;
+        _willClose = isClosing || facts.HasAmbiguousLength;
         _hasOwnLength = _hasConnection = _isSniffedText = false;
         _isHttp11 = minorVersion >= 1;
         _isHead = method == RequestMethod.Head;
@@ -67,7 +67,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         _hasOwnLength |= name.SequenceEqual("Content-Length"u8);
     }
 
-    /// <summary>Adds a header that follows the body. Clients of HTTP/1.0 do not get it.</summary>
+    /// <summary>Adds a trailer. HTTP/1.0 clients do not get it.</summary>
     public void AddTrailer(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         AddHeader("Trailer"u8, name);
@@ -76,10 +76,10 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     public void AddSniffedText() => _isSniffedText = true;
 
-    public void CloseAfter() => _willClose = true;
+    public void CloseAfterResponse() => _willClose = true;
 
-    /// <summary>Whether the connection ends after this response, as far as request and handler decide it.</summary>
-    /// <param name="isFinished">The handler is done, so that the length of the body is known.</param>
+    /// <summary>Returns whether the request or the handler requires closing the connection after this response.</summary>
+    /// <param name="isFinished">Whether the handler is done, so that the length of the body is known.</param>
     public bool DecideClose(bool isFinished)
     {
         var contentLength = isFinished ? KnownLength() : UnknownLength;
@@ -87,10 +87,10 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         return _willClose;
     }
 
-    /// <summary>Drops what is not sent yet and sends nothing more.</summary>
+    /// <summary>Discards unsent output and stops sending.</summary>
     public void Abort() => _isAborted = _willClose = true;
 
-    /// <summary>Sends what is there. False if nobody reads it any more.</summary>
+    /// <summary>Sends the buffered output. Returns false if the client no longer reads it.</summary>
     public ValueTask<bool> FlushAsync()
     {
         if (_isAborted)
@@ -99,24 +99,24 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
             return new ValueTask<bool>(result: false);
         }
 
-        WriteStarted();
+        WriteBuffered();
         var flush = output.FlushAsync();
         if (!flush.IsCompletedSuccessfully)
         {
             return AwaitAsync(flush);
         }
 
-        Note(flush.Result);
+        OnFlushed(flush.Result);
         return new ValueTask<bool>(!_isAborted);
 
         async ValueTask<bool> AwaitAsync(ValueTask<FlushResult> pending)
         {
-            Note(await pending);
+            OnFlushed(await pending);
             return !_isAborted;
         }
     }
 
-    /// <summary>Sends the rest. The result says whether the connection can carry another response.</summary>
+    /// <summary>Sends the rest of the response. Returns whether the connection can be reused.</summary>
     public ValueTask<bool> FinishAsync()
     {
         if (_isAborted)
@@ -130,7 +130,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         }
         else
         {
-            WriteStarted();
+            WriteBuffered();
             WriteEnd();
         }
 
@@ -140,12 +140,12 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
             return AwaitAsync(flush);
         }
 
-        Note(flush.Result);
+        OnFlushed(flush.Result);
         return new ValueTask<bool>(!_willClose);
 
         async ValueTask<bool> AwaitAsync(ValueTask<FlushResult> pending)
         {
-            Note(await pending);
+            OnFlushed(await pending);
             return !_willClose;
         }
     }
@@ -157,11 +157,11 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         _body.Clear();
     }
 
-    /// <summary>They need a body in chunks.</summary>
+    /// <summary>Trailers require a chunked body.</summary>
     private bool HasTrailers => _trailers is { Bytes: > 0 };
 
-    /// <summary>The client is gone, or the server stops and does not wait for a slow one.</summary>
-    private void Note(FlushResult result)
+    /// <summary>Aborts if the client disconnected, or if the server is stopping and cancelled the wait for a slow client.</summary>
+    private void OnFlushed(FlushResult result)
     {
         if (result.IsCompleted || result.IsCanceled)
         {
@@ -169,7 +169,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         }
     }
 
-    /// <summary>An empty answer to HEAD has no length: the handler may have left the body out on purpose.</summary>
+    /// <summary>An empty response to HEAD has no known length, since the handler may have omitted the body on purpose.</summary>
     private int KnownLength()
     {
         var length = _body.Written.Length;
@@ -191,7 +191,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         output.Advance(written + sent.Length);
     }
 
-    private void WriteStarted()
+    private void WriteBuffered()
     {
         if (!HasStarted)
         {
@@ -203,13 +203,13 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         var body = _body.Written;
         if (!body.IsEmpty && !_isHead && StatusLine.AllowsBody(StatusCode))
         {
-            WritePiece(body);
+            WriteBodyPart(body);
         }
 
         _body.Clear();
     }
 
-    private void WritePiece(ReadOnlySpan<byte> piece)
+    private void WriteBodyPart(ReadOnlySpan<byte> piece)
     {
         if (_isChunked)
         {
@@ -242,7 +242,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         output.Write("\r\n"u8);
     }
 
-    /// <summary>Decides the framing and the fate of the connection, and writes the head, all in Go's order.</summary>
+    /// <summary>Chooses the framing and whether to close the connection, then writes the head in Go's order.</summary>
     private int WriteHead(Span<byte> span, int contentLength)
     {
         HasStarted = true;
@@ -253,7 +253,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         _willClose |= isUnframed && !_isHttp11;
         _isChunked = isUnframed && _isHttp11;
 
-        var head = new SpanFiller(span);
+        var head = new SpanWriter(span);
         head.Write(_isHttp11 ? "HTTP/1.1 "u8 : "HTTP/1.0 "u8);
         head.Write(StatusLine.CodeAndReason(StatusCode));
         head.Skip(_headers.CopyTo(head.Rest));

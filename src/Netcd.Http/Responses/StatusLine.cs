@@ -6,7 +6,7 @@ namespace Netcd.Http.Responses;
 /// <summary>Status lines with Go's reason phrases.</summary>
 internal static class StatusLine
 {
-    /// <summary>The code, the reason and the line end, without the version.</summary>
+    /// <summary>Returns the status code, reason phrase and CRLF, without the HTTP version.</summary>
     public static ReadOnlySpan<byte> CodeAndReason(int statusCode) => statusCode switch
     {
         101 => "101 Switching Protocols\r\n"u8,
@@ -44,6 +44,6 @@ internal static class StatusLine
             string.Create(CultureInfo.InvariantCulture, $"{statusCode:d3} status code {statusCode}\r\n")),
     };
 
-    /// <summary>Whether a response with this status has a body at all (RFC 9110 §6.4.1).</summary>
+    /// <summary>Whether a response with this status may have a body (RFC 9110 §6.4.1).</summary>
     public static bool AllowsBody(int statusCode) => statusCode is >= 200 and not 204 and not 304;
 }

@@ -1,12 +1,12 @@
 namespace Netcd.Http.Responses;
 
-/// <summary>The plain error pages of Go's net/http and of etcd, sent to a client that asks for what there is not.</summary>
+/// <summary>The plain-text error pages of Go's net/http and etcd, for requests to unknown paths or methods.</summary>
 public static class TextPage
 {
-    /// <summary><c>404 page not found</c>.</summary>
+    /// <summary>Responds with <c>404 page not found</c>.</summary>
     public static void NotFound(HttpExchange exchange) => Write(exchange, statusCode: 404, "404 page not found"u8);
 
-    /// <summary><c>Method Not Allowed</c>; an empty <paramref name="allow"/> leaves the Allow header out.</summary>
+    /// <summary>Responds with <c>Method Not Allowed</c>. Omits the Allow header if <paramref name="allow"/> is empty.</summary>
     public static void MethodNotAllowed(HttpExchange exchange, ReadOnlySpan<byte> allow)
     {
         ArgumentNullException.ThrowIfNull(exchange);
@@ -18,7 +18,7 @@ public static class TextPage
         Write(exchange, statusCode: 405, "Method Not Allowed"u8);
     }
 
-    /// <summary>An error as Go's http.Error sends it: <paramref name="text"/> and a line end, not sniffed.</summary>
+    /// <summary>Writes an error as Go's http.Error does: <paramref name="text"/> and a newline, with content sniffing disabled.</summary>
     public static void Write(HttpExchange exchange, int statusCode, ReadOnlySpan<byte> text)
     {
         ArgumentNullException.ThrowIfNull(exchange);

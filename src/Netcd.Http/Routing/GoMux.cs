@@ -5,12 +5,12 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Http.Routing;
 
-/// <summary>What Go's ServeMux answers by itself, before any handler sees the request.</summary>
+/// <summary>The responses that Go's ServeMux sends itself, before any handler sees the request.</summary>
 public static class GoMux
 {
-    /// <summary>Sends a request with an unclean path to the clean one, and refuses the target <c>*</c>.</summary>
-    /// <returns>True if the exchange is answered.</returns>
-    public static bool TryAnswer(HttpExchange exchange)
+    /// <summary>Redirects an unclean path to the cleaned one, and rejects the target <c>*</c>.</summary>
+    /// <returns>True if a response was written.</returns>
+    public static bool TryRespond(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
         if (exchange.Target is [(byte)'*'])
@@ -33,8 +33,8 @@ public static class GoMux
         return true;
     }
 
-    /// <summary>Sends a request for a subtree without its last slash, such as <c>/a</c> for <c>/a/</c>, to the subtree.</summary>
-    /// <returns>True if the exchange is answered.</returns>
+    /// <summary>Redirects a subtree path that lacks its trailing slash, such as <c>/a</c> to <c>/a/</c>.</summary>
+    /// <returns>True if a response was written.</returns>
     public static bool TryAddSlash(HttpExchange exchange, ReadOnlySpan<byte> subtree)
     {
         ArgumentNullException.ThrowIfNull(exchange);
@@ -47,11 +47,11 @@ public static class GoMux
         return true;
     }
 
-    /// <summary>301 to a clean path with the query as it came; only GET gets a page.</summary>
+    /// <summary>Responds with a 301 to a clean path and keeps the query. Only GET gets a body.</summary>
     public static void Redirect(HttpExchange exchange, ReadOnlySpan<byte> path)
     {
         var url = new ArrayBufferWriter<byte>();
-        PercentCoding.EscapePath(path, url);
+        PercentEncoding.EscapePath(path, url);
         if (!exchange.RawQuery.IsEmpty)
         {
             url.Write("?"u8);

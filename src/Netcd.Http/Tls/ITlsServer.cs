@@ -5,31 +5,31 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>Decides how this side of TLS is spoken, and with which clients. Thread-safe.</summary>
+/// <summary>Supplies the server's TLS settings and decides which clients to accept. Thread-safe.</summary>
 public interface ITlsServer
 {
-    /// <summary>Begins a handshake, with the certificates of this moment.</summary>
+    /// <summary>Starts a handshake with the current certificates.</summary>
     ServerHandshake Begin();
 
-    /// <summary>Looks at a client that the handshake has let in; null, or why it is refused.</summary>
+    /// <summary>Checks a client after a successful handshake. Returns the reason to reject it, or null.</summary>
     ValueTask<string?> CheckAsync(X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken);
 }
 
 /// <summary>One handshake. Immutable.</summary>
-/// <param name="Options">What to do it with.</param>
-/// <param name="Verdict">On the client's certificate, once it was looked at.</param>
-public sealed record ServerHandshake(SslServerAuthenticationOptions Options, Func<ClientVerdict> Verdict);
+/// <param name="Options">The TLS options to use.</param>
+/// <param name="Validation">Returns the result for the client's certificate, once it has been validated.</param>
+public sealed record ServerHandshake(SslServerAuthenticationOptions Options, Func<ClientCertificateResult> Validation);
 
-/// <summary>What became of the certificate that a client had to show. Immutable.</summary>
-/// <param name="Refusal">Why it is refused; null if it is not, or was not asked for.</param>
-public sealed record ClientVerdict(string? Refusal)
+/// <summary>The result of validating a client certificate. Immutable.</summary>
+/// <param name="Error">Why it was rejected. Null if it was accepted or not requested.</param>
+public sealed record ClientCertificateResult(string? Error)
 {
-    /// <summary>Those of a certificate that is taken, as <see cref="TlsPeer"/> has them.</summary>
+    /// <summary>The common names of an accepted certificate, as in <see cref="TlsPeer"/>.</summary>
     public ImmutableArray<string> CommonNames { get; init; } = [];
 
-    /// <summary>The name of its owner; empty without a certificate.</summary>
+    /// <summary>The certificate's subject, or empty if there is no certificate.</summary>
     public string Subject { get; init; } = "";
 
-    /// <summary>The name of its issuer; empty without a certificate.</summary>
+    /// <summary>The certificate's issuer, or empty if there is no certificate.</summary>
     public string Issuer { get; init; } = "";
 }

@@ -7,11 +7,11 @@ using Netcd.Http.Connections;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>Speaks TLS on each connection of Kestrel and leaves what is inside to <paramref name="inner"/>.</summary>
+/// <summary>Terminates TLS on each Kestrel connection and passes the decrypted connection to <paramref name="inner"/>.</summary>
 public sealed class TlsConnectionHandler(
-    ConnectionHandler inner, ITlsServer server, IRefusedConnections refusals, TimeProvider time) : ConnectionHandler
+    ConnectionHandler inner, ITlsServer server, IRejectedConnectionListener rejections, TimeProvider time) : ConnectionHandler
 {
-    /// <summary>A client that says nothing does not hold a connection for good.</summary>
+    /// <summary>Keeps a silent client from holding a connection forever.</summary>
     private static readonly TimeSpan HandshakeTimeMax = TimeSpan.FromSeconds(10);
 
     private const byte HandshakeRecord = 22;
@@ -21,20 +21,20 @@ public sealed class TlsConnectionHandler(
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        await Task.Yield(); // A handshake computes for longer than the thread that found its bytes may be held.
+        await Task.Yield(); // A handshake needs too much CPU time to run on the socket thread.
         var transport = connection.Transport;
-        var output = SocketOutput.Of(connection, time);
+        var output = SocketOutput.For(connection, time);
         try
         {
             await using var stream = new TransportStream(transport.Input, output);
             await using var tls = new SslStream(stream, leaveInnerStreamOpen: true);
-            if (await TryBeginAsync(connection, tls, output))
+            if (await TryHandshakeAsync(connection, tls, output))
             {
-                connection.Transport = new Inside(
-                    PipeReader.Create(new TlsStream(tls, failure => Broke(connection, failure)), ReaderOptions),
+                connection.Transport = new DecryptedPipe(
+                    PipeReader.Create(new TlsInputStream(tls, failure => OnReadFailed(connection, failure)), ReaderOptions),
                     new TlsOutput(tls, output));
                 await inner.OnConnectedAsync(connection);
-                await EndAsync(tls);
+                await ShutdownAsync(tls);
             }
         }
         finally
@@ -45,16 +45,16 @@ public sealed class TlsConnectionHandler(
         }
     }
 
-    /// <summary>Shakes hands; false if either side refuses, which is told.</summary>
-    private async Task<bool> TryBeginAsync(ConnectionContext connection, SslStream tls, PipeWriter output)
+    /// <summary>Performs the handshake. If either side rejects it, reports that and returns false.</summary>
+    private async Task<bool> TryHandshakeAsync(ConnectionContext connection, SslStream tls, PipeWriter output)
     {
         using var deadline = new CancellationTokenSource(HandshakeTimeMax, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, connection.ConnectionClosed);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, connection.ConnectionClosed);
         var handshake = server.Begin();
         string reason;
         try
         {
-            if (!await SpeaksTlsAsync(connection.Transport.Input, output, deadline.Token))
+            if (!await StartsWithTlsAsync(connection.Transport.Input, output, deadline.Token))
             {
                 reason = TlsFailures.NotTls;
             }
@@ -62,18 +62,18 @@ public sealed class TlsConnectionHandler(
             {
                 await tls.AuthenticateAsServerAsync(handshake.Options, deadline.Token);
                 var client = tls.RemoteCertificate as X509Certificate2;
-                if (await server.CheckAsync(client, connection.RemoteEndPoint, either.Token) is not { } refusal)
+                if (await server.CheckAsync(client, connection.RemoteEndPoint, linked.Token) is not { } error)
                 {
-                    connection.Features.Set(new TlsPeer(handshake.Verdict().CommonNames));
+                    connection.Features.Set(new TlsPeer(handshake.Validation().CommonNames));
                     return true;
                 }
 
-                reason = refusal;
+                reason = error;
             }
         }
-        catch (GoneSilentlyException)
+        catch (ClosedBeforeHandshakeException)
         {
-            return false; // Somebody looked whether the port is open.
+            return false; // Only a probe for an open port.
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
@@ -83,29 +83,29 @@ public sealed class TlsConnectionHandler(
         {
             return false;
         }
-        catch (Exception failure) when (TlsFailures.IsOne(failure))
+        catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
-            reason = handshake.Verdict().Refusal ?? TlsFailures.Of(failure);
+            reason = handshake.Validation().Error ?? TlsFailures.Describe(failure);
         }
 
-        var verdict = handshake.Verdict();
-        refusals.Refused(new RefusedConnection(connection.RemoteEndPoint, reason)
+        var validation = handshake.Validation();
+        rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason)
         {
             ServerName = tls.TargetHostName,
-            Subject = verdict.Subject,
-            Issuer = verdict.Issuer,
+            Subject = validation.Subject,
+            Issuer = validation.Issuer,
         });
         return false;
     }
 
-    /// <summary>Whether the first byte is one of TLS; a client that speaks HTTP is told so in HTTP, as Go does.</summary>
-    private static async Task<bool> SpeaksTlsAsync(
+    /// <summary>Whether the first byte starts a TLS handshake. As in Go, a plain HTTP client gets an HTTP error.</summary>
+    private static async Task<bool> StartsWithTlsAsync(
         PipeReader input, PipeWriter output, CancellationToken cancellationToken)
     {
         var read = await input.ReadAsync(cancellationToken);
         if (read.Buffer.IsEmpty)
         {
-            throw new GoneSilentlyException();
+            throw new ClosedBeforeHandshakeException();
         }
 
         var first = read.Buffer.FirstSpan[0];
@@ -119,30 +119,30 @@ public sealed class TlsConnectionHandler(
         return first == HandshakeRecord;
     }
 
-    /// <summary>Tells the client that this is the end and no cut.</summary>
-    private static async Task EndAsync(SslStream tls)
+    /// <summary>Sends close_notify, so the client can tell a clean close from truncation.</summary>
+    private static async Task ShutdownAsync(SslStream tls)
     {
         try
         {
             await tls.ShutdownAsync();
         }
-        catch (Exception failure) when (TlsFailures.IsOne(failure))
+        catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
-            // The client is gone already.
+            // The client has already disconnected.
         }
     }
 
-    /// <summary>With TLS 1.3 a client tells only after the handshake that it does not like this side's certificate.</summary>
-    private void Broke(ConnectionContext connection, Exception failure)
+    /// <summary>With TLS 1.3, a client's rejection of the server certificate arrives only after the handshake.</summary>
+    private void OnReadFailed(ConnectionContext connection, Exception failure)
     {
-        var reason = TlsFailures.Of(failure);
+        var reason = TlsFailures.Describe(failure);
         if (reason.StartsWith("remote error", StringComparison.Ordinal))
         {
-            refusals.Refused(new RefusedConnection(connection.RemoteEndPoint, reason));
+            rejections.OnRejected(new RejectedConnection(connection.RemoteEndPoint, reason));
         }
     }
 
-    private sealed record Inside(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    private sealed record DecryptedPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
-    private sealed class GoneSilentlyException : Exception;
+    private sealed class ClosedBeforeHandshakeException : Exception;
 }

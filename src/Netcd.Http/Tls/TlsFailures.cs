@@ -2,12 +2,12 @@ using System.Security.Authentication;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>Says in Go's words why TLS failed.</summary>
+/// <summary>Translates TLS failures to Go's error messages.</summary>
 public static class TlsFailures
 {
     public const string NotTls = "tls: first record does not look like a TLS handshake";
 
-    /// <summary>What OpenSSL says, by a part of its text, and what Go says.</summary>
+    /// <summary>Maps a substring of OpenSSL's message to Go's message.</summary>
     private static readonly (string OpenSsl, string Go)[] Texts =
     [
         ("alert unknown ca", "remote error: tls: unknown certificate authority"),
@@ -37,10 +37,10 @@ public static class TlsFailures
         ("unexpected EOF", "EOF"),
     ];
 
-    public static bool IsOne(Exception exception) =>
+    public static bool IsTlsFailure(Exception exception) =>
         exception is AuthenticationException or IOException or ObjectDisposedException or InvalidOperationException;
 
-    public static string Of(Exception failure)
+    public static string Describe(Exception failure)
     {
         ArgumentNullException.ThrowIfNull(failure);
         var innermost = failure.GetBaseException();

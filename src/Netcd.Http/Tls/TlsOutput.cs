@@ -4,7 +4,7 @@ using Netcd.Http.Connections;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>The sending side of TLS: a flush encrypts what was written and sends it on the caller's thread.</summary>
+/// <summary>The output of a TLS connection. A flush encrypts the buffered bytes and sends them on the caller's thread.</summary>
 internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWriter
 {
     private readonly PooledBuffer _buffer = new();
@@ -17,7 +17,7 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
 
     public override void Advance(int bytes) => _buffer.Advance(bytes);
 
-    /// <summary>Sends everything. The result is completed if the client is gone.</summary>
+    /// <summary>Sends all buffered bytes. The result has <c>IsCompleted</c> set if the client disconnected.</summary>
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         if (_buffer.WrittenMemory.IsEmpty || _isClientGone)
@@ -36,14 +36,14 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
         return new ValueTask<FlushResult>(Result());
     }
 
-    /// <summary>Ends a flush that waits for a slow client; without one, the next that would.</summary>
+    /// <summary>Cancels the flush that is waiting for a slow client. If there is none, cancels the next one that would wait.</summary>
     public override void CancelPendingFlush()
     {
         _isCancelled = true;
         transport.CancelPendingFlush();
     }
 
-    /// <summary>Sends no more. The transport below stays open for the end of TLS.</summary>
+    /// <summary>Stops sending. The underlying transport stays open for the TLS shutdown.</summary>
     public override void Complete(Exception? exception = null) => _buffer.Clear();
 
     private async ValueTask<FlushResult> AwaitAsync(ValueTask write)
@@ -52,7 +52,7 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
         {
             await write;
         }
-        catch (Exception failure) when (TlsFailures.IsOne(failure))
+        catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
             _isClientGone = true;
         }

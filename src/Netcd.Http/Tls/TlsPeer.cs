@@ -3,12 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>
-/// What the handshake has shown about the other side; a feature of each connection that speaks TLS. Immutable.
-/// </summary>
+/// <summary>The client's identity from the handshake. A feature of every TLS connection. Immutable.</summary>
 /// <param name="CommonNames">
-/// The common names of the client certificate, which was verified, and of the authorities above it, in this order; an
-/// empty one where there is none. Empty if no certificate was asked for.
+/// The common names of the verified client certificate and then of its CAs, in chain order, with an empty string for a certificate that
+/// has none. Empty if no certificate was requested.
 /// </param>
 public sealed record TlsPeer(ImmutableArray<string> CommonNames)
 {
@@ -17,7 +15,7 @@ public sealed record TlsPeer(ImmutableArray<string> CommonNames)
     /// <summary>The common name of the client certificate itself; null if there is none.</summary>
     public string? CommonName => CommonNames is [{ Length: > 0 } own, ..] ? own : null;
 
-    /// <summary>The common name of a certificate: the last one, as in Go; null if it has none.</summary>
+    /// <summary>Returns a certificate's common name, or null. If there are several, the last one wins, as in Go.</summary>
     public static string? CommonNameOf(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);

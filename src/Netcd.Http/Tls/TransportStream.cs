@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Netcd.Http.Tls;
 
-/// <summary>The encrypted side of a connection, as the stream that SslStream wants below it.</summary>
+/// <summary>Adapts a connection's pipes to the inner stream that SslStream needs.</summary>
 internal sealed class TransportStream(PipeReader input, PipeWriter output) : Stream
 {
     public override bool CanRead => true;
@@ -22,12 +22,12 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Reads what has come; with an empty buffer it only waits until something has.</summary>
+    /// <summary>Reads the available bytes. With an empty buffer, only waits for data (a zero-byte read).</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var pending = input.ReadAsync(cancellationToken);
         return pending.IsCompletedSuccessfully
-            ? new ValueTask<int>(Take(pending.Result, buffer))
+            ? new ValueTask<int>(Consume(pending.Result, buffer))
             : AwaitReadAsync(pending, buffer);
     }
 
@@ -40,7 +40,7 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
             return AwaitFlushAsync(flush);
         }
 
-        Check(flush.Result);
+        ThrowIfDisconnected(flush.Result);
         return ValueTask.CompletedTask;
     }
 
@@ -64,23 +64,23 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
-    private int Take(ReadResult read, Memory<byte> buffer)
+    private int Consume(ReadResult read, Memory<byte> buffer)
     {
         var length = (int)Math.Min(read.Buffer.Length, buffer.Length);
         var taken = read.Buffer.Slice(0, length);
         taken.CopyTo(buffer.Span);
-        input.AdvanceTo(taken.End); // From here on its segments may be others'.
+        input.AdvanceTo(taken.End); // The segments may be reused after this.
         return length;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> AwaitReadAsync(ValueTask<ReadResult> pending, Memory<byte> buffer) =>
-        Take(await pending, buffer);
+        Consume(await pending, buffer);
 
-    private static async ValueTask AwaitFlushAsync(ValueTask<FlushResult> pending) => Check(await pending);
+    private static async ValueTask AwaitFlushAsync(ValueTask<FlushResult> pending) => ThrowIfDisconnected(await pending);
 
-    /// <summary>A flush that was cancelled may have cut a record: its caller cuts the connection, too.</summary>
-    private static void Check(FlushResult flush)
+    /// <summary>A cancelled flush may have truncated a TLS record, but whoever cancelled it also closes the connection.</summary>
+    private static void ThrowIfDisconnected(FlushResult flush)
     {
         if (flush.IsCompleted)
         {

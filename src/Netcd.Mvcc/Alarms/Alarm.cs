@@ -1,23 +1,23 @@
 namespace Netcd.Mvcc.Alarms;
 
-/// <summary>What a member has raised, and the cluster goes by until somebody ends it.</summary>
-/// <param name="Member">The ID of the member; 0 if it is none's in particular.</param>
-/// <param name="Kind">What is wrong.</param>
+/// <summary>An alarm raised by a member. It applies to the whole cluster until it is deactivated.</summary>
+/// <param name="Member">The member's ID, or 0 for no specific member.</param>
+/// <param name="Kind">The type of alarm.</param>
 public readonly record struct Alarm(ulong Member, AlarmKind Kind)
 {
-    /// <summary>Its kind in etcd's words.</summary>
+    /// <summary>etcd's name for the alarm type.</summary>
     public string Name => Kind == AlarmKind.NoSpace ? "NOSPACE" : "CORRUPT";
 }
 
-/// <summary>What an alarm is about.</summary>
+/// <summary>The type of an alarm.</summary>
 public enum AlarmKind
 {
-    /// <summary>All kinds, when alarms are looked up.</summary>
+    /// <summary>Matches all types when listing alarms.</summary>
     None,
 
-    /// <summary>A member has no room left: only what writes no keys goes on.</summary>
+    /// <summary>A member is out of space. Requests that write keys are rejected.</summary>
     NoSpace,
 
-    /// <summary>Members differ: keys are only read.</summary>
+    /// <summary>The members' data differs. Keys are read-only.</summary>
     Corrupt,
 }

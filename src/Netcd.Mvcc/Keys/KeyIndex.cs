@@ -4,9 +4,9 @@ using Netcd.Mvcc.Requests;
 namespace Netcd.Mvcc.Keys;
 
 /// <summary>
-/// Finds the newest change of each key, in the order of the keys: three levels, of which a newer change touches one number.
+/// An ordered index from each key to its newest record. It is a three-level B+ tree in which updating a key writes one word.
 /// </summary>
-/// <remarks>The driver thread writes; any thread reads with a <see cref="KeyWalk"/>.</remarks>
+/// <remarks>The driver thread writes. Any thread can read with a <see cref="KeyCursor"/>.</remarks>
 internal sealed class KeyIndex(RecordLog log)
 {
     private KeyBranch[] _branches = [new KeyBranch([new KeyLeaf([])])];
@@ -15,22 +15,22 @@ internal sealed class KeyIndex(RecordLog log)
 
     public RecordLog Log => log;
 
-    public KeyPlace Find(ReadOnlySpan<byte> key)
+    public KeyPosition Find(ReadOnlySpan<byte> key)
     {
-        var branch = KeySpan.Find(_branches, key);
+        var branch = KeyIndexNode.Find(_branches, key);
         var leaves = _branches[branch].Leaves;
-        var leaf = KeySpan.Find(leaves, key);
+        var leaf = KeyIndexNode.Find(leaves, key);
         var slot = Search(leaves[leaf].Newest, key, out var isFound);
-        return new KeyPlace(branch, leaf, slot, isFound);
+        return new KeyPosition(branch, leaf, slot, isFound);
     }
 
-    /// <summary>How many keys a range can have: those of all leaves that it touches. Any thread.</summary>
+    /// <summary>Returns an upper bound on the number of keys in a range: the total of all leaves it overlaps. Any thread.</summary>
     public int CountAtMost(KeyRange keys)
     {
         var branches = Branches;
-        var end = keys.IsOpen ? branches.Length - 1 : KeySpan.Find(branches, keys.End.Span);
+        var end = keys.IsOpen ? branches.Length - 1 : KeyIndexNode.Find(branches, keys.End.Span);
         var count = 0;
-        for (var branch = KeySpan.Find(branches, keys.Key.Span); branch <= end; branch++)
+        for (var branch = KeyIndexNode.Find(branches, keys.Key.Span); branch <= end; branch++)
         {
             foreach (var leaf in branches[branch].LeavesOf(keys))
             {
@@ -41,62 +41,63 @@ internal sealed class KeyIndex(RecordLog log)
         return count;
     }
 
-    /// <summary>The address of a key's newest change.</summary>
-    public long this[KeyPlace place]
+    /// <summary>The address of a key's newest record.</summary>
+    public long this[KeyPosition position]
     {
-        get => LeafAt(place).Newest[place.Slot];
-        set => LeafAt(place).Set(place.Slot, value);
+        get => LeafAt(position).Newest[position.Slot];
+        set => LeafAt(position).Set(position.Slot, value);
     }
 
-    /// <summary>Adds a key that is not there.</summary>
-    public void Insert(KeyPlace place, ReadOnlySpan<byte> key, long address)
+    /// <summary>Inserts a key that is not in the index.</summary>
+    public void Insert(KeyPosition position, ReadOnlySpan<byte> key, long address)
     {
-        var leaf = LeafAt(place);
+        var leaf = LeafAt(position);
         if (!leaf.IsFull)
         {
-            leaf.Insert(place.Slot, address);
+            leaf.Insert(position.Slot, address);
             return;
         }
 
         var newest = leaf.Newest;
-        if (place.Slot == newest.Length)
+        if (position.Slot == newest.Length)
         {
-            ReplaceLeaves(place, 1, [leaf, new KeyLeaf(key.ToArray(), [address])]); // Keys that come in order fill their leaves.
+            // Start a new leaf instead of splitting, so sequential inserts leave full leaves.
+            ReplaceLeaves(position, 1, [leaf, new KeyLeaf(key.ToArray(), [address])]);
             return;
         }
 
         var half = newest.Length / 2;
         var (left, right) = (new KeyLeaf(leaf.Low, newest[..half]), new KeyLeaf(log.At(newest[half]).Key.ToArray(), newest[half..]));
-        if (place.Slot <= half)
+        if (position.Slot <= half)
         {
-            left.Insert(place.Slot, address);
+            left.Insert(position.Slot, address);
         }
         else
         {
-            right.Insert(place.Slot - half, address);
+            right.Insert(position.Slot - half, address);
         }
 
-        ReplaceLeaves(place, 1, [left, right]);
+        ReplaceLeaves(position, 1, [left, right]);
     }
 
-    public void Remove(KeyPlace place)
+    public void Remove(KeyPosition position)
     {
-        var leaf = LeafAt(place);
-        leaf.Remove(place.Slot);
-        var leaves = _branches[place.Branch].Leaves;
-        if (place.Leaf + 1 < leaves.Length
-            && leaves[place.Leaf + 1].Newest is var next
+        var leaf = LeafAt(position);
+        leaf.Remove(position.Slot);
+        var leaves = _branches[position.Branch].Leaves;
+        if (position.Leaf + 1 < leaves.Length
+            && leaves[position.Leaf + 1].Newest is var next
             && leaf.Newest.Length + next.Length <= KeyLeaf.Capacity / 2)
         {
-            ReplaceLeaves(place, 2, [new KeyLeaf(leaf.Low, [.. leaf.Newest, .. next])]);
+            ReplaceLeaves(position, 2, [new KeyLeaf(leaf.Low, [.. leaf.Newest, .. next])]);
         }
         else if (leaf.Newest.IsEmpty && (leaves.Length > 1 || _branches.Length > 1))
         {
-            ReplaceLeaves(place, 1, []);
+            ReplaceLeaves(position, 1, []);
         }
     }
 
-    /// <summary>The place of a key among others.</summary>
+    /// <summary>Binary search in a leaf. Returns the key's slot, or its insertion point.</summary>
     public int Search(ReadOnlySpan<long> newest, ReadOnlySpan<byte> key, out bool isFound)
     {
         var (low, high) = (0, newest.Length);
@@ -117,20 +118,20 @@ internal sealed class KeyIndex(RecordLog log)
         return low;
     }
 
-    private KeyLeaf LeafAt(KeyPlace place) => _branches[place.Branch].Leaves[place.Leaf];
+    private KeyLeaf LeafAt(KeyPosition position) => _branches[position.Branch].Leaves[position.Leaf];
 
-    /// <summary>Those that are replaced stay as they are, for readers that have come to them.</summary>
-    private void ReplaceLeaves(KeyPlace place, int count, ReadOnlySpan<KeyLeaf> replacements)
+    /// <summary>Copy-on-write: the replaced nodes stay intact for readers that have reached them.</summary>
+    private void ReplaceLeaves(KeyPosition position, int count, ReadOnlySpan<KeyLeaf> replacements)
     {
-        var old = _branches[place.Branch].Leaves;
-        KeyLeaf[] leaves = [.. old[..place.Leaf], .. replacements, .. old[(place.Leaf + count)..]];
+        var old = _branches[position.Branch].Leaves;
+        KeyLeaf[] leaves = [.. old[..position.Leaf], .. replacements, .. old[(position.Leaf + count)..]];
         KeyBranch[] branches = leaves.Length switch
         {
             0 => [],
             <= KeyBranch.Capacity => [new KeyBranch(leaves)],
-            _ when place.Leaf == old.Length - 1 => [new KeyBranch(leaves[..^1]), new KeyBranch(leaves[^1..])],
+            _ when position.Leaf == old.Length - 1 => [new KeyBranch(leaves[..^1]), new KeyBranch(leaves[^1..])],
             _ => [new KeyBranch(leaves[..(leaves.Length / 2)]), new KeyBranch(leaves[(leaves.Length / 2)..])],
         };
-        Volatile.Write(ref _branches, [.. _branches[..place.Branch], .. branches, .. _branches[(place.Branch + 1)..]]);
+        Volatile.Write(ref _branches, [.. _branches[..position.Branch], .. branches, .. _branches[(position.Branch + 1)..]]);
     }
 }

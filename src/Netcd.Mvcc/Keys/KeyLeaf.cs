@@ -1,16 +1,16 @@
 namespace Netcd.Mvcc.Keys;
 
-/// <summary>The addresses of the newest changes of up to <see cref="Capacity"/> keys, in the order of the keys.</summary>
+/// <summary>The addresses of the newest records of up to <see cref="Capacity"/> keys, in key order.</summary>
 /// <remarks>
-/// The driver thread changes it in place, any thread copies it. A reader that meets a key just coming or going copies again.
+/// The driver thread updates it in place. Readers copy it under a seqlock, and retry if a key is inserted or removed meanwhile.
 /// </remarks>
-internal sealed class KeyLeaf(byte[] low) : KeySpan(low)
+internal sealed class KeyLeaf(byte[] low) : KeyIndexNode(low)
 {
     public const int Capacity = 128;
 
     private readonly long[] _newest = new long[Capacity];
     private int _count;
-    private int _moves; // Odd while keys move within the leaf.
+    private int _sequence; // Seqlock: odd while keys move within the leaf.
 
     public KeyLeaf(byte[] low, ReadOnlySpan<long> newest)
         : this(low)
@@ -19,53 +19,53 @@ internal sealed class KeyLeaf(byte[] low) : KeySpan(low)
         _count = newest.Length;
     }
 
-    /// <summary>What is in the leaf. Driver thread.</summary>
+    /// <summary>The leaf's addresses. Driver thread only.</summary>
     public ReadOnlySpan<long> Newest => _newest.AsSpan(0, _count);
 
-    /// <summary>How many keys are in the leaf. Any thread.</summary>
+    /// <summary>The number of keys in the leaf. Any thread.</summary>
     public int Count => Volatile.Read(ref _count);
 
     public bool IsFull => _count == Capacity;
 
-    /// <summary>Notes a newer change of a key.</summary>
-    public void Set(int place, long address) => Volatile.Write(ref _newest[place], address);
+    /// <summary>Points a key's slot to a newer record.</summary>
+    public void Set(int slot, long address) => Volatile.Write(ref _newest[slot], address);
 
-    public void Insert(int place, long address)
+    public void Insert(int slot, long address)
     {
         BeginMove();
-        _newest.AsSpan(place, _count - place).CopyTo(_newest.AsSpan(place + 1));
-        _newest[place] = address;
+        _newest.AsSpan(slot, _count - slot).CopyTo(_newest.AsSpan(slot + 1));
+        _newest[slot] = address;
         _count++;
         EndMove();
     }
 
-    public void Remove(int place)
+    public void Remove(int slot)
     {
         BeginMove();
-        _newest.AsSpan(place + 1, _count - place - 1).CopyTo(_newest.AsSpan(place));
+        _newest.AsSpan(slot + 1, _count - slot - 1).CopyTo(_newest.AsSpan(slot));
         _count--;
         EndMove();
     }
 
-    /// <summary>Copies what is in the leaf at one moment. Any thread.</summary>
-    /// <returns>How many keys it has.</returns>
+    /// <summary>Copies a consistent snapshot of the leaf. Any thread.</summary>
+    /// <returns>The number of keys copied.</returns>
     public int CopyTo(Span<long> target)
     {
         for (var spin = default(SpinWait); ; spin.SpinOnce())
         {
-            var moves = Volatile.Read(ref _moves);
-            if ((moves & 1) != 0)
+            var sequence = Volatile.Read(ref _sequence);
+            if ((sequence & 1) != 0)
             {
                 continue;
             }
 
             var count = Volatile.Read(ref _count);
-            for (var place = 0; place < count; place++)
+            for (var slot = 0; slot < count; slot++)
             {
-                target[place] = Volatile.Read(ref _newest[place]);
+                target[slot] = Volatile.Read(ref _newest[slot]);
             }
 
-            if (Volatile.Read(ref _moves) == moves)
+            if (Volatile.Read(ref _sequence) == sequence)
             {
                 return count;
             }
@@ -74,9 +74,9 @@ internal sealed class KeyLeaf(byte[] low) : KeySpan(low)
 
     private void BeginMove()
     {
-        _moves++;
+        _sequence++;
         Volatile.WriteBarrier();
     }
 
-    private void EndMove() => Volatile.Write(ref _moves, _moves + 1);
+    private void EndMove() => Volatile.Write(ref _sequence, _sequence + 1);
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Mvcc.Leases;
 
-/// <summary>Keys with a common end.</summary>
-/// <param name="Id">Chosen by the client or by the member asked; never 0.</param>
-/// <param name="TtlSeconds">How long it lasts without being renewed. Clocks are not the store's business.</param>
-/// <param name="RemainingTtlSeconds">How much of it a new leader starts with; 0: all.</param>
+/// <summary>A lease, whose attached keys expire together.</summary>
+/// <param name="Id">Chosen by the client or by the member that received the grant. Never 0.</param>
+/// <param name="TtlSeconds">How long it lasts without renewal. The store itself does not track time.</param>
+/// <param name="RemainingTtlSeconds">The checkpointed TTL that a new leader starts from, or 0 for the full TTL.</param>
 public sealed record Lease(long Id, long TtlSeconds, long RemainingTtlSeconds);

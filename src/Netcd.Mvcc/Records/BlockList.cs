@@ -1,6 +1,6 @@
 namespace Netcd.Mvcc.Records;
 
-/// <summary>All blocks in the order of their revisions. One that was taken stays as it is, but for blocks added at the end.</summary>
+/// <summary>All blocks in revision order. An instance is append-only, so readers can keep using the one they have.</summary>
 internal sealed class BlockList
 {
     private readonly RecordBlock[] _blocks;
@@ -18,8 +18,8 @@ internal sealed class BlockList
 
     public RecordBlock this[int position] => _blocks[position];
 
-    /// <summary>The list with one block more, which may be this one. Driver thread.</summary>
-    public BlockList With(RecordBlock last)
+    /// <summary>Appends a block. Returns this list, or a larger copy if it is full. Driver thread only.</summary>
+    public BlockList Append(RecordBlock last)
     {
         var list = this;
         if (_count == _blocks.Length)
@@ -34,18 +34,21 @@ internal sealed class BlockList
         return list;
     }
 
-    /// <summary>A list that has <paramref name="replacement"/>, or nothing, in place of some blocks. Driver thread.</summary>
+    /// <summary>
+    /// Returns a copy with some blocks replaced by <paramref name="replacement"/>, or removed if that is null. Driver thread only.
+    /// </summary>
     public BlockList Replace(int position, int count, RecordBlock? replacement)
     {
         RecordBlock[] replacements = replacement is null ? [] : [replacement];
-        RecordBlock[] blocks = [.. _blocks.AsSpan(0, position), .. replacements, .. _blocks.AsSpan(position + count, _count - position - count)];
+        RecordBlock[] blocks =
+            [.. _blocks.AsSpan(0, position), .. replacements, .. _blocks.AsSpan(position + count, _count - position - count)];
         return new BlockList(blocks, blocks.Length);
     }
 
-    /// <summary>The first block that can have changes of <paramref name="main"/> or later ones.</summary>
+    /// <summary>Returns the first block that may hold records of revision <paramref name="main"/> or later.</summary>
     public int Find(long main)
     {
-        var (low, high) = (0, Count); // The last block that begins before it, for a request may go on from block to block.
+        var (low, high) = (0, Count); // Find the last block that starts before the revision, since one revision can span blocks.
         while (low < high)
         {
             var middle = (low + high) / 2;

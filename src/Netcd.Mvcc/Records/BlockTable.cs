@@ -1,7 +1,7 @@
 namespace Netcd.Mvcc.Records;
 
-/// <summary>Finds a block by its ID. IDs are never given twice, so an address of what is gone leads nowhere.</summary>
-/// <remarks>The driver thread writes, any thread reads.</remarks>
+/// <summary>Maps block IDs to blocks. IDs are never reused, so a stale address finds nothing.</summary>
+/// <remarks>Written by the driver thread, readable from any thread.</remarks>
 internal sealed class BlockTable
 {
     private const int PageBits = 10;
@@ -10,10 +10,10 @@ internal sealed class BlockTable
     private RecordBlock?[]?[] _pages = new RecordBlock?[]?[4];
     private int _lastPage;
 
-    /// <summary>Null if the block was removed.</summary>
+    /// <summary>Returns null if the block was removed.</summary>
     public RecordBlock? Find(int id) => Volatile.Read(ref _pages)[id >> PageBits]?[id & (PageBlocks - 1)];
 
-    /// <param name="block">One whose ID is higher than all before.</param>
+    /// <param name="block">A block with a higher ID than all earlier ones.</param>
     public void Add(RecordBlock block)
     {
         _lastPage = block.Id >> PageBits;

@@ -11,7 +11,7 @@ public readonly struct KeyRecord
 {
     internal const int HeaderWords = 5;
     private const int WordBytes = sizeof(long);
-    private const long DeletionFlag = long.MinValue;
+    private const long TombstoneFlag = long.MinValue;
     private const int JumpLevelShift = 24; // An offset in a block needs 15 of the 32 low bits of an address.
     private const long JumpLevelMask = 0xffL << JumpLevelShift;
 
@@ -26,20 +26,20 @@ public readonly struct KeyRecord
 
     public Revision Revision => new(Main, (uint)_words[_start + 3]);
 
-    /// <summary>Whether the key ended with this change.</summary>
-    public bool IsDeletion => _words[_start + 3] < 0;
+    /// <summary>Whether this record deletes the key.</summary>
+    public bool IsTombstone => _words[_start + 3] < 0;
 
-    /// <summary>etcd's <c>mvccpb.KeyValue</c>, as its database and its answers have it.</summary>
+    /// <summary>The encoded <c>mvccpb.KeyValue</c>, as in etcd's database and responses.</summary>
     public ReadOnlySpan<byte> Stored =>
         MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..StoredBytes];
 
-    public ReadOnlySpan<byte> Key => KeyFields.KeyOf(Stored);
+    public ReadOnlySpan<byte> Key => KeyValueFields.KeyOf(Stored);
 
-    public KeyFields Fields => KeyFields.Read(Stored);
+    public KeyValueFields Fields => KeyValueFields.Read(Stored);
 
     internal long Main => _words[_start + 1];
 
-    /// <summary>Where the key's change before this one is, or was.</summary>
+    /// <summary>The address of the key's previous record, which may have been compacted.</summary>
     internal ref long Previous => ref _words[_start];
 
     /// <summary>
@@ -50,11 +50,11 @@ public readonly struct KeyRecord
 
     internal int JumpLevel => (int)((_words[_start + 4] & JumpLevelMask) >> JumpLevelShift);
 
-    /// <summary>The main revision of the key's next change; 0 while this is the newest.</summary>
+    /// <summary>The main revision of the key's next record, or 0 while this is the newest.</summary>
     internal ref long ReplacedAt => ref _words[_start + 2];
 
-    /// <summary>How many changes became stale with this one: itself if it is a deletion, and the value that it ended.</summary>
-    internal int StaleCount => Previous == 0 ? (IsDeletion ? 1 : 0) : IsDeletion ? 2 : Fields.Version > 1 ? 1 : 0;
+    /// <summary>The number of records that this one made stale: the value it replaced, and itself if it is a tombstone.</summary>
+    internal int StaleCount => Previous == 0 ? (IsTombstone ? 1 : 0) : IsTombstone ? 2 : Fields.Version > 1 ? 1 : 0;
 
     internal int Words => WordsFor(StoredBytes);
 
@@ -63,28 +63,30 @@ public readonly struct KeyRecord
     internal static int WordsFor(int storedBytes) => HeaderWords + (storedBytes + WordBytes - 1) / WordBytes;
 
     /// <summary>
-    /// Whether the change is left when everything before <paramref name="compacted"/> was compacted. A deletion of that very revision
-    /// is, for watches that go on from there; etcd 3.4.23 loses it, and later ones keep it as netcd does.
+    /// Whether the record survives a compaction at <paramref name="compacted"/>. A tombstone at exactly that revision does, for watches
+    /// that resume there. etcd 3.4.23 drops it; later versions keep it, as netcd does.
     /// </summary>
     internal bool Survives(long compacted) => Main >= compacted || IsNewestAt(compacted);
 
-    /// <summary>Whether the key has the value of this change at <paramref name="revision"/>, which is not before the change.</summary>
-    internal bool IsNewestAt(long revision) => !IsDeletion && Volatile.Read(ref ReplacedAt) is var next && (next == 0 || next > revision);
+    /// <summary>
+    /// Whether this record holds the key's value at <paramref name="revision"/>, which must not be older than the record.
+    /// </summary>
+    internal bool IsNewestAt(long revision) => !IsTombstone && Volatile.Read(ref ReplacedAt) is var next && (next == 0 || next > revision);
 
-    internal void Write(long previous, Revision revision, bool isDeletion, in KeyFields fields, int storedBytes)
+    internal void Write(long previous, Revision revision, bool isTombstone, in KeyValueFields fields, int storedBytes)
     {
         Previous = previous;
         _words[_start + 1] = revision.Main;
         ReplacedAt = 0;
         _words[_start + 4] = 0;
-        _words[_start + 3] = ((long)storedBytes << 32) | (uint)revision.Sub | (isDeletion ? DeletionFlag : 0);
+        _words[_start + 3] = ((long)storedBytes << 32) | (uint)revision.Sub | (isTombstone ? TombstoneFlag : 0);
         fields.WriteTo(MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..storedBytes]);
     }
 
     /// <summary>Sets the jump pointer, before the index makes the record visible.</summary>
     internal void SetJump(long address, int level) => _words[_start + 4] = address | ((long)level << JumpLevelShift);
 
-    /// <summary>The same change in memory of its own.</summary>
+    /// <summary>Copies the record into its own array.</summary>
     internal KeyRecord Copy() => new(_words.AsSpan(_start, Words).ToArray(), start: 0);
 
     internal void CopyTo(Span<long> target) => _words.AsSpan(_start, Words).CopyTo(target);

@@ -1,10 +1,10 @@
 namespace Netcd.Mvcc.Records;
 
 /// <summary>
-/// Changes one after the other, in the order of their revisions. Words, and not an object for each change: the garbage collector
-/// sees one array that leads nowhere.
+/// An append-only block of records in revision order. Records are packed into words instead of objects, so the GC sees one array with
+/// no references.
 /// </summary>
-/// <remarks>The driver thread writes; any thread reads what was there when its reading began.</remarks>
+/// <remarks>The driver thread writes. Any thread can read the records that existed when its read began.</remarks>
 internal sealed class RecordBlock(int id, int words, long firstMain)
 {
     private readonly long[] _words = GC.AllocateUninitializedArray<long>(words);
@@ -12,22 +12,27 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
 
     public int Id => id;
 
-    /// <summary>The main revision of the first change.</summary>
+    /// <summary>The main revision of the first record.</summary>
     public long FirstMain { get; } = firstMain;
 
-    /// <summary>The main revision of the last change. Driver thread.</summary>
+    /// <summary>The main revision of the last record. Driver thread only.</summary>
     public long LastMain { get; private set; } = firstMain;
 
-    /// <summary>How many changes had become stale before the first of this block was written. Tells nothing of a block of copies.</summary>
+    /// <summary>
+    /// The number of records that were stale before this block's first record was written. Meaningless for a block of moved records.
+    /// </summary>
     public long StaleBefore { get; init; }
 
-    /// <summary>Words of changes that a compaction will remove sooner or later. The driver thread writes it.</summary>
+    /// <summary>The words of records that a compaction will eventually remove. Written by the driver thread.</summary>
     public int StaleWords { get; set; }
 
-    /// <summary>Those of them that the last compaction gave up. They stay until most of the block is stale. The driver thread writes it.</summary>
+    /// <summary>
+    /// The stale words covered by the last compaction. They stay in memory until most of the block is stale. Written by the driver
+    /// thread.
+    /// </summary>
     public int CompactedWords { get; set; }
 
-    /// <summary>How many there is room for.</summary>
+    /// <summary>The capacity in words.</summary>
     public int Words => _words.Length;
 
     public int UsedWords => Volatile.Read(ref _usedWords);
@@ -36,29 +41,29 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
 
     public KeyRecord At(int start) => new(_words, start);
 
-    /// <returns>Where it begins.</returns>
-    public int Append(long previous, Revision revision, bool isDeletion, in KeyFields fields, int storedBytes)
+    /// <returns>The word offset of the record.</returns>
+    public int Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields, int storedBytes)
     {
         var start = _usedWords;
-        At(start).Write(previous, revision, isDeletion, fields, storedBytes);
-        Finish(revision.Main, KeyRecord.WordsFor(storedBytes));
+        At(start).Write(previous, revision, isTombstone, fields, storedBytes);
+        Publish(revision.Main, KeyRecord.WordsFor(storedBytes));
         return start;
     }
 
-    /// <returns>Where the copy begins.</returns>
+    /// <returns>The word offset of the copy.</returns>
     public int AppendCopy(KeyRecord record)
     {
         var start = _usedWords;
         record.CopyTo(_words.AsSpan(start));
-        StaleWords += record.ReplacedAt == 0 && !record.IsDeletion ? 0 : record.Words;
-        CompactedWords += record.IsDeletion ? record.Words : 0; // Only tombstones of the compacted revision are copied.
-        Finish(record.Main, record.Words);
+        StaleWords += record.ReplacedAt == 0 && !record.IsTombstone ? 0 : record.Words;
+        CompactedWords += record.IsTombstone ? record.Words : 0; // Only tombstones of the compacted revision are copied.
+        Publish(record.Main, record.Words);
         return start;
     }
 
-    private void Finish(long main, int words)
+    private void Publish(long main, int words)
     {
         LastMain = main;
-        Volatile.Write(ref _usedWords, _usedWords + words); // A reader that sees the change sees all of it.
+        Volatile.Write(ref _usedWords, _usedWords + words); // A release write, so readers never see a partial record.
     }
 }

@@ -1,16 +1,16 @@
 namespace Netcd.Mvcc.Records;
 
-/// <summary>All changes since the last compaction, and what that left, in the order of their revisions.</summary>
+/// <summary>All records in revision order: those since the last compaction, and those that survived it.</summary>
 /// <remarks>
-/// The driver thread writes. Others read after <see cref="OpenReads.Enter"/>; whatever could be reached when they began stays
-/// until they are done.
+/// The driver thread writes. Other threads read after <see cref="ReaderEpochs.Enter"/>; everything reachable at that point stays valid
+/// until they finish.
 /// </remarks>
 internal sealed class RecordLog
 {
-    /// <summary>256 KB: small enough to copy a block between two requests, large enough to leave few objects.</summary>
+    /// <summary>256 KB: small enough to copy a block between two requests, large enough to keep the object count low.</summary>
     public const int BlockWords = 32 * 1024;
 
-    /// <summary>The first block is small, for stores that stay so.</summary>
+    /// <summary>The first block is small, since many stores stay small.</summary>
     private const int FirstBlockWords = 1024;
 
     private readonly BlockTable _table = new();
@@ -32,34 +32,34 @@ internal sealed class RecordLog
     /// <summary>The memory of all blocks.</summary>
     public long AllocatedBytes => Volatile.Read(ref _allocatedWords) * sizeof(long);
 
-    /// <summary>Adds the next change.</summary>
-    /// <param name="previous">The address of the key's change before; 0 for none.</param>
-    /// <param name="revision">Higher than all before.</param>
-    /// <param name="isDeletion">Whether the key ends.</param>
-    /// <param name="fields">What is stored.</param>
-    /// <returns>Its address, which is never 0.</returns>
-    public long Append(long previous, Revision revision, bool isDeletion, in KeyFields fields)
+    /// <summary>Appends a record.</summary>
+    /// <param name="previous">The address of the key's previous record, or 0 for none.</param>
+    /// <param name="revision">Must be higher than all earlier revisions.</param>
+    /// <param name="isTombstone">Whether the record deletes the key.</param>
+    /// <param name="fields">The fields to store.</param>
+    /// <returns>The record's address, which is never 0.</returns>
+    public long Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields)
     {
         var storedBytes = fields.StoredBytes;
         var words = KeyRecord.WordsFor(storedBytes);
         if (_last is null || !_last.HasRoomFor(words))
         {
             var usual = _last is null ? FirstBlockWords : BlockWords;
-            _last = Begin(Math.Max(usual, words), revision.Main);
-            Volatile.Write(ref _blocks, _blocks.With(_last));
+            _last = AllocateBlock(Math.Max(usual, words), revision.Main);
+            Volatile.Write(ref _blocks, _blocks.Append(_last));
         }
 
-        if (isDeletion)
+        if (isTombstone)
         {
             _stale++;
             _last.StaleWords += words;
         }
 
         AddUncompacted(words);
-        return AddressOf(_last, _last.Append(previous, revision, isDeletion, fields, storedBytes));
+        return AddressOf(_last, _last.Append(previous, revision, isTombstone, fields, storedBytes));
     }
 
-    /// <summary>False if a compaction removed what was there: the key did not exist at any revision that can still be read.</summary>
+    /// <summary>Returns false if a compaction removed the record. The key then had no such version at any readable revision.</summary>
     public bool TryFind(long address, out KeyRecord record)
     {
         if (address != 0 && _table.Find((int)(address >> 32)) is { } block)
@@ -72,25 +72,27 @@ internal sealed class RecordLog
         return false;
     }
 
-    /// <summary>The change at an address that the index has.</summary>
+    /// <summary>Returns the record at an address taken from the index.</summary>
     public KeyRecord At(long address) => TryFind(address, out var record)
         ? record
-        : throw new InvalidOperationException($"The index leads to a change that is gone, at {address:x}.");
+        : throw new InvalidOperationException($"The index points to a removed record at {address:x}.");
 
-    /// <summary>Notes that a key has a newer change than the one at <paramref name="address"/>.</summary>
+    /// <summary>Marks the record at <paramref name="address"/> as superseded by a newer one.</summary>
     public void Replace(long address, long main)
     {
         var record = At(address);
         Volatile.Write(ref record.ReplacedAt, main);
-        if (!record.IsDeletion)
+        if (!record.IsTombstone)
         {
             _stale++;
-            _table.Find((int)(address >> 32))!.StaleWords += record.Words; // It was found there.
+            _table.Find((int)(address >> 32))!.StaleWords += record.Words; // Not null: the record was just found there.
         }
     }
 
-    /// <summary>Notes in each block what a compaction gives up. What was replaced since its revision may count with it.</summary>
-    public void NoteCompaction(long compacted)
+    /// <summary>
+    /// Marks each block's stale words as compacted. The count may include records superseded after the compacted revision.
+    /// </summary>
+    public void MarkCompacted(long compacted)
     {
         var blocks = _blocks;
         for (var position = 0; position < blocks.Count && blocks[position].LastMain <= compacted; position++)
@@ -110,8 +112,8 @@ internal sealed class RecordLog
     }
 
     /// <summary>
-    /// How many changes nobody sees any more at a revision that was not compacted yet: deletions, and what was replaced or deleted. Those of
-    /// earlier compactions count with them.
+    /// Counts the records that are stale at a revision that is not yet compacted: tombstones, and superseded or deleted values.
+    /// Includes those of earlier compactions.
     /// </summary>
     public long CountStaleAt(long main)
     {
@@ -121,7 +123,7 @@ internal sealed class RecordLog
             return 0;
         }
 
-        var block = blocks[blocks.Find(main + 1)]; // The last one that begins before the next revision.
+        var block = blocks[blocks.Find(main + 1)]; // The last block that starts before the next revision.
         var count = block.StaleBefore;
         for (var start = 0; start < block.UsedWords && block.At(start) is var record && record.Main <= main; start += record.Words)
         {
@@ -133,8 +135,8 @@ internal sealed class RecordLog
 
     public static long AddressOf(RecordBlock block, int start) => ((long)block.Id << 32) | (uint)start;
 
-    /// <summary>A block that is not in the order yet.</summary>
-    public RecordBlock Begin(int words, long firstMain)
+    /// <summary>Allocates a block that is not yet in the block list.</summary>
+    public RecordBlock AllocateBlock(int words, long firstMain)
     {
         var block = new RecordBlock(++_lastId, words, firstMain) { StaleBefore = _stale };
         _table.Add(block);
@@ -142,7 +144,7 @@ internal sealed class RecordLog
         return block;
     }
 
-    /// <summary>Puts a block in the place of others. Those can still be found by addresses.</summary>
+    /// <summary>Replaces blocks in the list. The old blocks can still be found by address.</summary>
     public void Replace(int position, int count, RecordBlock? replacement)
     {
         var change = replacement is null ? 0L : replacement.UsedWords - replacement.CompactedWords;

@@ -2,7 +2,7 @@ using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Requests;
 
-/// <summary>A condition of a transaction, which every key of a range has to meet.</summary>
+/// <summary>A comparison in a transaction. It must be true for every key in its range.</summary>
 public sealed record Compare
 {
     public required KeyRange Keys { get; init; }
@@ -11,14 +11,14 @@ public sealed record Compare
 
     public required CompareResult Result { get; init; }
 
-    /// <summary>What a number is compared with.</summary>
+    /// <summary>The operand for numeric targets.</summary>
     public long Number { get; init; }
 
-    /// <summary>What a value is compared with.</summary>
+    /// <summary>The operand for the value target.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
-    /// <summary>Whether a key meets the condition. A key that does not exist has zeros and no value.</summary>
-    internal bool Holds(in KeyFields fields)
+    /// <summary>Evaluates the comparison for one key. A missing key has zeros and no value.</summary>
+    internal bool Evaluate(in KeyValueFields fields)
     {
         var order = Target switch
         {
@@ -27,7 +27,7 @@ public sealed record Compare
             CompareTarget.ModRevision => fields.ModRevision.CompareTo(Number),
             CompareTarget.Value => fields.Value.SequenceCompareTo(Value.Span),
             CompareTarget.Lease => fields.Lease.CompareTo(Number),
-            _ => 0, // As etcd, which a log may have been written by.
+            _ => 0, // Same as etcd, which may have written the log.
         };
         return Result switch
         {

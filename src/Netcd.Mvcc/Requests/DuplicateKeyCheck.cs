@@ -70,7 +70,7 @@ public sealed class DuplicateKeyCheck
     }
 
     /// <summary>Adds a branch in etcd's order: deletes, nested transactions, puts.</summary>
-    private bool TryAdd(ImmutableArray<KeyRequest> branch)
+    private bool TryAdd(ImmutableArray<MvccRequest> branch)
     {
         foreach (var (key, end) in branch.OfType<DeleteRangeRequest>().Select(static delete => delete.Keys))
         {

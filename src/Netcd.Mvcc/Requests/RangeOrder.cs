@@ -2,15 +2,15 @@ using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Requests;
 
-/// <summary>Filters, sorts and cuts what a range found.</summary>
+/// <summary>Filters, sorts and limits the result of a range request.</summary>
 internal static class RangeOrder
 {
-    public static bool Passes(RangeRequest request, in KeyFields key) =>
+    public static bool MatchesFilters(RangeRequest request, in KeyValueFields key) =>
         IsWithin(key.ModRevision, request.ModRevisionMin, request.ModRevisionMax)
         && IsWithin(key.CreateRevision, request.CreateRevisionMin, request.CreateRevisionMax);
 
-    /// <summary>Sorts the keys, which come in their own order, and cuts them off at the limit.</summary>
-    /// <returns>Whether the limit cut something off.</returns>
+    /// <summary>Sorts the keys, which arrive in key order, and truncates them to the limit.</summary>
+    /// <returns>Whether the limit truncated the list.</returns>
     public static bool Apply(RangeRequest request, List<KeyRecord> keys)
     {
         if (request.Target != SortTarget.Key)
@@ -34,30 +34,30 @@ internal static class RangeOrder
     private static bool IsWithin(long revision, long min, long max) =>
         (min == 0 || revision >= min) && (max == 0 || revision <= max);
 
-    /// <summary>Equal keys keep their order. Each is decoded once, which takes far longer than a comparison.</summary>
+    /// <summary>A stable sort. Decodes each record only once, since decoding costs far more than comparing.</summary>
     private static void Sort(List<KeyRecord> keys, SortTarget target, int sign)
     {
         var unsorted = keys.ToArray();
-        var ranks = new Rank[unsorted.Length];
-        for (var place = 0; place < ranks.Length; place++)
+        var sortKeys = new RecordSortKey[unsorted.Length];
+        for (var index = 0; index < sortKeys.Length; index++)
         {
-            ranks[place] = RankOf(unsorted[place], place, target);
+            sortKeys[index] = SortKeyOf(unsorted[index], index, target);
         }
 
-        Array.Sort(ranks, (left, right) =>
+        Array.Sort(sortKeys, (left, right) =>
         {
             var order = target == SortTarget.Value ? ValueOf(left).SequenceCompareTo(ValueOf(right)) : left.Number.CompareTo(right.Number);
-            return order == 0 ? left.Place - right.Place : order * sign;
+            return order == 0 ? left.Index - right.Index : order * sign;
         });
-        for (var place = 0; place < ranks.Length; place++)
+        for (var index = 0; index < sortKeys.Length; index++)
         {
-            keys[place] = unsorted[ranks[place].Place];
+            keys[index] = unsorted[sortKeys[index].Index];
         }
 
-        ReadOnlySpan<byte> ValueOf(Rank rank) => unsorted[rank.Place].Stored.Slice(rank.ValueStart, rank.ValueBytes);
+        ReadOnlySpan<byte> ValueOf(RecordSortKey sortKey) => unsorted[sortKey.Index].Stored.Slice(sortKey.ValueStart, sortKey.ValueBytes);
     }
 
-    private static Rank RankOf(KeyRecord record, int place, SortTarget target)
+    private static RecordSortKey SortKeyOf(KeyRecord record, int index, SortTarget target)
     {
         var fields = record.Fields;
         var number = target switch
@@ -68,8 +68,8 @@ internal static class RangeOrder
             _ => 0,
         };
         record.Stored.Overlaps(fields.Value, out var valueStart); // 0 for an empty value.
-        return new Rank(number, place, valueStart, fields.Value.Length);
+        return new RecordSortKey(number, index, valueStart, fields.Value.Length);
     }
 
-    private readonly record struct Rank(long Number, int Place, int ValueStart, int ValueBytes);
+    private readonly record struct RecordSortKey(long Number, int Index, int ValueStart, int ValueBytes);
 }

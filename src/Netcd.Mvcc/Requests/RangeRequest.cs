@@ -1,12 +1,12 @@
 namespace Netcd.Mvcc.Requests;
 
-/// <summary>Reads the keys of a range.</summary>
-public sealed record RangeRequest(KeyRange Keys) : KeyRequest
+/// <summary>Reads the keys in a range.</summary>
+public sealed record RangeRequest(KeyRange Keys) : MvccRequest
 {
-    /// <summary>How many keys to give at most; 0 or below: all.</summary>
+    /// <summary>The maximum number of keys to return. 0 or less means no limit.</summary>
     public long Limit { get; init; }
 
-    /// <summary>The revision to read at; 0 or below: the newest.</summary>
+    /// <summary>The revision to read at. 0 or less means the current one.</summary>
     public long Revision { get; init; }
 
     public SortOrder Order { get; init; }
@@ -16,13 +16,13 @@ public sealed record RangeRequest(KeyRange Keys) : KeyRequest
     /// <summary>Whether the member may respond without a read index, and so with stale data.</summary>
     public bool IsSerializable { get; init; }
 
-    /// <summary>Whether values are left out of the answer.</summary>
+    /// <summary>Whether to omit values from the response.</summary>
     public bool KeysOnly { get; init; }
 
-    /// <summary>Whether only the number of keys is asked for.</summary>
+    /// <summary>Whether to return only the number of keys.</summary>
     public bool CountOnly { get; init; }
 
-    /// <summary>The lowest revision of the last put; 0: any. So with the other three.</summary>
+    /// <summary>The minimum mod revision of the keys returned. For this and the next three filters, 0 means no bound.</summary>
     public long ModRevisionMin { get; init; }
 
     public long ModRevisionMax { get; init; }
@@ -34,16 +34,16 @@ public sealed record RangeRequest(KeyRange Keys) : KeyRequest
     internal bool IsFiltered => (ModRevisionMin | ModRevisionMax | CreateRevisionMin | CreateRevisionMax) != 0;
 }
 
-/// <summary>The order of the keys in an answer.</summary>
+/// <summary>The order of the keys in a response.</summary>
 public enum SortOrder
 {
-    /// <summary>That of the keys; rising if something else is to be compared.</summary>
+    /// <summary>Key order, or ascending if the sort target is not the key.</summary>
     None,
     Ascending,
     Descending,
 }
 
-/// <summary>What is compared to order them.</summary>
+/// <summary>The field to sort by.</summary>
 public enum SortTarget
 {
     Key,

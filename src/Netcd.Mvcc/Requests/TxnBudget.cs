@@ -31,15 +31,15 @@ internal sealed class TxnBudget(KeyIndex index)
         });
 
     /// <summary>Reads a range of the transaction, or skips it once the budget is exceeded.</summary>
-    public KeyResult Read(RevisionView view, RangeRequest range)
+    public V3Result Read(MvccView view, RangeRequest range)
     {
         if (!TryScan(range.Keys, range.Target == SortTarget.Key ? 1 : SortFactor))
         {
-            return KeyResult.Found.Skipped;
+            return V3Result.Found.Skipped;
         }
 
         var result = view.Range(range);
-        _heldKeys += (result as KeyResult.Found)?.Keys.Count ?? 0;
+        _heldKeys += (result as V3Result.Found)?.Keys.Count ?? 0;
         IsExceeded = _heldKeys > HeldKeysBase && _heldKeys > HeldKeysBase + StoreKeys;
         return result;
     }

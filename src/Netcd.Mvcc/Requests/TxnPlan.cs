@@ -2,21 +2,21 @@ using System.Collections.Immutable;
 
 namespace Netcd.Mvcc.Requests;
 
-/// <summary>What a transaction is going to do: all its conditions, nested ones too, are looked at before it changes anything.</summary>
-/// <param name="Succeeded">Whether its conditions hold.</param>
-/// <param name="Requests">What is carried out, therefore.</param>
-/// <param name="Nested">The plans of the transactions among them, in their order.</param>
-internal sealed record TxnPlan(bool Succeeded, ImmutableArray<KeyRequest> Requests, ImmutableArray<TxnPlan> Nested)
+/// <summary>The execution plan of a transaction. All comparisons, including nested ones, are evaluated before anything changes.</summary>
+/// <param name="Succeeded">Whether all its comparisons are true.</param>
+/// <param name="Requests">The requests of the chosen branch.</param>
+/// <param name="Nested">The plans of the transactions among those requests, in order.</param>
+internal sealed record TxnPlan(bool Succeeded, ImmutableArray<MvccRequest> Requests, ImmutableArray<TxnPlan> Nested)
 {
-    public static TxnPlan Make(TxnRequest request, Func<Compare, bool> holds)
+    public static TxnPlan Create(TxnRequest request, Func<Compare, bool> evaluate)
     {
-        var succeeded = request.Compares.All(holds);
+        var succeeded = request.Compares.All(evaluate);
         var requests = (succeeded ? request.Success : request.Failure).RemoveAll(static operation => operation is EmptyRequest);
-        return new TxnPlan(succeeded, requests, [.. requests.OfType<TxnRequest>().Select(nested => Make(nested, holds))]);
+        return new TxnPlan(succeeded, requests, [.. requests.OfType<TxnRequest>().Select(nested => Create(nested, evaluate))]);
     }
 
-    /// <summary>The first error that <paramref name="check"/> finds in what is carried out, here and in nested transactions.</summary>
-    public KeyError? FindError(Func<KeyRequest, KeyError?> check)
+    /// <summary>Returns the first error that <paramref name="check"/> finds in the planned requests, including nested ones.</summary>
+    public V3Error? FindError(Func<MvccRequest, V3Error?> check)
     {
         var nested = 0;
         foreach (var request in Requests)
@@ -30,16 +30,16 @@ internal sealed record TxnPlan(bool Succeeded, ImmutableArray<KeyRequest> Reques
         return null;
     }
 
-    /// <summary>Carries out the requests, whose revisions are those of <paramref name="currentRevision"/>.</summary>
-    public KeyResult.Txn Run(Func<KeyRequest, KeyResult> carryOut, Func<long> currentRevision)
+    /// <summary>Executes the requests. The result's revision comes from <paramref name="currentRevision"/>.</summary>
+    public V3Result.Txn Run(Func<MvccRequest, V3Result> execute, Func<long> currentRevision)
     {
         var nested = 0;
-        var results = ImmutableArray.CreateBuilder<KeyResult>(Requests.Length);
+        var results = ImmutableArray.CreateBuilder<V3Result>(Requests.Length);
         foreach (var request in Requests)
         {
-            results.Add(request is TxnRequest ? Nested[nested++].Run(carryOut, currentRevision) : carryOut(request));
+            results.Add(request is TxnRequest ? Nested[nested++].Run(execute, currentRevision) : execute(request));
         }
 
-        return new KeyResult.Txn(currentRevision(), Succeeded, results.MoveToImmutable());
+        return new V3Result.Txn(currentRevision(), Succeeded, results.MoveToImmutable());
     }
 }

@@ -3,21 +3,23 @@ using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Watching;
 
-/// <summary>A queue of the new revisions that change some ranges of keys. No compaction takes away what it holds. Thread-safe.</summary>
+/// <summary>
+/// A queue of the new revisions that change the subscribed key ranges. Compaction does not affect queued changes. Thread-safe.
+/// </summary>
 public sealed class ChangeFeed : IDisposable
 {
-    private readonly RevisionReader _store;
-    private readonly ChangeFeeds _feeds;
+    private readonly MvccReader _store;
+    private readonly ChangePublisher _feeds;
     private readonly long _bytesMax;
     private readonly Action _wake;
-    private List<IReadOnlyList<KeyChange>>? _revisions;
+    private List<IReadOnlyList<MvccChange>>? _revisions;
     private long _bytes;
     private long? _firstMissed;
 
-    /// <param name="store">The keys.</param>
-    /// <param name="bytesMax">How much may wait; later revisions are missed.</param>
-    /// <param name="wake">Called by the writer when there is something to take. It may only wake another thread.</param>
-    public ChangeFeed(RevisionReader store, long bytesMax, Action wake)
+    /// <param name="store">The store to watch.</param>
+    /// <param name="bytesMax">The queue's size limit. Revisions beyond it are marked as missed.</param>
+    /// <param name="wake">Called by the writer when there is something to take. Must only signal another thread.</param>
+    public ChangeFeed(MvccReader store, long bytesMax, Action wake)
     {
         (_store, _feeds, _bytesMax, _wake) = (store, store.Feeds, bytesMax, wake);
         lock (_feeds.Gate)
@@ -26,8 +28,8 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>Has the changes of a range queued from now on.</summary>
-    public void Follow(KeyRange keys)
+    /// <summary>Starts queueing the changes to a range.</summary>
+    public void Subscribe(KeyRange keys)
     {
         lock (_feeds.Gate)
         {
@@ -35,8 +37,8 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>Ends that; to be called for each range before the feed is disposed of.</summary>
-    public void Leave(KeyRange keys)
+    /// <summary>Stops queueing the changes to a range. Call it for each range before disposing of the feed.</summary>
+    public void Unsubscribe(KeyRange keys)
     {
         lock (_feeds.Gate)
         {
@@ -44,7 +46,7 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>Takes all that came since the last call.</summary>
+    /// <summary>Takes everything queued since the last call.</summary>
     public FeedBatch Take()
     {
         lock (_feeds.Gate)
@@ -63,8 +65,8 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>False if there is no room, or an earlier revision was missed. With the gate.</summary>
-    internal bool TryQueue(IReadOnlyList<KeyChange> revision, long bytes)
+    /// <summary>Returns false if the queue is full or an earlier revision was missed. The caller holds the lock.</summary>
+    internal bool TryEnqueue(IReadOnlyList<MvccChange> revision, long bytes)
     {
         if (_firstMissed is not null || _bytes + bytes > _bytesMax)
         {
@@ -77,7 +79,7 @@ public sealed class ChangeFeed : IDisposable
         return true;
     }
 
-    internal void MissFrom(long revision)
+    internal void MarkMissedFrom(long revision)
     {
         _firstMissed ??= revision;
         _wake();

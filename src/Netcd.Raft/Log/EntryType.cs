@@ -1,11 +1,11 @@
 namespace Netcd.Raft.Log;
 
-/// <summary>What an entry's data is; the numbers are those of etcd's raftpb.</summary>
+/// <summary>The type of an entry's data. The values are those of etcd's raftpb.</summary>
 public enum EntryType
 {
-    /// <summary>A command of the state machine; empty when a new leader opens its term.</summary>
+    /// <summary>A state machine command, or empty for a new leader's no-op entry.</summary>
     Normal = 0,
 
-    /// <summary>A change of the membership, one member at a time.</summary>
+    /// <summary>A single-member configuration change.</summary>
     ConfChange = 1,
 }

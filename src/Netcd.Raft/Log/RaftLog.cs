@@ -2,12 +2,10 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Raft.Log;
 
-/// <summary>
-/// The part of the log that is held in memory, and how far it is stable (on this disk), committed and applied.
-/// </summary>
+/// <summary>The in-memory part of the log, with its stable (on local disk), committed and applied indexes.</summary>
 /// <remarks>
-/// Always: applied ≤ committed ≤ last, applied ≤ stable ≤ last; and compacted ≤ applied, unless <see cref="IsRestoring"/>.
-/// One thread.
+/// Invariants: applied ≤ committed ≤ last; applied ≤ stable ≤ last; and compacted ≤ applied unless <see cref="IsRestoring"/>. Not
+/// thread-safe.
 /// </remarks>
 internal sealed class RaftLog
 {
@@ -25,19 +23,19 @@ internal sealed class RaftLog
         Stable = LastIndex;
     }
 
-    /// <summary>The entry just before the first one held.</summary>
+    /// <summary>The entry just before the first one in memory.</summary>
     public EntryId Compacted { get; private set; }
 
-    /// <summary>The highest index known to be on a majority (Raft §5.3).</summary>
+    /// <summary>The highest index known to be replicated on a majority (Raft §5.3).</summary>
     public ulong Committed { get; private set; }
 
-    /// <summary>The highest index that the state machine holds.</summary>
+    /// <summary>The highest index applied to the state machine.</summary>
     public ulong Applied { get; private set; }
 
-    /// <summary>The highest index that this member's disk holds.</summary>
+    /// <summary>The highest index persisted on this member's disk.</summary>
     public ulong Stable { get; private set; }
 
-    /// <summary>The data of all entries held.</summary>
+    /// <summary>The total data size of the entries in memory.</summary>
     public long Bytes { get; private set; }
 
     public ulong FirstIndex => Compacted.Index + 1;
@@ -48,22 +46,22 @@ internal sealed class RaftLog
 
     public bool HasUnstable => Stable < LastIndex;
 
-    /// <summary>Whether a snapshot has taken the log's place that the state machine does not hold yet.</summary>
+    /// <summary>Whether a snapshot has replaced the log but is not yet applied to the state machine.</summary>
     public bool IsRestoring => Applied < Compacted.Index;
 
-    /// <summary>Whether there are committed entries on this disk that the state machine has not seen.</summary>
+    /// <summary>Whether there are committed, stable entries that are not yet applied.</summary>
     public bool HasApplicable => !IsRestoring && Applied < ApplicableIndex;
 
     private ulong ApplicableIndex => Math.Min(Committed, Stable);
 
-    /// <summary>The term of the entry at <paramref name="index"/>, which must be held or just compacted.</summary>
+    /// <summary>The term of the entry at <paramref name="index"/>, which must be in memory or be the last compacted one.</summary>
     public ulong TermAt(ulong index) => index == Compacted.Index ? Compacted.Term : At(index).Term;
 
-    /// <summary>Whether this entry is held or just compacted.</summary>
+    /// <summary>Whether this entry is in memory or is the last compacted one.</summary>
     public bool Contains(EntryId entry) =>
         entry.Index >= Compacted.Index && entry.Index <= LastIndex && TermAt(entry.Index) == entry.Term;
 
-    /// <summary>Whether another entry than this one is committed in its place.</summary>
+    /// <summary>Whether a different entry is committed at this entry's index.</summary>
     public bool ContradictsCommitted(EntryId entry) =>
         entry.Index >= Compacted.Index && entry.Index <= Committed && TermAt(entry.Index) != entry.Term;
 
@@ -76,10 +74,10 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Takes over a leader's entries, which must not begin before the commit index. What is here already stays, and so
-    /// does what follows it; from the first that differs on, the leader's replace ours (Raft §5.3).
+    /// Appends a leader's entries, which must not start before the commit index. Keeps matching entries and what follows them, and
+    /// truncates the log at the first conflict (Raft §5.3).
     /// </summary>
-    public void Replace(IReadOnlyList<Entry> entries)
+    public void AppendFromLeader(IReadOnlyList<Entry> entries)
     {
         foreach (var entry in entries)
         {
@@ -94,10 +92,9 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// The entries from <paramref name="first"/> on, as many as fit in <paramref name="bytesMax"/> but at least one if
-    /// there is one.
+    /// Returns the entries from <paramref name="first"/> on that fit in <paramref name="bytesMax"/>, but at least one if any exists.
     /// </summary>
-    public IReadOnlyList<Entry> From(ulong first, int bytesMax)
+    public IReadOnlyList<Entry> EntriesFrom(ulong first, int bytesMax)
     {
         var position = PositionOf(first);
         var count = 0;
@@ -117,7 +114,7 @@ internal sealed class RaftLog
 
     public IReadOnlyList<Entry> Applicable() => HasApplicable ? Slice(Applied + 1, ApplicableIndex) : [];
 
-    /// <summary>Whether a change of the membership may be committed that the state machine has not seen.</summary>
+    /// <summary>Whether a configuration change may be committed but not yet applied.</summary>
     public bool HasUnappliedConfChange()
     {
         if (IsRestoring)
@@ -138,12 +135,12 @@ internal sealed class RaftLog
 
     public void CommitTo(ulong index)
     {
-        // A leader's word that this member holds what it does not: its disk must have lost it.
+        // If the leader believes that this member has entries it lacks, the disk must have lost them.
         Invariant.Holds(index <= LastIndex);
         Committed = Math.Max(Committed, index);
     }
 
-    /// <summary>Takes in that the log up to <paramref name="last"/> is on disk, unless it has been replaced meanwhile.</summary>
+    /// <summary>Marks the log as persisted up to <paramref name="last"/>, unless that entry was overwritten meanwhile.</summary>
     public void StableTo(EntryId last)
     {
         if (Contains(last))
@@ -155,11 +152,11 @@ internal sealed class RaftLog
     public void AppliedTo(ulong index)
     {
         Invariant.Holds(index <= ApplicableIndex);
-        Applied = Math.Max(Applied, index); // A snapshot may have come meanwhile.
+        Applied = Math.Max(Applied, index); // A snapshot may have arrived meanwhile.
     }
 
-    /// <summary>The first index up to which the applied entries can be forgotten if at most so many bytes are to be held.</summary>
-    public ulong IndexBefore(long bytesMax)
+    /// <summary>Returns the lowest compaction index that leaves at most the given bytes in memory. Never past the applied index.</summary>
+    public ulong CompactionIndexFor(long bytesMax)
     {
         var index = Compacted.Index;
         for (var bytes = Bytes; bytes > bytesMax && index < Applied; index++)
@@ -170,7 +167,7 @@ internal sealed class RaftLog
         return index;
     }
 
-    /// <summary>Forgets the entries up to <paramref name="index"/>, which must be applied.</summary>
+    /// <summary>Discards the entries up to <paramref name="index"/>, which must be applied.</summary>
     public void CompactTo(ulong index)
     {
         if (index < FirstIndex)
@@ -185,10 +182,10 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Forgets everything: a snapshot takes its place that ends at <paramref name="snapshot"/>. It counts as applied when
-    /// <see cref="AppliedTo"/> says so, and not before.
+    /// Replaces the whole log with a snapshot that ends at <paramref name="snapshot"/>. It counts as applied only after
+    /// <see cref="AppliedTo"/>.
     /// </summary>
-    public void RestartAt(EntryId snapshot)
+    public void Restore(EntryId snapshot)
     {
         Invariant.Holds(snapshot.Index > Committed);
         Remove(position: 0, _entries.Count);

@@ -1,15 +1,15 @@
 namespace Netcd.Raft.Membership;
 
-/// <summary>A change of the membership by one member; it takes effect when its entry is applied.</summary>
+/// <summary>A single-member configuration change. It takes effect when its entry is applied.</summary>
 public sealed record ConfChange
 {
-    /// <summary>The request ID of the proposer; zero in the entries that found a cluster.</summary>
+    /// <summary>The proposer's request ID. Zero in the entries that bootstrap a cluster.</summary>
     public ulong RequestId { get; init; }
 
     public required ConfChangeType Type { get; init; }
 
     public required MemberId Member { get; init; }
 
-    /// <summary>What the server knows of the member, opaque to consensus; empty when it is removed.</summary>
+    /// <summary>The server's data about the member, opaque to Raft. Empty for a removal.</summary>
     public ReadOnlyMemory<byte> Context { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Raft.Membership;
 
-/// <summary>What a configuration change does to one member; the numbers are those of etcd's raftpb.</summary>
+/// <summary>The type of a configuration change. The values are those of etcd's raftpb.</summary>
 public enum ConfChangeType
 {
     /// <summary>Adds a voter, or promotes a learner.</summary>
@@ -8,9 +8,9 @@ public enum ConfChangeType
 
     RemoveMember = 1,
 
-    /// <summary>Changes only what consensus does not look at, such as a member's peer URLs.</summary>
+    /// <summary>Changes only attributes that Raft ignores, such as a member's peer URLs.</summary>
     UpdateMember = 2,
 
-    /// <summary>Adds a member that receives the log without having a vote (thesis §4.2.1).</summary>
+    /// <summary>Adds a non-voting member that receives the log (thesis §4.2.1).</summary>
     AddLearner = 3,
 }

@@ -2,12 +2,12 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Raft.Messages;
 
-/// <summary>What one member says to another. Immutable; not to be compared with <c>==</c>.</summary>
+/// <summary>A Raft message between members. Immutable. Do not compare with <c>==</c>.</summary>
 public sealed record Message
 {
     public required MessageType Type { get; init; }
 
-    /// <summary>Zero in a message that is not to be sent.</summary>
+    /// <summary>Zero in a message that must not be sent.</summary>
     public MemberId To { get; init; }
 
     public MemberId From { get; init; }
@@ -16,24 +16,24 @@ public sealed record Message
     public ulong Term { get; init; }
 
     /// <summary>
-    /// An append: the entry before the first one. A vote: the candidate's last entry. A response: its index is the last
-    /// one that matches or, if rejected, the one that did not; its term is 0.
+    /// In an append, the entry before the first one. In a vote request, the candidate's last entry. In a response, the term is 0 and
+    /// the index is the last matching one or, if rejected, the one that did not match.
     /// </summary>
     public EntryId Previous { get; init; }
 
     public IReadOnlyList<Entry> Entries { get; init; } = [];
 
-    /// <summary>How far the recipient may commit.</summary>
+    /// <summary>The index up to which the recipient may commit.</summary>
     public ulong Commit { get; init; }
 
-    /// <summary>The place of a snapshot; its data travels beside the message. Null in every other message.</summary>
+    /// <summary>The metadata of a snapshot, whose data is sent separately. Null in all other messages.</summary>
     public SnapshotMetadata? Snapshot { get; init; }
 
     public bool Reject { get; init; }
 
-    /// <summary>With a rejected append: the recipient's last index.</summary>
+    /// <summary>In a rejected append, the follower's last index.</summary>
     public ulong RejectHint { get; init; }
 
-    /// <summary>Echoed by the recipient of a heartbeat; says in a vote that it is a transfer.</summary>
+    /// <summary>In a heartbeat, a value that the recipient echoes. In a vote request, marks a leadership transfer.</summary>
     public ReadOnlyMemory<byte> Context { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Raft.Messages;
 
-/// <summary>What a <see cref="Message"/> is for. The numbers are etcd's, on the wire; local kinds never travel.</summary>
+/// <summary>The type of a <see cref="Message"/>. The values are etcd's wire values. Local types are never sent.</summary>
 public enum MessageType
 {
     /// <summary>Local: campaign now.</summary>
@@ -9,7 +9,7 @@ public enum MessageType
     /// <summary>Local: a leader's heartbeat is due.</summary>
     Beat = 1,
 
-    /// <summary>A follower hands a proposal to the leader.</summary>
+    /// <summary>A follower forwards a proposal to the leader.</summary>
     Propose = 2,
 
     Append = 3,
@@ -23,16 +23,16 @@ public enum MessageType
     /// <summary>Local: a message could not be delivered.</summary>
     Unreachable = 10,
 
-    /// <summary>Local: what became of a snapshot that was sent.</summary>
+    /// <summary>Local: the result of sending a snapshot.</summary>
     SnapshotStatus = 11,
 
-    /// <summary>Local: a leader counts the members that it has heard from.</summary>
+    /// <summary>Local: the leader checks whether a quorum is active.</summary>
     CheckQuorum = 12,
 
-    /// <summary>Asks the leader to hand over to the sender named in it (3.4 dialect).</summary>
+    /// <summary>Asks the leader to transfer leadership to the member named as the sender (3.4 dialect).</summary>
     TransferLeader = 13,
 
-    /// <summary>Tells the successor to campaign at once (3.4 dialect, and between netcds).</summary>
+    /// <summary>Tells the transfer target to campaign at once (3.4 dialect, and between netcd members).</summary>
     TimeoutNow = 14,
 
     /// <summary>Asks the leader for an index at which a read is linearizable (3.4 dialect).</summary>

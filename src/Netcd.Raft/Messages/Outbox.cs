@@ -1,21 +1,21 @@
 namespace Netcd.Raft.Messages;
 
-/// <summary>Messages to be sent, apart by whether they promise something that must be on disk first.</summary>
+/// <summary>Outgoing messages, separated by whether they promise state that must be persisted first.</summary>
 internal sealed class Outbox
 {
-    /// <summary>How many messages may wait for a disk that is full; what comes then is dropped, as if lost.</summary>
+    /// <summary>The limit on messages that wait while the disk is full. Further ones are dropped, as if lost.</summary>
     private const int WaitingMax = 4096;
 
     private readonly List<Message> _afterSync = [];
     private List<Message> _beforeSync = [];
-    private int _takenCount; // How many of those after the sync were handed out, and must stay as they are.
+    private int _takenCount; // How many after-sync messages were handed out in a Ready. These must not change.
 
     public bool IsEmpty => _beforeSync.Count == 0 && _afterSync.Count == 0;
 
     /// <summary>Queues a leader's message.</summary>
     public void Send(Message message) => _beforeSync.Add(message);
 
-    /// <summary>Queues a promise.</summary>
+    /// <summary>Queues a message that must not be sent until the state is persisted.</summary>
     public void SendAfterSync(Message message)
     {
         if (_afterSync.Count > _takenCount && TryMerge(_afterSync[^1], message) is { } merged)
@@ -29,11 +29,11 @@ internal sealed class Outbox
     }
 
     /// <summary>
-    /// Hands the messages out: those that need not wait once, the others until they are <see cref="Sent"/>.
+    /// Returns the queued messages. Before-sync messages are returned once, and the others on each call until <see cref="MarkSent"/>.
     /// </summary>
     /// <param name="isStateUnsaved">
-    /// Whether not even term and vote are on disk. Then everything waits: a crash would make this member use the same
-    /// term again for other entries.
+    /// Whether the term and vote are not yet on disk. Then all messages wait, because after a crash this member could reuse the term
+    /// for different entries.
     /// </param>
     public (IReadOnlyList<Message> BeforeSync, IReadOnlyList<Message> AfterSync) Take(bool isStateUnsaved)
     {
@@ -52,14 +52,14 @@ internal sealed class Outbox
         return (beforeSync, _afterSync.Count == 0 ? [] : [.. _afterSync]);
     }
 
-    /// <summary>Forgets the first <paramref name="count"/> promises: they were sent.</summary>
-    public void Sent(int count)
+    /// <summary>Removes the first <paramref name="count"/> after-sync messages, which have been sent.</summary>
+    public void MarkSent(int count)
     {
         _afterSync.RemoveRange(index: 0, count);
         _takenCount = 0;
     }
 
-    /// <summary>Of two acknowledgements in a row the one that goes further says everything.</summary>
+    /// <summary>Coalesces two consecutive acknowledgements: the higher index implies the lower.</summary>
     private static Message? TryMerge(Message earlier, Message later) =>
         IsAcknowledgement(earlier) && IsAcknowledgement(later) && earlier.To == later.To && earlier.Term == later.Term
             ? later.Previous.Index >= earlier.Previous.Index ? later : earlier

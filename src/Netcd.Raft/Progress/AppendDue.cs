@@ -1,13 +1,13 @@
 namespace Netcd.Raft.Progress;
 
-/// <summary>Whether the leader has something to say to a follower, apart from heartbeats.</summary>
+/// <summary>Whether the leader needs to send an append to a follower.</summary>
 internal enum AppendDue
 {
     No,
 
-    /// <summary>If there are entries to send.</summary>
+    /// <summary>Only if there are entries to send.</summary>
     WithEntries,
 
-    /// <summary>Even without entries: the commit index moved, or the follower's place has to be found out.</summary>
+    /// <summary>Even without entries, because the commit index advanced or the follower's log position must be probed.</summary>
     EvenIfEmpty,
 }

@@ -1,11 +1,11 @@
 namespace Netcd.Raft.Progress;
 
-/// <summary>What a leader knows of another member, and whether it may send to it (etcd's probe, replicate, snapshot).</summary>
+/// <summary>The leader's replication state and flow control for one member (etcd's Progress: probe, replicate, snapshot).</summary>
 internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
 {
     private readonly Inflights _inflights = new(inflightMax);
     private bool _isProbeSent;
-    private ulong _pendingSnapshot; // The index of the snapshot on its way; 0 if none.
+    private ulong _pendingSnapshot; // The index of the snapshot in flight, or 0.
 
     public MemberId Id => id;
 
@@ -14,22 +14,22 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
     /// <summary>The highest index known to be on the follower's disk.</summary>
     public ulong Match { get; private set; }
 
-    /// <summary>The index of the next entry to send; above <see cref="Match"/>.</summary>
+    /// <summary>The index of the next entry to send. Greater than <see cref="Match"/>.</summary>
     public ulong Next { get; private set; } = next;
 
     public ProgressState State { get; private set; } = ProgressState.Probe;
 
-    /// <summary>Whether it has answered since the leader last counted.</summary>
+    /// <summary>Whether it has responded since the leader's last quorum check.</summary>
     public bool IsRecentlyActive { get; set; }
 
     public AppendDue Due { get; private set; }
 
-    /// <summary>The last round of heartbeats that it has answered, for linearizable reads.</summary>
-    public ulong AnsweredRound { get; set; }
+    /// <summary>The last heartbeat round that it acknowledged, for linearizable reads.</summary>
+    public ulong AckedRound { get; set; }
 
     /// <summary>
-    /// Whether it sent the context of the last heartbeat back, as netcd and 3.4 do and 2.3 does not; forgotten when it cannot
-    /// be reached, for another program may come up in its place.
+    /// Whether it echoed the last heartbeat's context, as netcd and etcd 3.4 do and 2.3 does not. Reset when it is unreachable, since
+    /// it may restart as a different program.
     /// </summary>
     public bool EchoesContext { get; private set; }
 
@@ -41,9 +41,9 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         _ => throw new InvariantViolatedException($"progress state {State}"),
     };
 
-    public void AskFor(AppendDue due) => Due = due > Due ? due : Due;
+    public void MarkDue(AppendDue due) => Due = due > Due ? due : Due;
 
-    /// <summary>Gives what is due and forgets it: what a paused follower misses, its next answer asks for again.</summary>
+    /// <summary>Returns and clears what is due. If a paused follower misses an append, its next response marks one as due again.</summary>
     public AppendDue TakeDue()
     {
         var due = Due;
@@ -51,12 +51,12 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         return due;
     }
 
-    /// <summary>Notes that entries up to <paramref name="lastIndex"/> were sent.</summary>
-    public void Sent(ulong lastIndex)
+    /// <summary>Records that entries up to <paramref name="lastIndex"/> were sent.</summary>
+    public void OnEntriesSent(ulong lastIndex)
     {
         if (State == ProgressState.Replicate)
         {
-            Next = lastIndex + 1; // They will arrive, most of the time.
+            Next = lastIndex + 1; // Optimistically assume that they arrive.
             _inflights.Add(lastIndex);
         }
         else
@@ -65,14 +65,14 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         }
     }
 
-    /// <summary>Notes that a snapshot was sent instead of entries.</summary>
-    public void SentSnapshot(ulong index)
+    /// <summary>Records that a snapshot was sent instead of entries.</summary>
+    public void OnSnapshotSent(ulong index)
     {
-        Enter(ProgressState.Snapshot);
+        ResetState(ProgressState.Snapshot);
         _pendingSnapshot = index;
     }
 
-    /// <summary>Takes an acknowledgement in. False if it says nothing new.</summary>
+    /// <summary>Handles an acknowledgement. Returns false if it is stale.</summary>
     public bool Acknowledge(ulong index)
     {
         Next = Math.Max(Next, index + 1);
@@ -89,16 +89,16 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         }
         else if (State == ProgressState.Probe || Match >= _pendingSnapshot)
         {
-            Enter(ProgressState.Replicate);
+            ResetState(ProgressState.Replicate);
             Next = Match + 1;
         }
 
         return true;
     }
 
-    /// <summary>Takes in that <paramref name="index"/> does not match. False if that is old news.</summary>
+    /// <summary>Handles a rejection of the append at <paramref name="index"/>. Returns false if it is stale.</summary>
     /// <param name="index">The entry before those that were sent.</param>
-    /// <param name="hint">Where the follower's log ends.</param>
+    /// <param name="hint">The follower's last index.</param>
     public bool Reject(ulong index, ulong hint)
     {
         if (State == ProgressState.Replicate)
@@ -122,8 +122,8 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         return true;
     }
 
-    /// <summary>Takes the answer to a heartbeat in: a full window has room for one more append.</summary>
-    public void AnswerHeartbeat(ReadOnlySpan<byte> context)
+    /// <summary>Handles a heartbeat response. Frees one slot of a full in-flight window.</summary>
+    public void OnHeartbeatResponse(ReadOnlySpan<byte> context)
     {
         EchoesContext = context.Length > 0;
         if (State == ProgressState.Replicate && _inflights.IsFull)
@@ -132,10 +132,10 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         }
     }
 
-    /// <summary>Lets the next probe go without an answer to the last one.</summary>
+    /// <summary>Allows the next probe without a response to the last one.</summary>
     public void Resume() => _isProbeSent = false;
 
-    /// <summary>Takes in that something was lost on the way.</summary>
+    /// <summary>Handles the loss of a message to this follower.</summary>
     public void ReportUnreachable()
     {
         EchoesContext = false;
@@ -145,7 +145,7 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
         }
     }
 
-    /// <summary>Takes in what became of the snapshot; waits for a sign of life before anything else is sent.</summary>
+    /// <summary>Handles the result of sending a snapshot. Stays paused until the follower shows that it is alive.</summary>
     public void ReportSnapshot(bool isReceived)
     {
         if (State != ProgressState.Snapshot)
@@ -160,11 +160,11 @@ internal sealed class FollowerProgress(MemberId id, ulong next, int inflightMax)
 
     private void BecomeProbe()
     {
-        Enter(ProgressState.Probe);
+        ResetState(ProgressState.Probe);
         Next = Match + 1;
     }
 
-    private void Enter(ProgressState state)
+    private void ResetState(ProgressState state)
     {
         State = state;
         _isProbeSent = false;

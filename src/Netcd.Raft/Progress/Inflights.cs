@@ -1,6 +1,8 @@
 namespace Netcd.Raft.Progress;
 
-/// <summary>The window of appends on their way to one follower: each by the index of its last entry, ascending.</summary>
+/// <summary>
+/// The sliding window of appends in flight to one follower, each stored as the index of its last entry, in ascending order.
+/// </summary>
 internal sealed class Inflights(int countMax)
 {
     private readonly Queue<ulong> _lastIndexes = [];
@@ -9,7 +11,7 @@ internal sealed class Inflights(int countMax)
 
     public void Add(ulong lastIndex) => _lastIndexes.Enqueue(lastIndex);
 
-    /// <summary>Frees what an acknowledgement of <paramref name="index"/> covers.</summary>
+    /// <summary>Frees the appends that an acknowledgement of <paramref name="index"/> covers.</summary>
     public void FreeTo(ulong index)
     {
         while (_lastIndexes.TryPeek(out var first) && first <= index)
@@ -18,7 +20,7 @@ internal sealed class Inflights(int countMax)
         }
     }
 
-    /// <summary>Makes room for one more append.</summary>
+    /// <summary>Frees the oldest slot, allowing one more append.</summary>
     public void FreeFirst() => _lastIndexes.TryDequeue(out _);
 
     public void Clear() => _lastIndexes.Clear();

@@ -1,11 +1,11 @@
 namespace Netcd.Raft.Progress;
 
-/// <summary>How far another member has come in the leader's eyes, at one moment.</summary>
+/// <summary>A snapshot of the leader's replication progress for another member.</summary>
 /// <param name="Id">The member.</param>
-/// <param name="Match">The highest index known to be on that member's disk; 0 until it has answered.</param>
+/// <param name="Match">The highest index known to be on that member's disk. 0 until it has responded.</param>
 /// <param name="Next">The index of the next entry to send to it.</param>
-/// <param name="State">How the log is sent to it.</param>
-/// <param name="IsLearner">Whether it has no vote.</param>
-/// <param name="IsRecentlyActive">Whether it has answered since the leader last counted, at most two election time-outs ago.</param>
+/// <param name="State">Its replication state.</param>
+/// <param name="IsLearner">Whether it is a learner.</param>
+/// <param name="IsRecentlyActive">Whether it has responded since the leader's last quorum check, at most two election timeouts ago.</param>
 public sealed record MemberProgress(
     MemberId Id, ulong Match, ulong Next, ProgressState State, bool IsLearner, bool IsRecentlyActive);

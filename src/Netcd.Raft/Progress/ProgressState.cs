@@ -1,14 +1,14 @@
 namespace Netcd.Raft.Progress;
 
-/// <summary>How a leader sends the log to a follower.</summary>
+/// <summary>How a leader replicates the log to a follower.</summary>
 public enum ProgressState
 {
-    /// <summary>One append at a time, until the leader knows where the two logs meet.</summary>
+    /// <summary>One append at a time, until the leader finds where the two logs match.</summary>
     Probe,
 
-    /// <summary>Appends follow each other without waiting for answers.</summary>
+    /// <summary>Appends are pipelined without waiting for responses.</summary>
     Replicate,
 
-    /// <summary>The follower needs entries that are compacted: a snapshot is on its way, and nothing else is.</summary>
+    /// <summary>The follower needs compacted entries. A snapshot is in flight, and appends are paused.</summary>
     Snapshot,
 }

@@ -4,12 +4,12 @@ using Netcd.Raft.Roles;
 
 namespace Netcd.Raft.Progress;
 
-/// <summary>Sends the leader's log to the others, each from where it stands.</summary>
-internal sealed class Replicator(MemberState member)
+/// <summary>Replicates the leader's log to each follower, starting at the follower's next index.</summary>
+internal sealed class Replicator(RaftNodeState member)
 {
     private readonly RaftLog _log = member.Log;
 
-    /// <summary>Sends what is due to a follower, unless it is paused: appends until it has all or its window is full.</summary>
+    /// <summary>Sends the due appends to a follower that is not paused, until it has all entries or its window is full.</summary>
     public void SendDue(FollowerProgress follower)
     {
         var due = follower.TakeDue();
@@ -26,7 +26,7 @@ internal sealed class Replicator(MemberState member)
 
         do
         {
-            var entries = _log.From(follower.Next, member.Config.AppendBytesMax);
+            var entries = _log.EntriesFrom(follower.Next, member.Config.AppendBytesMax);
             if (entries.Count > 0 || due == AppendDue.EvenIfEmpty)
             {
                 SendAppend(follower, entries);
@@ -37,7 +37,7 @@ internal sealed class Replicator(MemberState member)
         while (!follower.IsPaused && follower.Next <= _log.LastIndex);
     }
 
-    /// <summary>Tells a follower that the leader lives, and how far it may commit of what it is known to have.</summary>
+    /// <summary>Sends a heartbeat, with the commit index capped at the follower's match index.</summary>
     public void SendHeartbeat(FollowerProgress follower, ReadOnlyMemory<byte> context) =>
         member.Outbox.Send(new Message
         {
@@ -63,13 +63,11 @@ internal sealed class Replicator(MemberState member)
         });
         if (entries.Count > 0)
         {
-            follower.Sent(entries[^1].Index);
+            follower.OnEntriesSent(entries[^1].Index);
         }
     }
 
-    /// <summary>
-    /// Sends a snapshot for the entries that are compacted, if somebody is there: it is too big to be tried in vain.
-    /// </summary>
+    /// <summary>Sends a snapshot in place of compacted entries, but only to an active follower: it is too large to send in vain.</summary>
     private void SendSnapshot(FollowerProgress follower)
     {
         if (!follower.IsRecentlyActive)
@@ -84,6 +82,6 @@ internal sealed class Replicator(MemberState member)
             Learners = [.. member.Configuration.Learners],
         };
         member.Outbox.Send(member.NewMessage(MessageType.Snapshot, follower.Id) with { Snapshot = snapshot });
-        follower.SentSnapshot(snapshot.Id.Index);
+        follower.OnSnapshotSent(snapshot.Id.Index);
     }
 }

@@ -7,21 +7,19 @@ using Netcd.Raft.Roles;
 namespace Netcd.Raft.ReadIndex;
 
 /// <summary>
-/// Linearizable reads that wait for the leader to learn that it still is the leader: a majority must answer heartbeats
-/// that left after the request came (thesis §6.4).
+/// Read index requests that wait for the leader to confirm its leadership: a majority must acknowledge heartbeats sent after the
+/// request arrived (thesis §6.4).
 /// </summary>
-/// <remarks>
-/// Heartbeats are numbered by rounds; the number travels as their context. One round serves all reads that came before.
-/// </remarks>
-internal sealed class PendingReads(MemberState member, ProgressSet followers)
+/// <remarks>Heartbeats carry a round number as their context. One round confirms all earlier reads.</remarks>
+internal sealed class PendingReads(RaftNodeState member, ProgressTracker followers)
 {
-    /// <summary>How many reads may wait; more are dropped, and their clients run into a time-out.</summary>
+    /// <summary>The limit on pending reads. Further ones are dropped, and their clients time out.</summary>
     private const int ReadsMax = 4096;
 
-    /// <summary>How long the name of a read may be, in bytes; etcd's have 8.</summary>
+    /// <summary>The maximum size of a read's context in bytes. etcd uses 8.</summary>
     private const int ContextBytesMax = 1024;
 
-    private const ulong EveryRound = ulong.MaxValue; // A leader needs no heartbeat to know of itself.
+    private const ulong EveryRound = ulong.MaxValue; // The leader implicitly acknowledges every round.
 
     private readonly Queue<Read> _reads = [];
     private readonly List<Read> _postponed = [];
@@ -29,7 +27,7 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
 
     private readonly record struct Read(MemberId From, ReadOnlyMemory<byte> Context, ulong Index, ulong Round);
 
-    /// <summary>Takes a read in. True if a new round of heartbeats has to be sent for it.</summary>
+    /// <summary>Adds a read. Returns true if it needs a new round of heartbeats.</summary>
     public bool Request(MemberId from, ReadOnlyMemory<byte> context)
     {
         if (_reads.Count + _postponed.Count >= ReadsMax || context.Length > ContextBytesMax)
@@ -39,7 +37,7 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
 
         if (member.Log.TermAt(member.Log.Committed) != member.Term)
         {
-            // What earlier leaders committed is known only when an entry of this term is (Raft §8).
+            // The leader knows what earlier leaders committed only once an entry of its own term is committed (Raft §8).
             _postponed.Add(new Read(from, context, Index: 0, Round: 0));
             return false;
         }
@@ -49,7 +47,9 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
         return _reads.Count > 0;
     }
 
-    /// <summary>Takes in that an entry of this term was committed. True if a new round of heartbeats has to be sent.</summary>
+    /// <summary>
+    /// Retries the postponed reads after an entry of this term is committed. Returns true if a new round of heartbeats is needed.
+    /// </summary>
     public bool RequestPostponed()
     {
         var isRoundDue = false;
@@ -63,7 +63,7 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
         return isRoundDue;
     }
 
-    /// <summary>Begins a round; gives what its heartbeats carry, which is nothing while no read waits.</summary>
+    /// <summary>Starts a round and returns its heartbeat context, which is empty if no read is pending.</summary>
     public ReadOnlyMemory<byte> BeginRound()
     {
         _round++;
@@ -77,17 +77,17 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
         return context;
     }
 
-    /// <summary>Notes that a follower has answered a heartbeat.</summary>
-    public void RecordAnswer(FollowerProgress follower, ReadOnlySpan<byte> context)
+    /// <summary>Records a follower's heartbeat response.</summary>
+    public void RecordAck(FollowerProgress follower, ReadOnlySpan<byte> context)
     {
         if (BinaryPrimitives.TryReadUInt64BigEndian(context, out var round) && round <= _round)
         {
-            follower.AnsweredRound = Math.Max(follower.AnsweredRound, round);
+            follower.AckedRound = Math.Max(follower.AckedRound, round);
             Release();
         }
     }
 
-    /// <summary>Answers the reads whose round a majority has answered.</summary>
+    /// <summary>Completes the reads whose round a majority has acknowledged.</summary>
     public void Release()
     {
         if (_reads.Count == 0)
@@ -95,15 +95,15 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
             return;
         }
 
-        var answered = followers.ReachedByQuorum(static follower => follower.AnsweredRound, own: EveryRound);
-        while (_reads.TryPeek(out var read) && read.Round <= answered)
+        var ackedRound = followers.ReachedByQuorum(static follower => follower.AckedRound, own: EveryRound);
+        while (_reads.TryPeek(out var read) && read.Round <= ackedRound)
         {
             _reads.Dequeue();
-            Answer(read);
+            Respond(read);
         }
     }
 
-    private void Answer(Read read)
+    private void Respond(Read read)
     {
         if (read.From == member.Id)
         {
@@ -114,7 +114,7 @@ internal sealed class PendingReads(MemberState member, ProgressSet followers)
         member.Outbox.Send(member.NewMessage(MessageType.ReadIndexResponse, read.From) with
         {
             Previous = new EntryId(Term: 0, read.Index),
-            Entries = [Forwarding.EntryOf(EntryType.Normal, read.Context)],
+            Entries = [LeaderForwarder.NewEntry(EntryType.Normal, read.Context)],
         });
     }
 }

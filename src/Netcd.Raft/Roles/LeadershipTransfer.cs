@@ -4,33 +4,33 @@ using Netcd.Raft.Progress;
 namespace Netcd.Raft.Roles;
 
 /// <summary>
-/// Hands leadership to a chosen voter: nothing new is accepted, the voter is brought up to date and then told to
-/// campaign at once (thesis §3.10).
+/// Transfers leadership to a voter: the leader stops accepting proposals, brings the target up to date, and tells it to campaign at
+/// once (thesis §3.10).
 /// </summary>
-internal sealed class LeadershipTransfer(MemberState member, ProgressSet followers)
+internal sealed class LeadershipTransfer(RaftNodeState member, ProgressTracker followers)
 {
     private MemberId _target;
     private int _elapsedTicks;
 
-    public bool IsUnderWay => _target != MemberId.None;
+    public bool IsInProgress => _target != MemberId.None;
 
-    /// <summary>Whether a member can be the target: another voter that knows what it is told, as 2.3 does not.</summary>
-    public bool MayStart(MemberId target) => followers.Find(target) is { IsLearner: false } voter
+    /// <summary>Whether a member can be the target: another voter that understands TimeoutNow, which etcd 2.3 does not.</summary>
+    public bool CanStart(MemberId target) => followers.Find(target) is { IsLearner: false } voter
         && (member.Config.Dialect == Dialect.Etcd34 || voter.EchoesContext);
 
-    /// <summary>Begins, or changes the target, if it can be one.</summary>
+    /// <summary>Starts a transfer or changes its target, if the target is eligible.</summary>
     public void Start(MemberId target)
     {
-        if (target != _target && MayStart(target) && followers.Find(target) is { } successor)
+        if (target != _target && CanStart(target) && followers.Find(target) is { } successor)
         {
             (_target, _elapsedTicks) = (target, 0);
-            Continue(successor);
-            successor.AskFor(AppendDue.WithEntries);
+            SendTimeoutNowIfCaughtUp(successor);
+            successor.MarkDue(AppendDue.WithEntries);
         }
     }
 
-    /// <summary>Tells the successor to campaign if it is up to date.</summary>
-    public void Continue(FollowerProgress follower)
+    /// <summary>Tells the target to campaign once its log is up to date.</summary>
+    public void SendTimeoutNowIfCaughtUp(FollowerProgress follower)
     {
         if (follower.Id == _target && follower.Match == member.Log.LastIndex)
         {
@@ -38,16 +38,16 @@ internal sealed class LeadershipTransfer(MemberState member, ProgressSet followe
         }
     }
 
-    /// <summary>Gives up after an election time-out: the successor cannot do it.</summary>
+    /// <summary>Aborts the transfer if the target has not taken over within an election timeout.</summary>
     public void Tick()
     {
-        if (IsUnderWay && ++_elapsedTicks >= member.Config.ElectionTicks)
+        if (IsInProgress && ++_elapsedTicks >= member.Config.ElectionTicks)
         {
             _target = MemberId.None;
         }
     }
 
-    /// <summary>Gives up if the successor has left or lost its vote.</summary>
+    /// <summary>Aborts the transfer if the target was removed or is no longer a voter.</summary>
     public void Reconfigure()
     {
         if (followers.Find(_target) is not { IsLearner: false })

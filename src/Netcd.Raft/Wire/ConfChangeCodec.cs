@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>The data of a configuration change entry (raftpb.ConfChange).</summary>
+/// <summary>Encodes and decodes the data of a configuration change entry (raftpb.ConfChange).</summary>
 public static class ConfChangeCodec
 {
     public static void Encode(IBufferWriter<byte> output, ConfChange change)

@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>The entry as etcd writes it to the log and to peers (raftpb.Entry).</summary>
+/// <summary>Encodes and decodes an entry as etcd does in the log and on the wire (raftpb.Entry).</summary>
 public static class EntryCodec
 {
     public static void Encode(IBufferWriter<byte> output, Entry entry)
@@ -19,7 +19,7 @@ public static class EntryCodec
         }
     }
 
-    /// <summary>How long <see cref="Encode"/> makes the entry.</summary>
+    /// <summary>Returns the number of bytes that <see cref="Encode"/> writes.</summary>
     public static int SizeBytes(Entry entry)
     {
         const int TagBytes = 1;
@@ -30,7 +30,7 @@ public static class EntryCodec
             : numbers + TagBytes + ProtoWriter.VarintBytes((ulong)entry.Data.Length) + entry.Data.Length;
     }
 
-    /// <summary>Copies the data, so that <paramref name="input"/> may be used again.</summary>
+    /// <summary>Copies the entry's data, so <paramref name="input"/> can be reused.</summary>
     public static Entry Decode(ReadOnlySpan<byte> input)
     {
         var reader = new ProtoReader(input);

@@ -4,7 +4,7 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>The hard state as etcd writes it to the log (raftpb.HardState).</summary>
+/// <summary>Encodes and decodes the hard state as etcd does in the log (raftpb.HardState).</summary>
 public static class HardStateCodec
 {
     public static void Encode(IBufferWriter<byte> output, HardState state)

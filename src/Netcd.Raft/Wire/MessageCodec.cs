@@ -5,20 +5,20 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>What members say to each other, to the byte as etcd writes it (raftpb.Message).</summary>
-/// <remarks>A snapshot's data is none of its business: <see cref="SnapshotMessageCodec"/> lets it stream past.</remarks>
+/// <summary>Encodes and decodes Raft messages byte for byte as etcd does (raftpb.Message).</summary>
+/// <remarks>Does not handle snapshot data, which <see cref="SnapshotMessageCodec"/> streams.</remarks>
 public static class MessageCodec
 {
     /// <summary>
-    /// The most that a message without a snapshot's data may take, in bytes: far more than an append and the biggest
-    /// entry that may travel alone.
+    /// The maximum size in bytes of a message without snapshot data. Far above a full append, and above the largest entry that may be
+    /// sent alone.
     /// </summary>
     public const int MessageBytesMax = 128 * 1024 * 1024;
 
-    /// <summary>How many entries a message may have: more than the smallest entries that fill an append.</summary>
+    /// <summary>The maximum number of entries in a message. More than a full append of the smallest entries has.</summary>
     internal const int EntriesMax = 256 * 1024;
 
-    // etcd writes a snapshot into every message, most of the time one of nothing.
+    // etcd writes a snapshot field into every message, usually an empty one.
     private static readonly byte[] NoSnapshot23 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd23);
     private static readonly byte[] NoSnapshot34 = EncodeMetadata(new() { Id = EntryId.Zero }, Dialect.Etcd34);
 
@@ -30,18 +30,16 @@ public static class MessageCodec
         EncodeAfterSnapshot(output, message);
     }
 
-    /// <summary>Copies what it keeps, so that <paramref name="input"/> may be used again; passes over snapshot data.</summary>
-    /// <exception cref="WireFormatException">The bytes are not a message.</exception>
+    /// <summary>Decodes a message and skips any snapshot data. Copies what it keeps, so <paramref name="input"/> can be reused.</summary>
+    /// <exception cref="WireFormatException">The bytes are not a valid message.</exception>
     public static Message Decode(ReadOnlySpan<byte> input)
     {
-        var parts = new MessageParts();
+        var parts = new MessageBuilder();
         parts.Read(input);
         return parts.ToMessage();
     }
 
-    /// <summary>
-    /// The type of the message that begins with these bytes: etcd writes it first. Null if it is not there.
-    /// </summary>
+    /// <summary>Reads the message type from the first bytes, where etcd writes it. Returns null if it is not there.</summary>
     public static MessageType? PeekType(ReadOnlySpan<byte> start)
     {
         const byte TypeTag = MessageFields.Type << 3;
@@ -59,7 +57,7 @@ public static class MessageCodec
         writer.Varint(MessageFields.PreviousIndex, message.Previous.Index);
         foreach (var entry in message.Entries)
         {
-            writer.BytesHead(MessageFields.Entries, EntryCodec.SizeBytes(entry));
+            writer.BytesHeader(MessageFields.Entries, EntryCodec.SizeBytes(entry));
             EntryCodec.Encode(output, entry);
         }
 

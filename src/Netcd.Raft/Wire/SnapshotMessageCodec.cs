@@ -4,33 +4,33 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>A message with a snapshot whose data is too big to be held: the data streams past between two pieces.</summary>
+/// <summary>Frames a snapshot message whose data is too large to buffer. The data is streamed between a head and a tail.</summary>
 public static class SnapshotMessageCodec
 {
-    /// <summary>How much may come before the data, in bytes.</summary>
+    /// <summary>The maximum number of bytes before the data.</summary>
     public const int HeadBytesMax = 64 * 1024;
 
-    /// <summary>How much may come behind the data, in bytes.</summary>
+    /// <summary>The maximum number of bytes after the data.</summary>
     public const int TailBytesMax = 1024 * 1024;
 
     /// <summary>
-    /// What goes before and behind <paramref name="dataBytes"/> bytes of data. The three together are the message.
+    /// Returns the head and tail that surround <paramref name="dataBytes"/> bytes of data. The three together form the message.
     /// </summary>
-    /// <param name="message">Has a snapshot.</param>
-    /// <param name="dataBytes">How long the snapshot's data is.</param>
-    /// <param name="dialect">The dialect of the member that reads it.</param>
+    /// <param name="message">A message with a snapshot.</param>
+    /// <param name="dataBytes">The length of the snapshot's data.</param>
+    /// <param name="dialect">The recipient's dialect.</param>
     public static (ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> Tail) Frame(
         Message message, long dataBytes, Dialect dialect)
     {
         Invariant.Holds(message.Snapshot is not null);
         var metadata = MessageCodec.EncodeMetadata(message.Snapshot!, dialect); // Just checked.
         var dataHead = new ArrayBufferWriter<byte>();
-        new ProtoWriter(dataHead).BytesHead(MessageFields.SnapshotData, dataBytes);
+        new ProtoWriter(dataHead).BytesHeader(MessageFields.SnapshotData, dataBytes);
 
         var head = new ArrayBufferWriter<byte>();
         MessageCodec.EncodeBeforeSnapshot(head, message);
         var snapshotBytes = dataHead.WrittenCount + dataBytes + metadata.Length;
-        new ProtoWriter(head).BytesHead(MessageFields.Snapshot, snapshotBytes);
+        new ProtoWriter(head).BytesHeader(MessageFields.Snapshot, snapshotBytes);
         head.Write(dataHead.WrittenSpan);
 
         var tail = new ArrayBufferWriter<byte>();
@@ -40,17 +40,17 @@ public static class SnapshotMessageCodec
     }
 
     /// <summary>
-    /// Reads the start of a message up to its snapshot's data. Null if <paramref name="start"/> ends before: come again
-    /// with more.
+    /// Parses a message up to its snapshot's data. Returns null if <paramref name="start"/> is too short; call it again with more
+    /// bytes.
     /// </summary>
-    /// <param name="start">The first bytes of the message; copied.</param>
-    /// <param name="messageBytes">How long the message is said to be.</param>
-    /// <exception cref="WireFormatException">This does not become a message with a snapshot.</exception>
+    /// <param name="start">The first bytes of the message. They are copied.</param>
+    /// <param name="messageBytes">The declared length of the message.</param>
+    /// <exception cref="WireFormatException">The bytes cannot start a snapshot message.</exception>
     public static SnapshotMessageHead? ReadHead(ReadOnlySpan<byte> start, long messageBytes)
     {
         start = start[..(int)Math.Min(start.Length, messageBytes)];
-        if (FieldPlace.Find(start, from: 0, end: messageBytes, MessageFields.Snapshot) is { } snapshot
-            && FieldPlace.Find(start, snapshot.ContentStart, snapshot.End, MessageFields.SnapshotData) is { } data)
+        if (FieldOffsets.Find(start, from: 0, end: messageBytes, MessageFields.Snapshot) is { } snapshot
+            && FieldOffsets.Find(start, snapshot.ContentStart, snapshot.End, MessageFields.SnapshotData) is { } data)
         {
             return new SnapshotMessageHead(start, snapshot, data, messageBytes);
         }

@@ -3,14 +3,14 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>The start of a message with a snapshot, up to the snapshot's data.</summary>
+/// <summary>The part of a snapshot message before the snapshot's data.</summary>
 public sealed class SnapshotMessageHead
 {
     private readonly byte[] _messageStart;
     private readonly byte[] _snapshotStart;
     private readonly long _snapshotRestBytes;
 
-    internal SnapshotMessageHead(ReadOnlySpan<byte> start, FieldPlace snapshot, FieldPlace data, long messageBytes)
+    internal SnapshotMessageHead(ReadOnlySpan<byte> start, FieldOffsets snapshot, FieldOffsets data, long messageBytes)
     {
         if (data.End > snapshot.End || snapshot.End > messageBytes)
         {
@@ -25,30 +25,30 @@ public sealed class SnapshotMessageHead
         TailBytes = messageBytes - data.End;
         if (TailBytes > SnapshotMessageCodec.TailBytesMax)
         {
-            throw new WireFormatException($"{TailBytes} bytes behind the data of a snapshot");
+            throw new WireFormatException($"{TailBytes} bytes after the snapshot data");
         }
     }
 
-    /// <summary>How many of the bytes that were given come before the data; what follows them is data already.</summary>
+    /// <summary>The number of input bytes before the data. Any further input is already data.</summary>
     public int HeadBytes { get; }
 
-    /// <summary>How long the data is.</summary>
+    /// <summary>The length of the data.</summary>
     public long DataBytes { get; }
 
-    /// <summary>How many bytes of the message come behind the data.</summary>
+    /// <summary>The number of message bytes after the data.</summary>
     public long TailBytes { get; }
 
-    /// <summary>Puts the message together, without the data, when all of it was read.</summary>
-    /// <param name="tail">The <see cref="TailBytes"/> bytes behind the data.</param>
-    /// <exception cref="WireFormatException">The bytes are not a message with a snapshot.</exception>
+    /// <summary>Assembles the message, without the data, after all of it was read.</summary>
+    /// <param name="tail">The <see cref="TailBytes"/> bytes after the data.</param>
+    /// <exception cref="WireFormatException">The bytes are not a snapshot message.</exception>
     public Message Complete(ReadOnlySpan<byte> tail)
     {
         if (tail.Length != TailBytes)
         {
-            throw new WireFormatException($"{tail.Length} of {TailBytes} bytes behind the data of a snapshot");
+            throw new WireFormatException($"{tail.Length} of {TailBytes} bytes after the snapshot data");
         }
 
-        var parts = new MessageParts();
+        var parts = new MessageBuilder();
         parts.Read(_messageStart);
         parts.ReadSnapshot(_snapshotStart);
         parts.ReadSnapshot(tail[..(int)_snapshotRestBytes]);

@@ -5,7 +5,7 @@ using Netcd.Wire;
 
 namespace Netcd.Raft.Wire;
 
-/// <summary>A snapshot's place and voters (raftpb.SnapshotMetadata with its ConfState).</summary>
+/// <summary>Encodes and decodes a snapshot's log position and members (raftpb.SnapshotMetadata with its ConfState).</summary>
 public static class SnapshotMetadataCodec
 {
     private const int VotersField = 1;
@@ -21,7 +21,7 @@ public static class SnapshotMetadataCodec
             memberWriter.Varint(VotersField, voter.Value);
         }
 
-        if (dialect == Dialect.Etcd34) // 2.3 knows neither learners nor joint configurations.
+        if (dialect == Dialect.Etcd34) // etcd 2.3 has neither learners nor joint configurations.
         {
             foreach (var learner in metadata.Learners)
             {
@@ -69,8 +69,8 @@ public static class SnapshotMetadataCodec
         };
     }
 
-    /// <summary>Which etcd's form it has: 3.4 always writes a field more than 2.3.</summary>
-    public static Dialect DialectOf(ReadOnlySpan<byte> input)
+    /// <summary>Detects the dialect of encoded metadata: etcd 3.4 always writes the auto_leave field, which 2.3 lacks.</summary>
+    public static Dialect DetectDialect(ReadOnlySpan<byte> input)
     {
         var reader = new ProtoReader(input);
         while (reader.Next())

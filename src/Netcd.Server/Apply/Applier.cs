@@ -14,128 +14,128 @@ namespace Netcd.Server.Apply;
 /// <summary>
 /// Carries out committed entries, the same way on every member: decodes each, and hands its command on. Driver thread only.
 /// </summary>
-/// <param name="keys">Carries out requests of the v2 API.</param>
-/// <param name="revisions">Carries out those of the v3 API; null where the data directory keeps no v3 data.</param>
+/// <param name="v2Applier">Carries out requests of the v2 API.</param>
+/// <param name="v3Applier">Carries out those of the v3 API; null where the data directory keeps no v3 data.</param>
 /// <param name="membership">The members of the cluster, which some entries change.</param>
 /// <param name="roster">The members that this one talks to.</param>
 /// <param name="pending">The requests that wait for an answer.</param>
-/// <param name="steps">Tells the trace of a write that it is applied.</param>
+/// <param name="tracer">Tells the trace of a write that it is applied.</param>
 /// <param name="allowV3">Whether writes of the v3 API that are not carried out are passed over.</param>
-/// <param name="news">Tells an operator what changed.</param>
+/// <param name="membershipLog">Tells an operator what changed.</param>
 /// <param name="logger">For what an operator should know.</param>
 internal sealed class Applier(
-    KeysApplier keys,
-    RevisionsApplier? revisions,
+    V2Applier v2Applier,
+    V3Applier? v3Applier,
     ClusterMembership membership,
     PeerRoster roster,
     PendingProposals pending,
-    WriteSteps steps,
+    WriteTracer tracer,
     bool allowV3,
-    MembershipNews news,
+    MembershipLogger membershipLog,
     ILogger logger)
 {
-    private bool _saidV3;
+    private bool _hasLoggedV3Skip;
 
-    /// <summary>Frees a little of the memory that compactions gave up.</summary>
-    /// <returns>Whether to go on at once.</returns>
-    public bool FreeCompacted() => revisions is not null && revisions.FreeCompacted();
+    /// <summary>Frees some compacted memory.</summary>
+    /// <returns>Whether to call again at once.</returns>
+    public bool FreeCompacted() => v3Applier is not null && v3Applier.FreeCompacted();
 
     /// <summary>
-    /// Carries out a command and answers its waiter, if that waits here. Null if the entry holds none, or one of the v3 API.
+    /// Applies an entry and completes its local waiter, if any. Returns the v2 command, or null if the entry is empty or for v3.
     /// </summary>
     /// <param name="entry">A committed entry of type <see cref="EntryType.Normal"/>.</param>
-    /// <param name="nowNs">The clock, for the remaining time shown in results; no stored state depends on it.</param>
-    public KeyCommand? ApplyCommand(Entry entry, long nowNs)
+    /// <param name="nowNs">The current time, used only for the remaining TTLs in results. No stored state depends on it.</param>
+    public V2Command? ApplyCommand(Entry entry, long nowNs)
     {
-        news.Reach(entry.Index);
-        var (envelope, v2) = Understood(entry, static e => Decode(e));
+        membershipLog.BeginEntry(entry.Index);
+        var (envelope, v2) = DecodeOrThrow(entry, static e => Decode(e));
         if (v2 is not null)
         {
             pending.Complete(v2.RequestId, ApplyV2(v2, entry.Id, nowNs));
             return v2;
         }
 
-        if (revisions is not null && LogCommandCodec.Decode(envelope) is { } v3)
+        if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
         {
-            ApplyV3(revisions, v3, entry.Index);
+            ApplyV3(v3Applier, v3, entry.Index);
         }
-        else if (V3Request.FindWrite(envelope) is { } written)
+        else if (UnservedV3Request.FindWrite(envelope) is { } written)
         {
-            PassOverWrite(entry.Id, written);
+            SkipV3Write(entry.Id, written);
         }
 
         return null;
 
-        static (EntryEnvelope, KeyCommand?) Decode(Entry entry)
+        static (EntryEnvelope, V2Command?) Decode(Entry entry)
         {
             var envelope = EntryEnvelope.Decode(entry.Data);
-            return (envelope, KeyCommandCodec.Decode(envelope));
+            return (envelope, V2CommandCodec.Decode(envelope));
         }
     }
 
-    /// <summary>The configuration change of an entry, or null if it changes nothing any more.</summary>
+    /// <summary>Applies a configuration change entry. Returns the change, or null if it was rejected.</summary>
     public ConfChange? ApplyConfChange(Entry entry, long nowNs)
     {
-        news.Reach(entry.Index);
-        var change = Understood(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
-        var result = Understood(entry, _ => membership.Apply(change, nowNs));
-        pending.Complete(change.RequestId, new ProposalResult.Configured(result));
+        membershipLog.BeginEntry(entry.Index);
+        var change = DecodeOrThrow(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
+        var result = DecodeOrThrow(entry, _ => membership.Apply(change, nowNs));
+        pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
         if (result is MembershipResult.Done done)
         {
             roster.Apply(change.Type, done.Member);
-            news.Tell(change, done.Member);
+            membershipLog.LogChange(change, done.Member);
             return change;
         }
 
-        news.TellRefused(change, entry.Index);
+        membershipLog.LogRejectedChange(change, entry.Index);
         return null;
     }
 
-    private ProposalResult ApplyV2(KeyCommand command, EntryId entry, long nowNs)
+    private ProposalResult ApplyV2(V2Command command, EntryId entry, long nowNs)
     {
-        using var step = steps.Apply(entry.Index, command.RequestId);
+        using var step = tracer.StartApply(entry.Index, command.RequestId);
         try
         {
-            return keys.Apply(command, nowNs);
+            return v2Applier.Apply(command, nowNs);
         }
         catch (JsonException malformed)
         {
-            throw new EntryNotUnderstoodException(entry, $"the attributes of a member are malformed: {malformed.Message}");
+            throw new EntryNotApplicableException(entry, $"the attributes of a member are malformed: {malformed.Message}");
         }
     }
 
-    private void ApplyV3(RevisionsApplier applier, LogCommand command, ulong index)
+    private void ApplyV3(V3Applier applier, V3Command command, ulong index)
     {
-        if (applier.HasApplied(index)) // After a restart the backend may be ahead of the snapshot.
+        if (applier.HasApplied(index)) // After a restart, the backend may be ahead of the snapshot.
         {
             return;
         }
 
-        if (command is LogCommand.Malformed malformed)
+        if (command is V3Command.Malformed malformed)
         {
-            Log.MalformedRequestSkipped(logger, index, malformed.Field, malformed.Reason);
+            MemberLog.MalformedRequestSkipped(logger, index, malformed.Field, malformed.Reason);
         }
 
-        using var step = steps.Apply(index, command.RequestId);
+        using var step = tracer.StartApply(index, command.RequestId);
         pending.Complete(command.RequestId, applier.Apply(command, hasWaiter: pending.IsWaiting(command.RequestId)));
     }
 
-    private void PassOverWrite(EntryId entry, string written)
+    private void SkipV3Write(EntryId entry, string written)
     {
         if (!allowV3)
         {
-            throw new EntryNotUnderstoodException(entry, V3Request.Refusal(written));
+            throw new EntryNotApplicableException(entry, UnservedV3Request.DescribeError(written));
         }
 
-        if (!_saidV3)
+        if (!_hasLoggedV3Skip)
         {
-            _saidV3 = true;
-            Log.V3RequestsPassedOver(logger, entry.Index);
+            _hasLoggedV3Skip = true;
+            MemberLog.V3RequestsPassedOver(logger, entry.Index);
         }
     }
 
-    /// <summary>Names the entry in what goes wrong with its data.</summary>
-    private static T Understood<T>(Entry entry, Func<Entry, T> read)
+    /// <summary>Runs a decoder, and adds the entry's ID to any format error.</summary>
+    private static T DecodeOrThrow<T>(Entry entry, Func<Entry, T> read)
     {
         try
         {
@@ -143,7 +143,7 @@ internal sealed class Applier(
         }
         catch (Exception malformed) when (malformed is WireFormatException or JsonException)
         {
-            throw new EntryNotUnderstoodException(entry.Id, malformed.Message);
+            throw new EntryNotApplicableException(entry.Id, malformed.Message);
         }
     }
 }

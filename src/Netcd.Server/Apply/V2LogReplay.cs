@@ -15,15 +15,15 @@ public static class V2LogReplay
     /// <summary>Loads the snapshot and applies every v2 request and membership change after it, committed or not.</summary>
     /// <param name="content">The snapshot and the log.</param>
     /// <param name="nowNs">The current time, for the TTLs shown in the event history.</param>
-    /// <exception cref="Store.Persistence.StoreFormatException">The snapshot is not a v2 store.</exception>
+    /// <exception cref="Store.Persistence.V2StoreFormatException">The snapshot is not a v2 store.</exception>
     /// <exception cref="Startup.MemberStartException">The snapshot has a malformed member.</exception>
-    /// <exception cref="EntryNotUnderstoodException">An entry is malformed.</exception>
-    public static KeyStore Run(Recovery content, long nowNs)
+    /// <exception cref="EntryNotApplicableException">An entry is malformed.</exception>
+    public static V2Store Run(RecoveredState content, long nowNs)
     {
-        var store = content.OpenSnapshotData is { } open ? KeyStore.Load(open()) : new KeyStore();
+        var store = content.OpenSnapshotData is { } open ? V2Store.Load(open()) : new V2Store();
         var membership = new ClusterMembership(content.Metadata, store);
         membership.ReadFromStore();
-        var keys = new KeysApplier(store, membership, versions: null);
+        var keys = new V2Applier(store, membership, versions: null);
         foreach (var entry in content.Entries)
         {
             try
@@ -32,14 +32,14 @@ public static class V2LogReplay
                 {
                     membership.Apply(ConfChangeCodec.Decode(entry.Data.Span), nowNs);
                 }
-                else if (KeyCommandCodec.Decode(entry.Data) is { } command)
+                else if (V2CommandCodec.Decode(entry.Data) is { } command)
                 {
                     keys.Apply(command, nowNs);
                 }
             }
             catch (Exception malformed) when (malformed is WireFormatException or JsonException)
             {
-                throw new EntryNotUnderstoodException(entry.Id, malformed.Message);
+                throw new EntryNotApplicableException(entry.Id, malformed.Message);
             }
         }
 

@@ -4,13 +4,13 @@ using Netcd.Store;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>Has users and roles written through the log, with commands that etcd understands. Not thread-safe.</summary>
-/// <remarks>All methods throw <see cref="AuthNotReplicatedException"/> if the cluster does not answer in time.</remarks>
+/// <summary>Writes users and roles through the Raft log, with etcd-compatible commands. Not thread-safe.</summary>
+/// <remarks>All methods throw <see cref="AuthNotReplicatedException"/> if the cluster does not respond in time.</remarks>
 internal sealed class AuthCommands(Proposer proposals)
 {
     private bool _hasDirectories;
 
-    /// <summary>Has this member catch up with all that was acknowledged anywhere, before it decides by what it holds.</summary>
+    /// <summary>Waits until this member has applied all acknowledged writes, so that its next local reads are linearizable.</summary>
     public async Task CatchUpAsync()
     {
         if (await proposals.ConfirmLeadershipAsync(CancellationToken.None) is { } failed)
@@ -19,41 +19,43 @@ internal sealed class AuthCommands(Proposer proposals)
         }
     }
 
-    /// <summary>False if there is one of that name.</summary>
+    /// <summary>Returns false if the name already exists.</summary>
     public async Task<bool> CreateAsync(KeyPath directory, string name, byte[] value)
     {
         await EnsureDirectoriesAsync();
         return AuthKeys.TryGetPath(directory, Encoding.UTF8.GetBytes(name), out var path)
-            && await DoAsync(Put(path, value, mustExist: false));
+            && await TryProposeAsync(Put(path, value, mustExist: false));
     }
 
-    /// <summary>False if what stands there is no longer the version of this index.</summary>
+    /// <summary>Compare-and-swap. Returns false if the stored value no longer has this version.</summary>
     public async Task<bool> ReplaceAsync(KeyPath directory, string name, ulong version, byte[] value)
     {
         await EnsureDirectoriesAsync();
         return version > 0
             && AuthKeys.TryGetPath(directory, Encoding.UTF8.GetBytes(name), out var path)
-            && await DoAsync(Put(path, value, mustExist: true) with { PrevIndex = version });
+            && await TryProposeAsync(Put(path, value, mustExist: true) with { PrevIndex = version });
     }
 
-    /// <summary>False if there is none of that name.</summary>
+    /// <summary>Returns false if the name does not exist.</summary>
     public async Task<bool> DeleteAsync(KeyPath directory, byte[] name)
     {
         await EnsureDirectoriesAsync();
         return AuthKeys.TryGetPath(directory, name, out var path)
-            && await DoAsync(new KeyCommand { Method = KeyMethod.Delete, Path = path, PrevExist = true });
+            && await TryProposeAsync(new V2Command { Method = V2Method.Delete, Path = path, PrevExist = true });
     }
 
-    public async Task SwitchAsync(bool isOn)
+    public async Task SetEnabledAsync(bool isEnabled)
     {
         await EnsureDirectoriesAsync();
-        await DoAsync(Put(AuthKeys.Enabled, isOn ? "true"u8 : "false"u8, mustExist: true));
+        await TryProposeAsync(Put(AuthKeys.Enabled, isEnabled ? "true"u8 : "false"u8, mustExist: true));
     }
 
-    private static KeyCommand Put(KeyPath path, ReadOnlySpan<byte> value, bool mustExist) =>
-        new() { Method = KeyMethod.Put, Path = path, Value = value.ToArray(), PrevExist = mustExist };
+    private static V2Command Put(KeyPath path, ReadOnlySpan<byte> value, bool mustExist) =>
+        new() { Method = V2Method.Put, Path = path, Value = value.ToArray(), PrevExist = mustExist };
 
-    /// <summary>Four writes, of which all may be refused: what they create is there since the first change.</summary>
+    /// <summary>
+    /// Creates the auth directories and the enabled key. All four writes may be rejected, since the first change ever creates them.
+    /// </summary>
     private async Task EnsureDirectoriesAsync()
     {
         if (_hasDirectories)
@@ -63,19 +65,19 @@ internal sealed class AuthCommands(Proposer proposals)
 
         foreach (var path in new[] { KeySpaces.Auth, AuthKeys.Users, AuthKeys.Roles })
         {
-            await DoAsync(
-                new KeyCommand { Method = KeyMethod.Put, Path = path, Directory = true, PrevExist = false });
+            await TryProposeAsync(
+                new V2Command { Method = V2Method.Put, Path = path, Directory = true, PrevExist = false });
         }
 
-        await DoAsync(Put(AuthKeys.Enabled, "false"u8, mustExist: false));
+        await TryProposeAsync(Put(AuthKeys.Enabled, "false"u8, mustExist: false));
         _hasDirectories = true;
     }
 
-    /// <summary>Whether the store did it; it may have refused.</summary>
-    private async Task<bool> DoAsync(KeyCommand command) =>
+    /// <summary>Proposes a command. Returns false if the store rejected it.</summary>
+    private async Task<bool> TryProposeAsync(V2Command command) =>
         await proposals.ProposeAsync(command, CancellationToken.None) switch
         {
-            ProposalResult.Applied applied => applied.Result is StoreResult.Done,
+            ProposalResult.V2Applied applied => applied.Result is V2WriteResult.Done,
             ProposalResult.Failed failed => throw new AuthNotReplicatedException(failed.Cause),
             _ => true,
         };

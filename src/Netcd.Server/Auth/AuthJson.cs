@@ -6,11 +6,11 @@ using Netcd.GoText;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>The JSON in which users and roles stand in the log, in the store and in answers, to the byte as etcd writes it.</summary>
+/// <summary>The JSON of users and roles in the log, the store and responses, byte for byte as etcd writes it.</summary>
 public static class AuthJson
 {
-    /// <summary>What the store holds of a user, with the hash of his password.</summary>
-    public static byte[] OfStored(AuthUser user)
+    /// <summary>Serializes for the store. For a user, this includes the password hash.</summary>
+    public static byte[] ToStoredJson(AuthUser user)
     {
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
@@ -19,8 +19,8 @@ public static class AuthJson
         return output.WrittenSpan.ToArray();
     }
 
-    /// <inheritdoc cref="OfStored(AuthUser)"/>
-    public static byte[] OfStored(AuthRole role)
+    /// <inheritdoc cref="ToStoredJson(AuthUser)"/>
+    public static byte[] ToStoredJson(AuthRole role)
     {
         var output = new ArrayBufferWriter<byte>();
         var json = new GoJsonWriter(output);
@@ -29,7 +29,7 @@ public static class AuthJson
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>A user without his password.</summary>
+    /// <summary>Writes a user without the password hash.</summary>
     public static void Put(ref GoJsonWriter json, AuthUser user) => PutUser(ref json, user, passwordHash: "");
 
     public static void Put(ref GoJsonWriter json, AuthRole role)
@@ -55,7 +55,7 @@ public static class AuthJson
 
     public static void PutText(ref GoJsonWriter json, string text) => json.Text(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Null if the value is not a user: a client with his name is refused.</summary>
+    /// <summary>Returns null if the value is not a valid user. Logins with that name then fail.</summary>
     public static AuthUser? ReadUser(byte[] value) => Read(value, static root => new AuthUser
     {
         Name = ReadText(root, "user"),
@@ -63,7 +63,7 @@ public static class AuthJson
         Roles = ReadList(root, "roles"),
     }.WithRootRole());
 
-    /// <summary>Null if the value is not a role: it allows nothing.</summary>
+    /// <summary>Returns null if the value is not a valid role. The role then permits nothing.</summary>
     public static AuthRole? ReadRole(byte[] value) => Read(value, static root => new AuthRole
     {
         Name = ReadText(root, "role"),
@@ -82,7 +82,7 @@ public static class AuthJson
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
         {
-            return null; // Not JSON, or a field of another type.
+            return null; // Not JSON, or a field has the wrong type.
         }
     }
 

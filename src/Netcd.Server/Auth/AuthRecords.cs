@@ -6,34 +6,34 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>Users and roles as the store holds them at this moment. Thread-safe.</summary>
+/// <summary>Reads the current users and roles from the store. Thread-safe.</summary>
 /// <remarks>
-/// Each request looks into the store, so a change counts as soon as it is applied. Only the parsing is remembered, by
-/// the identity of the stored value: it is dropped together with the value.
+/// Every request reads the store, so a change takes effect as soon as it is applied. Only the parsed form is cached, weakly keyed by
+/// the stored value, so it is collected with that value.
 /// </remarks>
-public sealed class AuthRecords(KeyReader store)
+public sealed class AuthRecords(V2StoreReader store)
 {
     private readonly ConditionalWeakTable<byte[], UserRecord> _users = [];
     private readonly ConditionalWeakTable<byte[], AuthRole> _roles = [];
 
-    /// <summary>Whether authentication is on. Counts as a get in the statistics, as do all reads here: etcd's do.</summary>
+    /// <summary>Whether authentication is enabled. As in etcd, this and the other reads here count as gets in the statistics.</summary>
     public bool IsEnabled => IsOn(store.Find(AuthKeys.Enabled));
 
-    /// <summary>Whether authentication is on. The member asks for itself, so the statistics count no get.</summary>
-    public static bool IsEnabledIn(KeyReader store) => IsOn(store.Peek(AuthKeys.Enabled));
+    /// <summary>Whether authentication is enabled. For the member's internal use, so it does not count in the statistics.</summary>
+    public static bool IsEnabledIn(V2StoreReader store) => IsOn(store.Peek(AuthKeys.Enabled));
 
-    /// <summary>Names of users in byte order; empty if nothing was ever stored. Hidden ones (<c>_x</c>) are left out.</summary>
+    /// <summary>The user names in byte order, without hidden ones (<c>_x</c>). Empty if nothing was ever stored.</summary>
     public IReadOnlyList<byte[]> UserNames => NamesIn(AuthKeys.Users);
 
-    /// <summary>Names of stored roles in byte order, so without <c>root</c>.</summary>
+    /// <summary>The names of the stored roles in byte order. The built-in <c>root</c> is not among them.</summary>
     public IReadOnlyList<byte[]> RoleNames => NamesIn(AuthKeys.Roles);
 
     public UserRecord? FindUser(ReadOnlySpan<byte> name) =>
-        Find(AuthKeys.Users, name) is { } value ? Parsed(_users, value, ParseUser) : null;
+        Find(AuthKeys.Users, name) is { } value ? GetOrParse(_users, value, ParseUser) : null;
 
     /// <summary>
-    /// The first user with the common name of a client's certificate or of one of the authorities above it, as in etcd 3.4:
-    /// a client without a user of its own acts as that of its authority.
+    /// Finds the first user named by the common names of a client's certificate chain. As in etcd 3.4, a client without its own user
+    /// acts as its CA's user.
     /// </summary>
     public AuthUser? FindFirstUser(ImmutableArray<string> commonNames)
     {
@@ -48,13 +48,13 @@ public sealed class AuthRecords(KeyReader store)
         return null;
     }
 
-    /// <summary>As <see cref="FindUser"/>, without statistics: to see whether it is still so.</summary>
+    /// <summary>Like <see cref="FindUser"/>, but not counted in the statistics. For rechecking a user.</summary>
     internal UserRecord? PeekUser(ReadOnlySpan<byte> name) =>
         AuthKeys.TryGetPath(AuthKeys.Users, name, out var path) && store.Peek(path)?.Value is { } value
-            ? Parsed(_users, value, ParseUser)
+            ? GetOrParse(_users, value, ParseUser)
             : null;
 
-    /// <summary>The index of the write that made the present version of a user; 0 if there is none. Without statistics.</summary>
+    /// <summary>Returns a user's modified index, or 0 if there is no such user. Not counted in the statistics.</summary>
     internal ulong VersionOfUser(ReadOnlySpan<byte> name) => VersionOf(AuthKeys.Users, name);
 
     /// <inheritdoc cref="VersionOfUser"/>
@@ -62,14 +62,14 @@ public sealed class AuthRecords(KeyReader store)
 
     public AuthRole? FindRole(ReadOnlySpan<byte> name) =>
         name.SequenceEqual("root"u8) ? AuthRole.Root
-        : Find(AuthKeys.Roles, name) is { } value ? Parsed(_roles, value, AuthJson.ReadRole)
+        : Find(AuthKeys.Roles, name) is { } value ? GetOrParse(_roles, value, AuthJson.ReadRole)
         : null;
 
-    /// <summary>Marks what users and roles are now; see <see cref="IsStillAt"/>.</summary>
+    /// <summary>A token for the current state of all users and roles. See <see cref="IsUnchangedSince"/>.</summary>
     public StoreNode? Version => store.Peek(KeySpaces.Auth);
 
     /// <summary>Whether no user, role or setting has changed since <see cref="Version"/> was <paramref name="version"/>.</summary>
-    public bool IsStillAt(StoreNode? version) => Version switch
+    public bool IsUnchangedSince(StoreNode? version) => Version switch
     {
         null => version is null,
         { } now => version is { } then && now.IsSameVersionAs(then),
@@ -79,12 +79,12 @@ public sealed class AuthRecords(KeyReader store)
 
     private static UserRecord? ParseUser(byte[] value) => AuthJson.ReadUser(value) is { } user ? new UserRecord(user) : null;
 
-    private static T? Parsed<T>(ConditionalWeakTable<byte[], T> table, byte[] value, Func<byte[], T?> parse)
+    private static T? GetOrParse<T>(ConditionalWeakTable<byte[], T> table, byte[] value, Func<byte[], T?> parse)
         where T : class
     {
-        if (table.TryGetValue(value, out var known))
+        if (table.TryGetValue(value, out var cached))
         {
-            return known;
+            return cached;
         }
 
         return parse(value) is { } parsed ? table.GetOrAdd(value, parsed) : null;
@@ -94,7 +94,7 @@ public sealed class AuthRecords(KeyReader store)
         AuthKeys.TryGetPath(directory, name, out var path) ? store.Peek(path)?.ModifiedIndex ?? 0 : 0;
 
     private byte[]? Find(KeyPath directory, ReadOnlySpan<byte> name) =>
-        AuthKeys.IsName(name) ? store.FindValue(directory, name) : null;
+        AuthKeys.IsValidName(name) ? store.FindValue(directory, name) : null;
 
     private IReadOnlyList<byte[]> NamesIn(KeyPath directory) => store.Find(directory) is { } node
         ? [.. node.Children.Select(child => child.Path.Name.ToArray()).Where(name => name is not [(byte)'_', ..])]

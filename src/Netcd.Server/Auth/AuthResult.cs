@@ -1,37 +1,37 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>What became of a change of users, roles or the switch.</summary>
-/// <typeparam name="T">What the change leaves behind.</typeparam>
+/// <summary>The result of a change to users, roles or the auth switch.</summary>
+/// <typeparam name="T">The type of the resulting value.</typeparam>
 public abstract record AuthResult<T>
 {
     private AuthResult()
     {
     }
 
-    /// <param name="Value">How it is now.</param>
+    /// <param name="Value">The value after the change.</param>
     /// <param name="IsNew">Whether it was created.</param>
     public sealed record Done(T Value, bool IsNew) : AuthResult<T>;
 
-    /// <summary>Nothing was changed.</summary>
-    /// <param name="Reason">The kind of reason.</param>
-    /// <param name="Message">What etcd says; it may repeat a name of the request, which need not be UTF-8.</param>
-    public sealed record Refused(AuthRefusal Reason, ReadOnlyMemory<byte> Message) : AuthResult<T>;
+    /// <summary>The change was rejected and had no effect.</summary>
+    /// <param name="Reason">The category of the error.</param>
+    /// <param name="Message">etcd's message. It may echo a name from the request, which need not be UTF-8.</param>
+    public sealed record Rejected(AuthErrorKind Reason, ReadOnlyMemory<byte> Message) : AuthResult<T>;
 
-    /// <summary>The cluster gave no answer in time; the change may still happen.</summary>
+    /// <summary>The cluster did not respond in time. The change may still be applied.</summary>
     public sealed record Failed(string Cause) : AuthResult<T>;
 }
 
-/// <summary>Why a change of users, roles or the switch was refused.</summary>
-public enum AuthRefusal
+/// <summary>Why a change to users, roles or the auth switch was rejected.</summary>
+public enum AuthErrorKind
 {
-    /// <summary>The request makes no sense.</summary>
+    /// <summary>The request is invalid.</summary>
     Invalid,
 
-    /// <summary>It is not allowed to anybody.</summary>
+    /// <summary>No user may make this change.</summary>
     Forbidden,
 
     NotFound,
 
-    /// <summary>It does not fit what is there.</summary>
+    /// <summary>The change conflicts with the current state.</summary>
     Conflict,
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>A role: what its users may read and write. Immutable.</summary>
+/// <summary>A role: the keys that its users may read and write. Immutable.</summary>
 public sealed record AuthRole
 {
     public const string RootName = "root";
@@ -8,25 +8,25 @@ public sealed record AuthRole
 
     private static readonly KeyPermissions Everything = new() { Read = ["/*"], Write = ["/*"] };
 
-    /// <summary>The role that may do everything. It is built in and not stored.</summary>
+    /// <summary>The role that permits everything. It is built in and not stored.</summary>
     public static readonly AuthRole Root = new() { Name = RootName, Permissions = Everything };
 
-    /// <summary>What requests without credentials may do, until somebody says otherwise.</summary>
+    /// <summary>The default permissions of requests without credentials.</summary>
     public static readonly AuthRole DefaultGuest = new() { Name = GuestName, Permissions = Everything };
 
     public required string Name { get; init; }
 
     public KeyPermissions Permissions { get; init; } = KeyPermissions.None;
 
-    /// <summary>Empty or null: etcd stores and shows it if it was sent empty with a new role.</summary>
+    /// <summary>Empty or null. etcd stores and returns it if a new role was sent with an empty one.</summary>
     public KeyPermissions? Grant { get; init; }
 
     /// <inheritdoc cref="Grant"/>
     public KeyPermissions? Revoke { get; init; }
 
-    /// <param name="key">The request's path behind <c>/v2/keys</c>, decoded but not cleaned.</param>
-    /// <param name="recursive">Whether the request asks for all below the key too.</param>
-    /// <param name="isWrite">Whether it changes the key.</param>
+    /// <param name="key">The request's path after <c>/v2/keys</c>, decoded but not cleaned.</param>
+    /// <param name="recursive">Whether the request includes everything below the key.</param>
+    /// <param name="isWrite">Whether the request changes the key.</param>
     public bool Allows(ReadOnlySpan<byte> key, bool recursive, bool isWrite) =>
         Name == RootName || Permissions.Allows(key, recursive, isWrite);
 }

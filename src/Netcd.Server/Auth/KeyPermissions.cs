@@ -3,8 +3,8 @@ using System.Text;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>Patterns of keys that may be read and written. Immutable.</summary>
-/// <remarks>A list that was never given is default (not empty): etcd shows it as <c>null</c>.</remarks>
+/// <summary>Patterns of the keys that may be read and written. Immutable.</summary>
+/// <remarks>A list that was never set is the default array rather than an empty one. etcd shows it as <c>null</c>.</remarks>
 public sealed class KeyPermissions
 {
     public static readonly KeyPermissions None = new();
@@ -26,16 +26,16 @@ public sealed class KeyPermissions
 
     public bool IsEmpty => _readPatterns.IsEmpty && _writePatterns.IsEmpty;
 
-    /// <summary>A pattern that ends in <c>*</c> fits every key that begins so; any other fits that one key, not what is below.</summary>
+    /// <summary>A pattern that ends in <c>*</c> matches by prefix. Any other pattern matches only that key, and nothing below it.</summary>
     public bool Allows(ReadOnlySpan<byte> key, bool recursive, bool isWrite)
     {
-        // As spans, for which the pattern below copies nothing.
+        // Use spans, so that the slice pattern below does not copy.
         foreach (ReadOnlySpan<byte> pattern in isWrite ? _writePatterns : _readPatterns)
         {
-            var fits = pattern is [.. var prefix, (byte)'*']
+            var matches = pattern is [.. var prefix, (byte)'*']
                 ? key.StartsWith(prefix)
                 : !recursive && pattern.Length > 0 && key.SequenceEqual(pattern);
-            if (fits)
+            if (matches)
             {
                 return true;
             }
@@ -44,11 +44,11 @@ public sealed class KeyPermissions
         return false;
     }
 
-    /// <summary>Grants first, then revokes; to revoke what is not there changes nothing.</summary>
-    /// <param name="grant">Null leaves both lists as they are.</param>
-    /// <param name="revoke">Null leaves both lists as they are.</param>
-    /// <param name="changed">The new permissions, sorted by bytes.</param>
-    /// <param name="problem">What is granted already.</param>
+    /// <summary>Grants, then revokes. Revoking a permission that is not granted has no effect.</summary>
+    /// <param name="grant">The permissions to add, or null for none.</param>
+    /// <param name="revoke">The permissions to remove, or null for none.</param>
+    /// <param name="changed">The new permissions, in byte order.</param>
+    /// <param name="problem">The error, if a permission is already granted.</param>
     public bool TryChange(KeyPermissions? grant, KeyPermissions? revoke, out KeyPermissions changed, out string problem)
     {
         changed = this;
@@ -80,7 +80,7 @@ public sealed class KeyPermissions
         return true;
     }
 
-    /// <summary>Whether both list the same in the same order; none at all is not the same as an empty list.</summary>
+    /// <summary>Whether both have the same patterns in the same order. An unset list differs from an empty one.</summary>
     public bool IsSameAs(KeyPermissions other) =>
         NameSet.AreSame(Read, other.Read) && NameSet.AreSame(Write, other.Write);
 

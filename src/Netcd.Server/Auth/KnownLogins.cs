@@ -3,42 +3,42 @@ using System.Collections.Concurrent;
 namespace Netcd.Server.Auth;
 
 /// <summary>
-/// Which users have logged in from where lately. Bounded in number and age, and free of secrets, so that it may outlive
-/// a change of the user and of the password. Thread-safe.
+/// A cache of the users and origins of recent logins. It is bounded in size and age and holds no secrets, so it can outlive a change to
+/// the user or password. Thread-safe.
 /// </summary>
 /// <remarks>
-/// It holds two generations: a login is noted in the younger one. When that is full or old it becomes the elder,
-/// and the former elder is forgotten, so that a user who keeps logging in stays known.
+/// It has two generations, and logins go into the current one. When that is full or old, it replaces the previous one. A user who keeps
+/// logging in thus stays known.
 /// </remarks>
 internal sealed class KnownLogins(TimeProvider time)
 {
-    /// <summary>How many pairs of user and origin one generation holds.</summary>
+    /// <summary>The maximum number of user and origin pairs in one generation.</summary>
     internal const int GenerationSize = 8192;
 
-    /// <summary>How long a generation is the younger one; so a user who stays away is known for one to two days.</summary>
+    /// <summary>How long a generation stays current. An inactive user thus stays known for one to two days.</summary>
     internal static readonly TimeSpan GenerationAge = TimeSpan.FromDays(1);
 
     private readonly Lock _gate = new();
-    private volatile Generation _elder = new(time.GetTimestamp());
-    private volatile Generation _younger = new(time.GetTimestamp());
+    private volatile Generation _previous = new(time.GetTimestamp());
+    private volatile Generation _current = new(time.GetTimestamp());
 
-    /// <summary>This user has just logged in from there. Costs a look-up if that is known.</summary>
+    /// <summary>Records a successful login. Costs one lookup if it is already known.</summary>
     /// <param name="user">The user's name.</param>
-    /// <param name="origin">Where he comes from.</param>
+    /// <param name="origin">The client's origin.</param>
     /// <param name="now">The time provider's timestamp.</param>
-    public void Note(string user, LoginOrigin origin, long now)
+    public void Record(string user, LoginOrigin origin, long now)
     {
-        var younger = _younger;
-        if (!younger.Pairs.ContainsKey((user, origin)) || IsOld(younger, now))
+        var current = _current;
+        if (!current.Pairs.ContainsKey((user, origin)) || IsOld(current, now))
         {
             Add((user, origin), now);
         }
     }
 
-    /// <summary>Whether this user has logged in from there lately.</summary>
-    public bool Knows(string user, LoginOrigin origin) => Holds(_younger, (user, origin)) || Holds(_elder, (user, origin));
+    /// <summary>Whether this user has recently logged in from this origin.</summary>
+    public bool Contains(string user, LoginOrigin origin) => IsIn(_current, (user, origin)) || IsIn(_previous, (user, origin));
 
-    private bool Holds(Generation generation, (string User, LoginOrigin Origin) pair) =>
+    private bool IsIn(Generation generation, (string User, LoginOrigin Origin) pair) =>
         time.GetElapsedTime(generation.Since) <= 2 * GenerationAge && generation.Pairs.ContainsKey(pair);
 
     private bool IsOld(Generation generation, long now) => time.GetElapsedTime(generation.Since, now) > GenerationAge;
@@ -47,13 +47,13 @@ internal sealed class KnownLogins(TimeProvider time)
     {
         lock (_gate)
         {
-            if (IsOld(_younger, now) || _younger.Pairs.Count >= GenerationSize)
+            if (IsOld(_current, now) || _current.Pairs.Count >= GenerationSize)
             {
-                _elder = _younger;
-                _younger = new Generation(now);
+                _previous = _current;
+                _current = new Generation(now);
             }
 
-            _younger.Pairs.TryAdd(pair, true);
+            _current.Pairs.TryAdd(pair, true);
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>A password that waits to be verified.</summary>
+/// <summary>A password that is queued for verification.</summary>
 internal sealed class LoginAttempt(string key, byte[] password, string hash)
 {
     public string Key { get; } = key;
@@ -11,12 +11,12 @@ internal sealed class LoginAttempt(string key, byte[] password, string hash)
 
     public TaskCompletionSource<bool> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>How many requests want to know; an attempt without any is not verified.</summary>
+    /// <summary>The number of requests waiting for the result. An attempt without waiters is not verified.</summary>
     public int Waiters { get; set; }
 
-    /// <summary>Whether it waits among those of known origins.</summary>
+    /// <summary>Whether it is queued in the lane for known origins.</summary>
     public bool IsKnown { get; set; }
 
-    /// <summary>Whether its turn has come; then a place that it may still have elsewhere means nothing.</summary>
+    /// <summary>Whether it has been dequeued. Any entry for it in the other lane is then ignored.</summary>
     public bool IsTaken { get; set; }
 }

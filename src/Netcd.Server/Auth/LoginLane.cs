@@ -1,23 +1,23 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>Attempts that wait: origins take turns, and each has its own in the order of arrival. Not thread-safe.</summary>
+/// <summary>A fair queue of attempts: round-robin across origins, and FIFO within each. Not thread-safe.</summary>
 internal sealed class LoginLane
 {
     private const int WaitingMax = 1024;
 
     /// <summary>
-    /// One origin may have three times as many waiting as there are places left: alone it fills 768, and it takes some
-    /// 340 of them together before the next one finds no place.
+    /// An origin may queue up to three times the number of free slots. One origin alone can fill 768, and it takes about 340 origins to
+    /// leave no slot for the next.
     /// </summary>
     private const int ShareOfFree = 3;
 
     private readonly Dictionary<LoginOrigin, Queue<LoginAttempt>> _waitingByOrigin = [];
-    private readonly Queue<LoginOrigin> _turns = new(); // Origins that have somebody waiting.
+    private readonly Queue<LoginOrigin> _roundRobin = new(); // The origins that have queued attempts.
     private int _waiting;
 
     public bool IsEmpty => _waiting == 0;
 
-    /// <summary>False if there is no room for this origin.</summary>
+    /// <summary>Returns false if this origin's share is full.</summary>
     public bool TryAdd(LoginOrigin origin, LoginAttempt attempt)
     {
         _waitingByOrigin.TryGetValue(origin, out var waiting);
@@ -29,7 +29,7 @@ internal sealed class LoginLane
         if (waiting is null)
         {
             _waitingByOrigin.Add(origin, waiting = new Queue<LoginAttempt>());
-            _turns.Enqueue(origin);
+            _roundRobin.Enqueue(origin);
         }
 
         waiting.Enqueue(attempt);
@@ -37,10 +37,10 @@ internal sealed class LoginLane
         return true;
     }
 
-    /// <summary>The next one, whether or not somebody still waits for it.</summary>
+    /// <summary>Dequeues the next attempt, even if it has no waiters left.</summary>
     public LoginAttempt? Take()
     {
-        if (!_turns.TryDequeue(out var origin))
+        if (!_roundRobin.TryDequeue(out var origin))
         {
             return null;
         }
@@ -50,7 +50,7 @@ internal sealed class LoginLane
         _waiting--;
         if (waiting.Count > 0)
         {
-            _turns.Enqueue(origin);
+            _roundRobin.Enqueue(origin);
         }
         else
         {

@@ -5,17 +5,16 @@ using System.Net.Sockets;
 namespace Netcd.Server.Auth;
 
 /// <summary>
-/// Where a log-in comes from: an IPv4 address, or the first 64 bits of an IPv6 address, since a machine with one of those
-/// has all that begin like it.
+/// The source of a login: an IPv4 address, or the /64 prefix of an IPv6 address, since one machine can use its whole /64.
 /// </summary>
-/// <param name="Network">The IPv6 network, or 0 for an IPv4 address.</param>
-/// <param name="Address">The IPv4 address after <c>ffff</c>, as IPv6 maps it, or 0.</param>
+/// <param name="Network">The IPv6 prefix, or 0 for an IPv4 address.</param>
+/// <param name="Address">The low 64 bits of the IPv4-mapped address (<c>ffff</c> and the IPv4 address), or 0.</param>
 public readonly record struct LoginOrigin(ulong Network, ulong Address)
 {
     private const ulong Mapped = 0xffff_0000_0000;
     private const int AddressBytesMax = 16;
 
-    /// <summary>The origin of an address; allocates nothing.</summary>
+    /// <summary>Returns the origin of an address, without allocating.</summary>
     public static LoginOrigin Of(IPAddress address)
     {
         Span<byte> bytes = stackalloc byte[AddressBytesMax];

@@ -2,51 +2,52 @@ using System.Security.Cryptography;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>Whether a bcrypt text is that of a password; slow.</summary>
+/// <summary>Checks a password against a bcrypt hash. Slow.</summary>
 internal delegate bool PasswordVerifier(ReadOnlySpan<byte> password, string hash);
 
 /// <summary>
-/// Verifies passwords, which is slow by design, on few threads of its own: a client that guesses passwords waits for others
-/// that guess, and no honest user does. Users who come from where they have logged in before have a lane of their own with
-/// precedence; in either lane origins take turns, so that one of them cannot take all of it. Thread-safe.
+/// Verifies passwords, which is slow by design, on a few dedicated threads. Password guessing thus delays other guessers but not
+/// legitimate users. Users who log in from a known origin get a priority lane. Each lane serves origins round-robin, so that none can
+/// monopolize it. Thread-safe.
 /// </summary>
 internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
 {
     /// <summary>
-    /// How many of the known lane go before one of the other must come: a user who guesses the passwords
-    /// of others, from an address with a login, must not keep newcomers out for good.
+    /// How many attempts from the known lane may run before one from the other lane. Otherwise a user who guesses passwords from a
+    /// known origin could starve new users.
     /// </summary>
     private const int KnownInARowMax = 8;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, LoginAttempt> _attempts = new(StringComparer.Ordinal); // By proof: equal ones are verified once.
+    // Keyed by password digest, so identical attempts are verified once.
+    private readonly Dictionary<string, LoginAttempt> _attempts = new(StringComparer.Ordinal);
     private readonly LoginLane _known = new();
     private readonly LoginLane _others = new();
-    private int _knownInARow; // While others waited.
+    private int _knownInARow; // Counts only while the other lane is not empty.
     private int _threads;
 
-    /// <summary>Waits for its turn; null at once if too many wait already.</summary>
-    /// <param name="origin">Where the client comes from; origins take turns.</param>
+    /// <summary>Queues a verification. Returns null at once if the queue is full.</summary>
+    /// <param name="origin">The client's origin, for round-robin scheduling.</param>
     /// <param name="isKnown">Whether this user has logged in from this origin before.</param>
-    /// <param name="proof">Equal for equal attempts only.</param>
-    /// <param name="password">Copied, and wiped when it was verified.</param>
-    /// <param name="hash">The bcrypt text to compare with.</param>
-    /// <param name="cancellationToken">Ends the wait; an attempt that nobody waits for is not verified.</param>
+    /// <param name="digest">A digest that is equal only for identical attempts.</param>
+    /// <param name="password">The password. It is copied, and the copy is zeroed after verification.</param>
+    /// <param name="hash">The bcrypt hash to compare with.</param>
+    /// <param name="cancellationToken">Cancels the wait. An attempt without waiters is not verified.</param>
     public Task<bool>? VerifyAsync(
         LoginOrigin origin,
         bool isKnown,
-        ReadOnlySpan<byte> proof,
+        ReadOnlySpan<byte> digest,
         ReadOnlySpan<byte> password,
         string hash,
         CancellationToken cancellationToken)
     {
-        var key = Convert.ToHexString(proof);
+        var key = Convert.ToHexString(digest);
         LoginAttempt? attempt;
         lock (_gate)
         {
             if (!_attempts.TryGetValue(key, out attempt))
             {
-                attempt = new LoginAttempt(key, Pinned(password), hash) { IsKnown = isKnown };
+                attempt = new LoginAttempt(key, CopyPinned(password), hash) { IsKnown = isKnown };
                 if (!(isKnown ? _known : _others).TryAdd(origin, attempt))
                 {
                     CryptographicOperations.ZeroMemory(attempt.Password);
@@ -58,7 +59,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
             }
             else if (isKnown && !attempt.IsKnown && !attempt.IsTaken)
             {
-                attempt.IsKnown = _known.TryAdd(origin, attempt); // Its place among the others stays until its turn there.
+                attempt.IsKnown = _known.TryAdd(origin, attempt); // Its entry in the other lane stays there until it is dequeued.
             }
 
             attempt.Waiters++;
@@ -98,7 +99,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
             var verified = Verify(attempt);
             lock (_gate)
             {
-                Forget(attempt); // First: a client that hears the result and asks again is verified again.
+                RemoveAndWipe(attempt); // Remove it first, so that a client that retries after this result is verified again.
             }
 
             attempt.Result.SetFromTask(verified);
@@ -111,13 +112,13 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         {
             return Task.FromResult(verify(attempt.Password, attempt.Hash));
         }
-        catch (Exception failure) // For the waiter; the thread goes on with the next one.
+        catch (Exception failure) // Passed to the waiters. The thread continues with the next attempt.
         {
             return Task.FromException<bool>(failure);
         }
     }
 
-    /// <summary>The next attempt that somebody still waits for; null if there is none, and the thread is to end.</summary>
+    /// <summary>Returns the next attempt that still has waiters. Returns null if there is none, and the thread must exit.</summary>
     private LoginAttempt? Take()
     {
         lock (_gate)
@@ -135,7 +136,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
                     return attempt;
                 }
 
-                Forget(attempt);
+                RemoveAndWipe(attempt);
             }
 
             _threads--;
@@ -143,8 +144,8 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         }
     }
 
-    /// <summary>A copy that the collector does not move: it would leave others behind.</summary>
-    private static byte[] Pinned(ReadOnlySpan<byte> password)
+    /// <summary>Copies to pinned memory, since the GC would leave copies behind when it moves an array.</summary>
+    private static byte[] CopyPinned(ReadOnlySpan<byte> password)
     {
         var copy = GC.AllocateUninitializedArray<byte>(password.Length, pinned: true);
         password.CopyTo(copy);
@@ -163,7 +164,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
         return _others.Take() ?? _known.Take();
     }
 
-    private void Forget(LoginAttempt attempt)
+    private void RemoveAndWipe(LoginAttempt attempt)
     {
         _attempts.Remove(attempt.Key);
         CryptographicOperations.ZeroMemory(attempt.Password);

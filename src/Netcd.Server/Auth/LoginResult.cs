@@ -1,18 +1,18 @@
 namespace Netcd.Server.Auth;
 
-/// <summary>What became of a log-in.</summary>
-/// <param name="Status">How it ended.</param>
+/// <summary>The result of a login.</summary>
+/// <param name="Status">The outcome.</param>
 /// <param name="User">The user, only if <paramref name="Status"/> is <see cref="LoginStatus.Verified"/>.</param>
 public readonly record struct LoginResult(LoginStatus Status, AuthUser? User);
 
-/// <summary>The ways in which a log-in ends.</summary>
+/// <summary>The outcome of a login.</summary>
 public enum LoginStatus
 {
-    /// <summary>No such user, or not his password.</summary>
+    /// <summary>The user does not exist, or the password is wrong.</summary>
     Refused,
 
     Verified,
 
-    /// <summary>Too many others wait for theirs to be verified; try again later.</summary>
+    /// <summary>Too many logins are waiting for verification. Try again later.</summary>
     TooMany,
 }

@@ -7,41 +7,42 @@ using System.Text;
 namespace Netcd.Server.Auth;
 
 /// <summary>
-/// Tokens for clients that show their password once: a token is the password itself, sealed with the hash that is stored of it. So every
-/// member can open it, nobody else can, and it ends with that password and with its user. Thread-safe.
+/// Auth tokens for clients that send their password once. A token is the password, encrypted with a key derived from its stored hash.
+/// Every member can decrypt it, no one else can, and it becomes invalid when the password changes or the user is deleted. Thread-safe.
 /// </summary>
-/// <remarks>The password in a token is verified like any other, so a stolen hash alone lets nobody in.</remarks>
+/// <remarks>The password in a token is verified like any other, so a stolen hash alone grants no access.</remarks>
 public sealed class LoginTokens(AuthRecords records, TimeProvider time, TimeSpan ttl)
 {
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
-    private const int LengthAt = PasswordHash.KeyBytesMax; // Always as long, so that a token does not tell how long the password is.
-    private const int TimeAt = LengthAt + 1;
-    private const int TextBytes = TimeAt + sizeof(long);
-    private const int SealedBytes = NonceBytes + TagBytes + TextBytes;
+    // The password is padded to a fixed size, so a token does not reveal its length.
+    private const int LengthOffset = PasswordHash.KeyBytesMax;
+    private const int TimeOffset = LengthOffset + 1;
+    private const int PlaintextBytes = TimeOffset + sizeof(long);
+    private const int SealedBytes = NonceBytes + TagBytes + PlaintextBytes;
 
-    /// <summary>Makes one for a user whose password was verified just now.</summary>
-    public string Make(AuthUser user, ReadOnlySpan<byte> password)
+    /// <summary>Issues a token for a user whose password was just verified.</summary>
+    public string Issue(AuthUser user, ReadOnlySpan<byte> password)
     {
         ArgumentNullException.ThrowIfNull(user);
         password = password[..Math.Min(password.Length, PasswordHash.KeyBytesMax)];
-        var text = GC.AllocateArray<byte>(TextBytes, pinned: true);
-        password.CopyTo(text);
-        text[LengthAt] = (byte)password.Length;
-        BinaryPrimitives.WriteInt64BigEndian(text.AsSpan(TimeAt), time.GetUtcNow().ToUnixTimeSeconds());
+        var plaintext = GC.AllocateArray<byte>(PlaintextBytes, pinned: true);
+        password.CopyTo(plaintext);
+        plaintext[LengthOffset] = (byte)password.Length;
+        BinaryPrimitives.WriteInt64BigEndian(plaintext.AsSpan(TimeOffset), time.GetUtcNow().ToUnixTimeSeconds());
 
         byte[] token = [.. new byte[SealedBytes], .. Encoding.UTF8.GetBytes(user.Name)];
-        var (nonce, tag, sealedText) = PartsOf(token);
+        var (nonce, tag, ciphertext) = Split(token);
         RandomNumberGenerator.Fill(nonce.Span);
-        using var cipher = CipherOf(user);
-        cipher.Encrypt(nonce.Span, text, sealedText.Span, tag.Span);
-        CryptographicOperations.ZeroMemory(text);
+        using var cipher = CreateCipher(user);
+        cipher.Encrypt(nonce.Span, plaintext, ciphertext.Span, tag.Span);
+        CryptographicOperations.ZeroMemory(plaintext);
         return Base64Url.EncodeToString(token);
     }
 
-    /// <summary>Finds out whose token it is, and the password, which the caller wipes.</summary>
-    /// <returns>Null if it is none, or none any more.</returns>
-    public (byte[] Name, Memory<byte> Password)? Open(ReadOnlySpan<byte> text)
+    /// <summary>Decrypts a token into its user name and password. The caller must zero the password.</summary>
+    /// <returns>Null if the token is invalid or expired.</returns>
+    public (byte[] Name, Memory<byte> Password)? Decrypt(ReadOnlySpan<byte> text)
     {
         var token = new byte[text.Length];
         if (Base64Url.DecodeFromUtf8(text, token, out _, out var length) != OperationStatus.Done || length < SealedBytes)
@@ -50,38 +51,38 @@ public sealed class LoginTokens(AuthRecords records, TimeProvider time, TimeSpan
         }
 
         var name = token[SealedBytes..length];
-        if (records.FindUser(name) is not { } record || Unseal(token, record.User) is not { } opened)
+        if (records.FindUser(name) is not { } record || Unseal(token, record.User) is not { } plaintext)
         {
             return null;
         }
 
-        if (time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(opened.AsSpan(TimeAt))) > ttl)
+        if (time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(plaintext.AsSpan(TimeOffset))) > ttl)
         {
-            CryptographicOperations.ZeroMemory(opened);
+            CryptographicOperations.ZeroMemory(plaintext);
             return null;
         }
 
-        return (name, opened.AsMemory(0, opened[LengthAt]));
+        return (name, plaintext.AsMemory(0, plaintext[LengthOffset]));
     }
 
     private static byte[]? Unseal(byte[] token, AuthUser user)
     {
-        var text = GC.AllocateArray<byte>(TextBytes, pinned: true);
-        var (nonce, tag, sealedText) = PartsOf(token);
-        using var cipher = CipherOf(user);
+        var plaintext = GC.AllocateArray<byte>(PlaintextBytes, pinned: true);
+        var (nonce, tag, ciphertext) = Split(token);
+        using var cipher = CreateCipher(user);
         try
         {
-            cipher.Decrypt(nonce.Span, sealedText.Span, tag.Span, text);
-            return text;
+            cipher.Decrypt(nonce.Span, ciphertext.Span, tag.Span, plaintext);
+            return plaintext;
         }
         catch (AuthenticationTagMismatchException)
         {
-            return null; // It was made with another hash, or by somebody else.
+            return null; // It was issued under another hash, or is forged.
         }
     }
 
-    private static (Memory<byte> Nonce, Memory<byte> Tag, Memory<byte> Text) PartsOf(byte[] token) => (
-        token.AsMemory(0, NonceBytes), token.AsMemory(NonceBytes, TagBytes), token.AsMemory(NonceBytes + TagBytes, TextBytes));
+    private static (Memory<byte> Nonce, Memory<byte> Tag, Memory<byte> Text) Split(byte[] token) => (
+        token.AsMemory(0, NonceBytes), token.AsMemory(NonceBytes, TagBytes), token.AsMemory(NonceBytes + TagBytes, PlaintextBytes));
 
-    private static AesGcm CipherOf(AuthUser user) => new(SHA256.HashData(Encoding.UTF8.GetBytes(user.PasswordHash)), TagBytes);
+    private static AesGcm CreateCipher(AuthUser user) => new(SHA256.HashData(Encoding.UTF8.GetBytes(user.PasswordHash)), TagBytes);
 }

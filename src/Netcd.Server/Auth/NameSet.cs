@@ -3,16 +3,18 @@ using System.Text;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>Lists of roles or patterns as sets that are granted and revoked.</summary>
+/// <summary>Set operations for granting and revoking roles or key patterns.</summary>
 internal static class NameSet
 {
-    /// <summary>Adds first, then removes; the result is sorted by bytes. False if one was there already or was not there.</summary>
-    /// <param name="names">The present names; default counts as empty.</param>
-    /// <param name="added">What to add.</param>
-    /// <param name="removed">What to remove.</param>
-    /// <param name="result">The new names, each once.</param>
-    /// <param name="duplicate">What was to be added and is there already; null if there is none.</param>
-    /// <param name="absent">The first that was to be removed and is not there; null if there is none.</param>
+    /// <summary>
+    /// Adds, then removes, and sorts the result in byte order. Returns false if a name to add is present or a name to remove is absent.
+    /// </summary>
+    /// <param name="names">The current names. The default array counts as empty.</param>
+    /// <param name="added">The names to add.</param>
+    /// <param name="removed">The names to remove.</param>
+    /// <param name="result">The new names, without duplicates.</param>
+    /// <param name="duplicate">A name to add that is already present, or null.</param>
+    /// <param name="absent">The first name to remove that is absent, or null.</param>
     public static bool TryChange(
         ImmutableArray<string> names,
         ImmutableArray<string> added,
@@ -23,16 +25,16 @@ internal static class NameSet
     {
         var set = new HashSet<string>(OrEmpty(names), StringComparer.Ordinal);
         duplicate = OrEmpty(added).FirstOrDefault(name => !set.Add(name));
-        absent = duplicate is null ? Removed(set, removed) : null;
+        absent = duplicate is null ? RemoveAll(set, removed) : null;
         result = [.. set.Order(Comparer<string>.Create(CompareBytes))];
         return duplicate is null && absent is null;
     }
 
-    /// <summary>Whether both hold the same in the same order; none at all is not the same as an empty list.</summary>
+    /// <summary>Whether both have the same names in the same order. An unset list differs from an empty one.</summary>
     public static bool AreSame(ImmutableArray<string> one, ImmutableArray<string> other) =>
         one.IsDefault == other.IsDefault && OrEmpty(one).SequenceEqual(OrEmpty(other));
 
-    private static string? Removed(HashSet<string> set, ImmutableArray<string> removed)
+    private static string? RemoveAll(HashSet<string> set, ImmutableArray<string> removed)
     {
         string? absent = null;
         foreach (var name in OrEmpty(removed))

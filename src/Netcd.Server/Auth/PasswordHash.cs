@@ -4,11 +4,11 @@ using Org.BouncyCastle.Crypto.Generators;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>bcrypt in the text form that Go's x/crypto/bcrypt, and so etcd, stores: <c>$2a$10$</c>, salt and hash.</summary>
+/// <summary>bcrypt hashes in the text format of Go's x/crypto/bcrypt, which etcd stores: <c>$2a$10$</c>, salt and hash.</summary>
 /// <remarks>Each call costs tens of milliseconds of CPU by design.</remarks>
 public static class PasswordHash
 {
-    /// <summary>What Blowfish's key schedule takes; the rest of a longer password counts for nothing.</summary>
+    /// <summary>The input limit of Blowfish's key schedule. The rest of a longer password is ignored.</summary>
     internal const int KeyBytesMax = 72;
 
     private const int Cost = 10;
@@ -16,12 +16,12 @@ public static class PasswordHash
     private const int CostMax = 31;
     private const int SaltBytes = 16;
     private const int SaltChars = 22;
-    private const int HashBytes = 23; // bcrypt yields 24, and everybody drops the last one.
+    private const int HashBytes = 23; // bcrypt yields 24 bytes, and all implementations drop the last one.
     private const int HashChars = 31;
 
     private static ReadOnlySpan<byte> Alphabet => "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"u8;
 
-    /// <summary>A new hash of a password, under a salt of its own.</summary>
+    /// <summary>Hashes a password with a new random salt.</summary>
     public static string Create(ReadOnlySpan<byte> password)
     {
         Span<byte> salt = stackalloc byte[SaltBytes];
@@ -29,10 +29,11 @@ public static class PasswordHash
         return $"$2a${Cost:d2}${Encode(salt)}{Encode(Compute(password, salt, Cost))}";
     }
 
-    /// <summary>A text like that of a hash, of which nobody knows a password. Costs nothing.</summary>
-    public static string OfNobody() => $"$2a${Cost:d2}${Encode(RandomNumberGenerator.GetBytes(SaltBytes))}{Encode(RandomNumberGenerator.GetBytes(HashBytes))}";
+    /// <summary>Returns a random well-formed hash with no known password. Does not run bcrypt.</summary>
+    public static string CreateDummy() =>
+        $"$2a${Cost:d2}${Encode(RandomNumberGenerator.GetBytes(SaltBytes))}{Encode(RandomNumberGenerator.GetBytes(HashBytes))}";
 
-    /// <summary>Whether <paramref name="hash"/> is that of the password. False for what is not a bcrypt text.</summary>
+    /// <summary>Whether <paramref name="hash"/> matches the password. False if it is not a bcrypt hash.</summary>
     public static bool Verify(ReadOnlySpan<byte> password, string hash)
     {
         if (!TryParse(hash, out var cost, out var salt, out var expected))
@@ -61,7 +62,7 @@ public static class PasswordHash
 
     private static byte[] Compute(ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, int cost)
     {
-        // The zero byte at the end counts too, as in C.
+        // The key includes the terminating zero byte, as in C.
         var key = GC.AllocateArray<byte>(Math.Min(password.Length + 1, KeyBytesMax), pinned: true);
         password[..Math.Min(password.Length, KeyBytesMax)].CopyTo(key);
         try
@@ -99,7 +100,7 @@ public static class PasswordHash
             }
 
             var bit = i * 6;
-            var shifted = value << (10 - (bit % 8)); // Over two bytes.
+            var shifted = value << (10 - (bit % 8)); // The six bits can span two bytes.
             bytes[bit / 8] |= (byte)(shifted >> 8);
             if ((bit / 8) + 1 < bytes.Length)
             {

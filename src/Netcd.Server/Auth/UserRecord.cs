@@ -3,61 +3,61 @@ using System.Security.Cryptography;
 namespace Netcd.Server.Auth;
 
 /// <summary>
-/// One stored version of a user, and the proof of the password that was last verified against it. A change of the user
-/// makes another record, which knows of no proof.
+/// One stored version of a user, with the digest of the password last verified against it. Changing the user creates a new record
+/// without a digest.
 /// </summary>
 public sealed class UserRecord
 {
-    private volatile Verified? _verified;
+    private volatile CachedDigest? _verified;
 
     internal UserRecord(AuthUser user) => User = user;
 
     public AuthUser User { get; }
 
-    /// <summary>What passwords for this version are proven with, and no other version.</summary>
-    internal ProofKey Key { get; } = new();
+    /// <summary>The key for this version's password digests. No other version uses it.</summary>
+    internal DigestKey Key { get; } = new();
 
-    internal void Remember(ReadOnlySpan<byte> proof, long verifiedAt) => _verified = new Verified(proof.ToArray(), verifiedAt);
+    internal void CacheDigest(ReadOnlySpan<byte> digest, long verifiedAt) => _verified = new CachedDigest(digest.ToArray(), verifiedAt);
 
-    /// <summary>Whether this proof is the remembered one and not older than <paramref name="ageMax"/>.</summary>
-    internal bool Remembers(ReadOnlySpan<byte> proof, TimeProvider time, long now, TimeSpan ageMax) =>
+    /// <summary>Whether this digest matches the cached one, and that is not older than <paramref name="ageMax"/>.</summary>
+    internal bool MatchesDigest(ReadOnlySpan<byte> digest, TimeProvider time, long now, TimeSpan ageMax) =>
         _verified is { } verified
-        && time.GetElapsedTime(verified.At, now) <= ageMax
-        && CryptographicOperations.FixedTimeEquals(proof, verified.Proof);
+        && time.GetElapsedTime(verified.VerifiedAt, now) <= ageMax
+        && CryptographicOperations.FixedTimeEquals(digest, verified.Digest);
 
-    internal bool HasProof => _verified is not null;
+    internal bool HasDigest => _verified is not null;
 
-    /// <summary>Whether there is no proof, or only one that is older.</summary>
+    /// <summary>Whether the cached digest is missing or older than the given age.</summary>
     internal bool IsOlderThan(TimeSpan age, TimeProvider time, long now) =>
-        _verified is not { } verified || time.GetElapsedTime(verified.At, now) > age;
+        _verified is not { } verified || time.GetElapsedTime(verified.VerifiedAt, now) > age;
 
-    /// <summary>Wipes the proof, if there is one.</summary>
-    internal void Forget()
+    /// <summary>Zeroes and drops the cached digest, if any.</summary>
+    internal void ClearDigest()
     {
         var verified = _verified;
         _verified = null;
-        CryptographicOperations.ZeroMemory(verified?.Proof);
+        CryptographicOperations.ZeroMemory(verified?.Digest);
     }
 
     /// <summary>
-    /// Whether the proof is older than <paramref name="age"/> and nobody verifies the password again yet; then the caller
-    /// is to do that, and to call <see cref="EndRenewal"/>.
+    /// Returns true if the digest is older than <paramref name="age"/> and no renewal is running. The caller must then verify the
+    /// password again and call <see cref="EndRenewal"/>.
     /// </summary>
     internal bool TryBeginRenewal(TimeProvider time, long now, TimeSpan age) =>
-        _verified is { } verified && time.GetElapsedTime(verified.At, now) > age && verified.TryBeginRenewal();
+        _verified is { } verified && time.GetElapsedTime(verified.VerifiedAt, now) > age && verified.TryBeginRenewal();
 
     internal void EndRenewal() => _verified?.EndRenewal();
 
-    private sealed class Verified(byte[] proof, long at)
+    private sealed class CachedDigest(byte[] digest, long verifiedAt)
     {
-        private int _isRenewed;
+        private int _isRenewing;
 
-        public byte[] Proof { get; } = proof;
+        public byte[] Digest { get; } = digest;
 
-        public long At { get; } = at;
+        public long VerifiedAt { get; } = verifiedAt;
 
-        public bool TryBeginRenewal() => Interlocked.Exchange(ref _isRenewed, 1) == 0;
+        public bool TryBeginRenewal() => Interlocked.Exchange(ref _isRenewing, 1) == 0;
 
-        public void EndRenewal() => Volatile.Write(ref _isRenewed, 0);
+        public void EndRenewal() => Volatile.Write(ref _isRenewing, 0);
     }
 }

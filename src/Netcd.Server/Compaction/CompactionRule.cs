@@ -1,8 +1,8 @@
 namespace Netcd.Server.Compaction;
 
-/// <summary>Which old revisions of the v3 API are given up without being asked. Immutable.</summary>
-/// <param name="Period">What is older than this; zero: nothing for its age.</param>
-/// <param name="Revisions">All but so many; 0: nothing for its number.</param>
+/// <summary>The retention rule for automatic compaction of the v3 store. Immutable.</summary>
+/// <param name="Period">Compacts revisions older than this. Zero disables periodic compaction.</param>
+/// <param name="Revisions">Keeps only this many revisions. 0 disables compaction by revision count.</param>
 public sealed record CompactionRule(TimeSpan Period, long Revisions)
 {
     public static readonly CompactionRule KeepAll = new(Period: default, Revisions: 0);

@@ -3,29 +3,29 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Where everybody leaves work for the driver thread. Thread-safe; one reader.</summary>
+/// <summary>The driver thread's work queue. Thread-safe, with multiple producers and one consumer.</summary>
 internal sealed class DriverInbox
 {
-    /// <summary>How many proposals may wait; more are refused, so that a stalled disk cannot fill the memory.</summary>
+    /// <summary>The limit on queued proposals. Further ones are rejected (backpressure), so a stalled disk cannot exhaust memory.</summary>
     private const int ProposalsMax = 16 * 1024;
 
-    /// <summary>How many reads may wait; more are refused.</summary>
+    /// <summary>The limit on queued reads. Further ones are rejected.</summary>
     private const int ReadersMax = 16 * 1024;
 
-    /// <summary>How many messages of other members may wait; more are dropped, and consensus sends them again.</summary>
+    /// <summary>The limit on queued peer messages. Further ones are dropped, and Raft resends them.</summary>
     private const int MessagesMax = 4096;
 
-    /// <summary>The same for what others forward, which has a queue of its own so as not to hold up heartbeats.</summary>
+    /// <summary>The same limit for forwarded proposals. They have their own queue, so they cannot delay heartbeats.</summary>
     private const int ForwardedMax = 4096;
 
     private readonly object _gate = new();
     private InboxBatch _arriving = new();
     private InboxBatch _taken = new();
-    private long _tickIntervalMs; // 0 while no ticks come by themselves.
+    private long _tickIntervalMs; // 0 while the inbox generates no ticks.
     private long _nextTickMs;
-    private bool _hasRung; // Since the driver last took its work or woke up.
+    private bool _isSignaled; // Reset when the driver takes a batch or wakes up.
 
-    /// <summary>False when too many wait already.</summary>
+    /// <summary>Returns false if the queue is full.</summary>
     public bool TryPropose(Proposal command)
     {
         lock (_gate)
@@ -36,12 +36,12 @@ internal sealed class DriverInbox
             }
 
             _arriving.Proposals.Commands.Add(command);
-            Ring();
+            Signal();
             return true;
         }
     }
 
-    /// <summary>A client that wants a linearizable read. False when too many wait already.</summary>
+    /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
     public bool TryRead(ulong requestId)
     {
         lock (_gate)
@@ -52,22 +52,22 @@ internal sealed class DriverInbox
             }
 
             _arriving.Readers.Add(requestId);
-            Ring();
+            Signal();
             return true;
         }
     }
 
-    /// <summary>A change of the membership. They are rare, so no number is too many.</summary>
+    /// <summary>Queues a configuration change. These are rare, so there is no limit.</summary>
     public void ProposeConfChange(Proposal change)
     {
         lock (_gate)
         {
             _arriving.Proposals.ConfChanges.Add(change);
-            Ring();
+            Signal();
         }
     }
 
-    /// <summary>Takes what another member sent. False if it is dropped because too much waits already.</summary>
+    /// <summary>Queues a message from another member. Returns false if it is dropped because the queue is full.</summary>
     public bool TryReceive(Message message)
     {
         lock (_gate)
@@ -80,24 +80,24 @@ internal sealed class DriverInbox
             }
 
             queue.Add(message);
-            Ring();
+            Signal();
             return true;
         }
     }
 
-    /// <summary>A clock tick; ticks that a busy driver misses count as one.</summary>
+    /// <summary>Signals a clock tick. Ticks that a busy driver misses are coalesced into one.</summary>
     public void Tick()
     {
         lock (_gate)
         {
             _arriving.Tick = true;
-            Ring();
+            Signal();
         }
     }
 
     /// <summary>
-    /// Has ticks come by themselves from now on, by the system's time. The driver, which waits anyway, counts the time: a timer
-    /// would have to wake two more threads for each tick.
+    /// Starts generating ticks from the system clock. The driver does this with its own timed wait; a timer would wake two more threads
+    /// per tick.
     /// </summary>
     public void TickEvery(TimeSpan interval)
     {
@@ -105,64 +105,64 @@ internal sealed class DriverInbox
         {
             _tickIntervalMs = (long)interval.TotalMilliseconds;
             _nextTickMs = NowMs() + _tickIntervalMs;
-            Ring();
+            Signal();
         }
     }
 
-    /// <summary>Has <paramref name="call"/> run on the driver thread. For rare things, such as a saved snapshot.</summary>
+    /// <summary>Runs <paramref name="call"/> on the driver thread. For rare events, such as a finished snapshot.</summary>
     public void Post(Action call)
     {
         lock (_gate)
         {
             _arriving.Calls.Add(call);
-            Ring();
+            Signal();
         }
     }
 
-    /// <summary>Ends the driver after what is already in the inbox.</summary>
+    /// <summary>Stops the driver after it has handled what is already queued.</summary>
     public void Stop()
     {
         lock (_gate)
         {
             _arriving.Stop = true;
-            Ring();
+            Signal();
         }
     }
 
-    /// <summary>Whether there is something to take.</summary>
+    /// <summary>Whether any work is queued.</summary>
     /// <param name="withProposals">As in <see cref="TakeAll"/>.</param>
     public bool HasAny(bool withProposals)
     {
         lock (_gate)
         {
-            return _arriving.Has(withProposals);
+            return _arriving.HasWork(withProposals);
         }
     }
 
-    /// <summary>Waits until something arrives, or a tick is due.</summary>
+    /// <summary>Blocks until work arrives or a tick is due.</summary>
     public void Wait()
     {
         lock (_gate)
         {
-            for (var leftMs = CountTime(); !_hasRung && !_arriving.Tick; leftMs = CountTime())
+            for (var leftMs = TickIfDue(); !_isSignaled && !_arriving.Tick; leftMs = TickIfDue())
             {
                 Monitor.Wait(_gate, leftMs);
             }
 
-            _hasRung = false;
+            _isSignaled = false;
         }
     }
 
-    /// <summary>Takes all there is.</summary>
-    /// <param name="withProposals">False while there is no leader: proposals stay here until there is one.</param>
-    /// <remarks>The batch belongs to the caller until the next call.</remarks>
+    /// <summary>Takes all queued work.</summary>
+    /// <param name="withProposals">False while there is no leader. Proposals then stay queued until there is one.</param>
+    /// <remarks>The caller owns the batch until the next call.</remarks>
     public InboxBatch TakeAll(bool withProposals)
     {
         _taken.Clear();
         lock (_gate)
         {
-            CountTime();
-            _hasRung = false;
+            TickIfDue();
+            _isSignaled = false;
             (_arriving, _taken) = (_taken, _arriving);
             if (!withProposals)
             {
@@ -173,16 +173,16 @@ internal sealed class DriverInbox
         }
     }
 
-    /// <summary>Gives proposals back that came to nothing because there is no leader any more.</summary>
-    public void PutBack(ProposalBatch proposals)
+    /// <summary>Requeues proposals that could not be made because the leader was lost.</summary>
+    public void Requeue(ProposalBatch proposals)
     {
         lock (_gate)
         {
-            _arriving.Proposals.PutBefore(proposals);
+            _arriving.Proposals.Prepend(proposals);
         }
     }
 
-    /// <summary>Drops the proposals for which nobody waits any more.</summary>
+    /// <summary>Drops the proposals that no longer have a waiter.</summary>
     public void DropAbandoned(Predicate<Proposal> isAwaited)
     {
         lock (_gate)
@@ -192,17 +192,17 @@ internal sealed class DriverInbox
         }
     }
 
-    private void Ring()
+    private void Signal()
     {
-        if (!_hasRung)
+        if (!_isSignaled)
         {
-            _hasRung = true;
+            _isSignaled = true;
             Monitor.Pulse(_gate);
         }
     }
 
-    /// <summary>Ticks if it is time. How long it is to the next tick.</summary>
-    private int CountTime()
+    /// <summary>Generates a tick if one is due. Returns the milliseconds until the next tick.</summary>
+    private int TickIfDue()
     {
         if (_tickIntervalMs == 0)
         {

@@ -7,30 +7,30 @@ namespace Netcd.Server.Driver;
 /// <param name="driver">Does the work of a turn.</param>
 /// <param name="inbox">Where the driver's own thread waits between turns.</param>
 /// <param name="snapshots">What may be under way at the end.</param>
-/// <param name="ended">Told how the member ended.</param>
-/// <param name="failed">Told why it had to end.</param>
+/// <param name="onStopped">Told how the member ended.</param>
+/// <param name="onFailed">Told why it had to end.</param>
 internal sealed class DriverLoop(
-    MemberDriver driver, DriverInbox inbox, SnapshotTaker snapshots, Action<MemberEnd> ended, Action<Exception> failed)
+    MemberDriver driver, DriverInbox inbox, Snapshotter snapshots, Action<MemberStopReason> onStopped, Action<Exception> onFailed)
 {
-    private MemberEnd? _end;
-    private bool _isOver;
+    private MemberStopReason? _end;
+    private bool _isFinished;
 
-    /// <summary>For a simulator, which looks at it between turns.</summary>
+    /// <summary>For the simulator, which inspects it between iterations.</summary>
     public RaftNode Node => driver.Node;
 
-    /// <summary>Whether there is something to do now.</summary>
-    public bool IsDue => !_isOver && (_end is null ? driver.IsDue : !snapshots.IsSaving);
+    /// <summary>Whether there is work to do now.</summary>
+    public bool HasWork => !_isFinished && (_end is null ? driver.HasWork : !snapshots.IsSaving);
 
-    private bool IsRunning => !_isOver && _end is null;
+    private bool IsRunning => !_isFinished && _end is null;
 
-    /// <summary>Takes turns until the member has ended, and waits in between.</summary>
+    /// <summary>Runs iterations until the member stops, and waits for work in between.</summary>
     public void Run()
     {
         while (IsRunning)
         {
-            if (driver.IsDue)
+            if (driver.HasWork)
             {
-                TakeTurn();
+                RunIteration();
             }
             else
             {
@@ -38,32 +38,32 @@ internal sealed class DriverLoop(
             }
         }
 
-        if (!_isOver)
+        if (!_isFinished)
         {
             Task.WaitAny(snapshots.Saving); // This thread has nothing else to do.
-            TakeTurn();
+            RunIteration();
         }
     }
 
-    /// <summary>Does what there is to do now.</summary>
-    public void TakeTurn()
+    /// <summary>Runs one iteration.</summary>
+    public void RunIteration()
     {
         try
         {
-            _end ??= driver.TakeTurn();
+            _end ??= driver.RunIteration();
             if (_end is { } end && !snapshots.IsSaving)
             {
-                snapshots.Saving.GetAwaiter().GetResult(); // It is over, and throws what it could not handle.
-                _isOver = true;
-                ended(end);
+                snapshots.Saving.GetAwaiter().GetResult(); // The task is complete. This rethrows any unhandled failure.
+                _isFinished = true;
+                onStopped(end);
             }
         }
-#pragma warning disable CA1031 // The top of the thread: whatever it is, the member must end with it and say so.
+#pragma warning disable CA1031 // Top-level handler of the thread: any exception must stop the member and be reported.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            _isOver = true;
-            failed(failure);
+            _isFinished = true;
+            onFailed(failure);
         }
     }
 }

@@ -1,17 +1,17 @@
 namespace Netcd.Server.Driver;
 
-/// <summary>Where a member's work runs: on threads of its own, or one thing after another where a simulator says so.</summary>
+/// <summary>Schedules a member's work: on dedicated threads, or sequentially under a simulator.</summary>
 internal interface IMemberThreads
 {
     /// <summary>
-    /// How waiters for a result of the driver go on: never inside of it. With a queue of one's own as the
-    /// synchronization context, nothing special is needed for that.
+    /// The options for tasks that the driver completes, so that their continuations never run inside the driver. None are needed if the
+    /// synchronization context is a private queue.
     /// </summary>
-    TaskCreationOptions Waiting { get; }
+    TaskCreationOptions CompletionOptions { get; }
 
-    /// <summary>Sees to it that the driver has its turns from now on.</summary>
+    /// <summary>Starts running the driver's iterations.</summary>
     void Start(DriverLoop driver);
 
-    /// <summary>Has work done beside the driver. At most one at a time for each member.</summary>
+    /// <summary>Runs background work alongside the driver. At most one item at a time per member.</summary>
     Task Run(Action work);
 }

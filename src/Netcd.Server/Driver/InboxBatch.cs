@@ -2,15 +2,15 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>What arrived while the driver was busy: one fsync will serve all of it.</summary>
+/// <summary>The work that arrived while the driver was busy. One fsync covers all of it (group commit).</summary>
 internal sealed class InboxBatch
 {
     public ProposalBatch Proposals { get; set; } = new();
 
-    /// <summary>What other members said, other than proposals.</summary>
+    /// <summary>Messages from other members, except proposals.</summary>
     public List<Message> Messages { get; } = [];
 
-    /// <summary>The request IDs of clients that want a linearizable read.</summary>
+    /// <summary>The request IDs of linearizable reads.</summary>
     public List<ulong> Readers { get; } = [];
 
     public List<Action> Calls { get; } = [];
@@ -19,8 +19,8 @@ internal sealed class InboxBatch
 
     public bool Stop { get; set; }
 
-    /// <summary>Whether it holds anything, proposals counted only if <paramref name="withProposals"/> says so.</summary>
-    public bool Has(bool withProposals) =>
+    /// <summary>Whether the batch has any work. Proposals count only if <paramref name="withProposals"/> is true.</summary>
+    public bool HasWork(bool withProposals) =>
         Messages.Count > 0 || Readers.Count > 0 || Calls.Count > 0 || Tick || Stop
         || (withProposals && !Proposals.IsEmpty);
 

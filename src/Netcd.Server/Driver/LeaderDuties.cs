@@ -24,21 +24,21 @@ namespace Netcd.Server.Driver;
 /// <param name="clock">By which keys expire.</param>
 internal sealed class LeaderDuties(
     RaftNode node,
-    ExpirySweep expiry,
+    V2ExpirySweep expiry,
     LeaseExpiry leases,
     AutoCompaction compaction,
     StorageQuota quota,
     PeerCapabilities capabilities,
-    LearnerWatch learners,
-    LeaderTime time,
+    LearnerPromoter learners,
+    LeaderClockSync time,
     TimeProvider clock)
 {
-    private ulong _term; // The last in which this member led.
+    private ulong _term; // The last term in which this member was the leader.
 
     /// <summary>Whether more keys are due than one command removes.</summary>
-    public bool IsBehind => node.Role == Role.Leader && expiry.IsBehind;
+    public bool IsBehind => node.Role == RaftRole.Leader && expiry.IsBehind;
 
-    /// <summary>Has consensus take in a message, and takes over the time in it.</summary>
+    /// <summary>Passes a message to Raft, and adopts the time that it carries.</summary>
     public void Step(Message message)
     {
         time.ReadVote(message);
@@ -46,10 +46,10 @@ internal sealed class LeaderDuties(
         time.ReadHeartbeat(message);
     }
 
-    /// <summary>Takes over the time that the log tells.</summary>
-    public void Apply(KeyCommand sync) => time.ReadSync(sync);
+    /// <summary>Adopts the time of a sync entry.</summary>
+    public void Apply(V2Command sync) => time.ReadSync(sync);
 
-    /// <summary>To be called at each tick.</summary>
+    /// <summary>Call it on each tick.</summary>
     public void Tick()
     {
         time.Tick();
@@ -58,20 +58,20 @@ internal sealed class LeaderDuties(
         learners.Observe(node);
     }
 
-    /// <summary>Proposes what is due, if this member leads. To be called at each turn.</summary>
-    /// <param name="takesProposals">Whether there is a leader that takes proposals.</param>
-    public void Propose(bool takesProposals)
+    /// <summary>Proposes what is due if this member is the leader. Call it in each driver iteration.</summary>
+    /// <param name="acceptsProposals">Whether there is a leader that accepts proposals.</param>
+    public void Propose(bool acceptsProposals)
     {
-        if (takesProposals && node.Role == Role.Leader)
+        if (acceptsProposals && node.Role == RaftRole.Leader)
         {
-            LetKeysExpire();
+            ExpireKeys();
         }
 
-        leases.Observe(takesProposals);
-        compaction.Observe(takesProposals);
+        leases.Observe(acceptsProposals);
+        compaction.Observe(acceptsProposals);
     }
 
-    private void LetKeysExpire()
+    private void ExpireKeys()
     {
         var nowNs = clock.NowNs();
         if (_term != node.Term)
@@ -82,7 +82,7 @@ internal sealed class LeaderDuties(
 
         if (expiry.NextTime(nowNs) is { } timeNs)
         {
-            node.Propose(KeyCommandCodec.Encode(new KeyCommand { Method = KeyMethod.Sync, TimeNs = timeNs }));
+            node.Propose(V2CommandCodec.Encode(new V2Command { Method = V2Method.Sync, TimeNs = timeNs }));
         }
     }
 }

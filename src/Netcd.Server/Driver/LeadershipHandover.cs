@@ -7,96 +7,100 @@ using Netcd.Server.Stats;
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// Lets another member lead: before a leader stops, the voter that has been connected the longest, of those that know how.
+/// Transfers leadership to another member. Before a leader stops, it picks the longest-connected voter that supports a transfer.
 /// </summary>
 internal sealed class LeadershipHandover(
-    ClusterMembership membership, DriverInbox inbox, LeaderObserver leaders, MemberLife life, TimeProvider time, ILogger logger)
+    ClusterMembership membership, DriverInbox inbox, LeaderObserver leaders, MemberLifetime life, TimeProvider time, ILogger logger)
 {
     /// <summary>
-    /// Returns when another member leads and all know it, when this one has ended by itself, or after <paramref name="patience"/>.
+    /// Completes when all members know of the new leader, when this member has stopped by itself, or after <paramref name="timeout"/>.
     /// </summary>
-    /// <param name="handOver">Tells consensus, on the driver thread; gives the first that can take over, or null.</param>
-    /// <param name="activeSince">Since when a member has been connected; null while it is not.</param>
-    /// <param name="patience">How long to wait.</param>
-    /// <param name="patienceForOne">
-    /// How long to wait for one member, before another is asked. One that is about to stop, too, may still be connected.
+    /// <param name="handOver">Starts the transfer in Raft, on the driver thread. Returns the first eligible candidate, or null.</param>
+    /// <param name="activeSince">Returns when a member connected, or null if it is not connected.</param>
+    /// <param name="timeout">The total timeout.</param>
+    /// <param name="candidateTimeout">
+    /// The timeout for one candidate, after which the next is tried. A member that is also stopping may still be connected.
     /// </param>
-    /// <param name="forwardingTime">How long others may still send proposals here, which are passed on to the new leader.</param>
+    /// <param name="forwardingTime">How long to keep forwarding proposals that other members still send here.</param>
     public async Task RunAsync(
         Func<IEnumerable<MemberId>, MemberId?> handOver,
         Func<MemberId, DateTimeOffset?> activeSince,
-        TimeSpan patience,
-        TimeSpan patienceForOne,
+        TimeSpan timeout,
+        TimeSpan candidateTimeout,
         TimeSpan forwardingTime)
     {
-        if (leaders.Progress.Role != Role.Leader)
+        if (leaders.Progress.Role != RaftRole.Leader)
         {
-            Log.NothingToHandOver(logger);
+            MemberLog.NothingToHandOver(logger);
             return;
         }
 
         if (membership.Current.Members.Values.Count(other => !other.IsLearner) == 1)
         {
-            Log.NobodyToHandOverTo(logger);
+            MemberLog.NobodyToHandOverTo(logger);
             return;
         }
 
-        using var over = new CancellationTokenSource();
-        var late = Task.Delay(patience, time, over.Token);
-        var asked = new List<MemberId>();
+        using var timers = new CancellationTokenSource();
+        var deadline = Task.Delay(timeout, time, timers.Token);
+        var tried = new List<MemberId>();
         MemberId? slow = null;
-        while (!late.IsCompleted
-            && Candidates(activeSince).Except(asked).ToArray() is [_, ..] candidates
-            && await ChooseAsync(() => handOver(candidates)) is { } successor)
+        while (!deadline.IsCompleted
+            && Candidates(activeSince).Except(tried).ToArray() is [_, ..] candidates
+            && await ChooseOnDriverAsync(() => handOver(candidates)) is { } successor)
         {
-            asked.Add(successor);
-            Log.HandsOver(logger, membership.Id, successor);
+            tried.Add(successor);
+            MemberLog.HandsOver(logger, membership.Id, successor);
             var start = time.GetTimestamp();
-            var tooLate = Task.WhenAny(late, Task.Delay(patienceForOne, time, over.Token));
-            if (await LeadsAsync(successor, activeSince, tooLate, forwardingTime))
+            var candidateDeadline = Task.WhenAny(deadline, Task.Delay(candidateTimeout, time, timers.Token));
+            if (await WaitUntilLeaderAsync(successor, activeSince, candidateDeadline, forwardingTime))
             {
-                over.Cancel(); // Nobody waits for it any more.
+                timers.Cancel(); // The timers are no longer needed.
                 var tookMs = (long)time.GetElapsedTime(start).TotalMilliseconds;
-                Log.HandedOver(logger, membership.Id, successor, tookMs);
-                await PassAsync(forwardingTime, life.Completion);
+                MemberLog.HandedOver(logger, membership.Id, successor, tookMs);
+                await DelayAsync(forwardingTime, life.Completion);
                 return;
             }
 
-            slow = tooLate.IsCompleted ? successor : null;
+            slow = candidateDeadline.IsCompleted ? successor : null;
         }
 
         if (slow is { } last)
         {
-            Log.HandOverLate(logger, last);
+            MemberLog.HandOverLate(logger, last);
         }
 
-        over.Cancel();
+        timers.Cancel();
     }
 
-    /// <summary>Lets one voter take over. False if it cannot, or does not lead after <paramref name="patience"/>.</summary>
+    /// <summary>
+    /// Transfers leadership to one voter. Returns false if it is not eligible, or is not the leader after <paramref name="timeout"/>.
+    /// </summary>
     public async Task<bool> RunAsync(
         MemberId successor,
         Func<IEnumerable<MemberId>, MemberId?> handOver,
         Func<MemberId, DateTimeOffset?> activeSince,
-        TimeSpan patience,
+        TimeSpan timeout,
         TimeSpan heartbeat)
     {
-        using var over = new CancellationTokenSource();
-        var late = Task.Delay(patience, time, over.Token);
-        var leads = await ChooseAsync(() => handOver([successor])) is not null
-            && await LeadsAsync(successor, activeSince, late, heartbeat);
-        await over.CancelAsync();
-        return leads;
+        using var timers = new CancellationTokenSource();
+        var deadline = Task.Delay(timeout, time, timers.Token);
+        var isLeader = await ChooseOnDriverAsync(() => handOver([successor])) is not null
+            && await WaitUntilLeaderAsync(successor, activeSince, deadline, heartbeat);
+        await timers.CancelAsync();
+        return isLeader;
     }
 
-    /// <summary>Whether the successor comes to lead; false if it goes away, as when a whole cluster is stopped, or is late.</summary>
-    private async Task<bool> LeadsAsync(
-        MemberId successor, Func<MemberId, DateTimeOffset?> activeSince, Task late, TimeSpan heartbeat)
+    /// <summary>
+    /// Waits for the successor to become the leader. Returns false on timeout, or if it disconnects, as when the whole cluster stops.
+    /// </summary>
+    private async Task<bool> WaitUntilLeaderAsync(
+        MemberId successor, Func<MemberId, DateTimeOffset?> activeSince, Task deadline, TimeSpan heartbeat)
     {
         for (var change = leaders.NextChange; leaders.Progress.Leader != successor; change = leaders.NextChange)
         {
-            await PassAsync(heartbeat, Task.WhenAny(change, late, life.Completion));
-            if (late.IsCompleted || life.Completion.IsCompleted || activeSince(successor) is null)
+            await DelayAsync(heartbeat, Task.WhenAny(change, deadline, life.Completion));
+            if (deadline.IsCompleted || life.Completion.IsCompleted || activeSince(successor) is null)
             {
                 return leaders.Progress.Leader == successor;
             }
@@ -105,12 +109,12 @@ internal sealed class LeadershipHandover(
         return true;
     }
 
-    /// <summary>Lets time pass, unless something happens that makes it needless.</summary>
-    private async Task PassAsync(TimeSpan delay, Task happens)
+    /// <summary>Waits for a delay, or until a task completes if that is sooner.</summary>
+    private async Task DelayAsync(TimeSpan delay, Task interrupt)
     {
-        using var over = new CancellationTokenSource();
-        await Task.WhenAny(happens, Task.Delay(delay, time, over.Token));
-        over.Cancel();
+        using var timer = new CancellationTokenSource();
+        await Task.WhenAny(interrupt, Task.Delay(delay, time, timer.Token));
+        timer.Cancel();
     }
 
     private MemberId[] Candidates(Func<MemberId, DateTimeOffset?> activeSince) =>
@@ -123,11 +127,11 @@ internal sealed class LeadershipHandover(
             .Select(other => other.Id),
     ];
 
-    private async Task<MemberId?> ChooseAsync(Func<MemberId?> choice)
+    private async Task<MemberId?> ChooseOnDriverAsync(Func<MemberId?> choice)
     {
         MemberId? chosen = null;
         inbox.Post(() => chosen = choice());
-        await life.TurnAsync();
+        await life.DrainInboxAsync();
         return chosen;
     }
 }

@@ -10,54 +10,54 @@ using Netcd.Server.Stats;
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// The one thread that owns consensus, the log on disk and all writes to the store. Plain synchronous code: what it
-/// waits for is its inbox and the disk.
+/// Drives the Raft node, and is the only writer of the log on disk and the store. Single-threaded and synchronous: it blocks only on
+/// its inbox and the disk.
 /// </summary>
 internal sealed class MemberDriver(
     MemberId self,
     RaftNode node,
-    LogOnDisk log,
+    RaftLogWriter log,
     Applier applier,
-    ReadRounds reads,
+    ReadIndexBatcher reads,
     LeaderDuties duties,
-    SnapshotTaker snapshots,
+    Snapshotter snapshots,
     SnapshotInstaller installer,
     MessageSender sender,
     DriverInbox inbox,
     PendingProposals pending,
-    ProposalsAtLeader atLeader,
+    InFlightProposals inFlight,
     LeaderObserver leaders,
-    TickWatch ticks,
+    TickMonitor ticks,
     TimeProvider time)
 {
-    private MemberEnd? _end;
-    private bool _isFreeing; // Memory of what was compacted.
-    private int _ticksToEnd = -1;
+    private MemberStopReason? _end;
+    private bool _isFreeing; // Whether compacted memory remains to be freed.
+    private int _ticksUntilStop = -1;
 
-    /// <summary>Applies what the disk holds as committed, before the thread starts.</summary>
+    /// <summary>Applies the committed entries recovered from disk, before the thread starts.</summary>
     public void ApplyRecovered(HardState saved)
     {
         log.StartFrom(saved);
-        CarryOutAll();
+        DrainReady();
     }
 
-    /// <summary>Consensus. Driver thread.</summary>
+    /// <summary>The Raft node. Driver thread only.</summary>
     public RaftNode Node => node;
 
-    /// <summary>Whether a turn would find something to do. Driver thread.</summary>
-    public bool IsDue => HasWorkLeft || inbox.HasAny(withProposals: TakesProposals);
+    /// <summary>Whether an iteration would find work. Driver thread only.</summary>
+    public bool HasWork => HasWorkLeft || inbox.HasAny(withProposals: AcceptsProposals);
 
     /// <summary>
-    /// Does what there is to do. How the member ended: told to stop, or removed; null while it goes on. Throws what the
-    /// disk or the state machine threw.
+    /// Runs one iteration. Returns why the member stopped (on request, or removed), or null while it runs. Exceptions from the disk or
+    /// the state machine propagate.
     /// </summary>
-    public MemberEnd? TakeTurn()
+    public MemberStopReason? RunIteration()
     {
-        var batch = inbox.TakeAll(withProposals: TakesProposals);
-        RunOnce(batch);
+        var batch = inbox.TakeAll(withProposals: AcceptsProposals);
+        ProcessBatch(batch);
         if (batch.Stop)
         {
-            _end ??= MemberEnd.Stopped;
+            _end ??= MemberStopReason.Stopped;
         }
 
         if (_end is not null)
@@ -68,31 +68,31 @@ internal sealed class MemberDriver(
         return _end;
     }
 
-    /// <summary>Handles everything that arrived in the meantime, so that one fsync serves all of it.</summary>
-    public void RunOnce(InboxBatch batch)
+    /// <summary>Handles a whole batch, so that one fsync covers all of it (group commit).</summary>
+    public void ProcessBatch(InboxBatch batch)
     {
         foreach (var message in batch.Messages)
         {
-            atLeader.NoteSignOfLife(message.From);
+            inFlight.OnMessageFrom(message.From);
             duties.Step(message);
         }
 
         if (batch.Tick)
         {
-            Tick(); // Before proposals are taken: it may be the end of the leader.
+            Tick(); // Tick before proposing, since the tick may end the leader's term.
         }
 
-        atLeader.Observe();
+        inFlight.Observe();
         Propose(batch.Proposals);
-        duties.Propose(TakesProposals);
+        duties.Propose(AcceptsProposals);
         batch.Readers.ForEach(reads.Add);
         foreach (var call in batch.Calls)
         {
             call();
         }
 
-        CarryOutAll();
-        if (snapshots.IsDue && !installer.IsBehind && !snapshots.TryLeaveOut())
+        DrainReady();
+        if (snapshots.IsDue && !installer.IsPending && !snapshots.TrySkip())
         {
             log.TryWrite(snapshots.Take);
         }
@@ -106,22 +106,24 @@ internal sealed class MemberDriver(
         _isFreeing = applier.FreeCompacted();
     }
 
-    /// <summary>Tells consensus that a message was lost. Driver thread.</summary>
+    /// <summary>Reports a lost message to Raft. Driver thread only.</summary>
     public void ReportUnreachable(MemberId member) => node.ReportUnreachable(member);
 
-    /// <summary>Tells consensus what became of a snapshot that was sent. Driver thread.</summary>
+    /// <summary>Reports the result of sending a snapshot to Raft. Driver thread only.</summary>
     public void ReportSnapshot(MemberId member, bool isReceived)
     {
         sender.FinishSnapshot(member);
         node.ReportSnapshot(member, isReceived);
     }
 
-    /// <summary>Has the leader hand over to the first of these that can take over; null if none can. Driver thread.</summary>
-    public MemberId? HandOverToFirst(IEnumerable<MemberId> candidates)
+    /// <summary>
+    /// Transfers leadership to the first eligible candidate and returns it, or null if there is none. Driver thread only.
+    /// </summary>
+    public MemberId? TransferLeadershipToFirst(IEnumerable<MemberId> candidates)
     {
         foreach (var candidate in candidates)
         {
-            if (node.MayTakeOver(candidate))
+            if (node.CanTransferTo(candidate))
             {
                 node.TransferLeadership(candidate);
                 return candidate;
@@ -131,17 +133,17 @@ internal sealed class MemberDriver(
         return null;
     }
 
-    /// <summary>Ends the member because the cluster no longer knows it. Driver thread.</summary>
-    public void EndAsRemoved() => _end ??= MemberEnd.Removed;
+    /// <summary>Stops the member because it was removed from the cluster. Driver thread only.</summary>
+    public void StopAsRemoved() => _end ??= MemberStopReason.Removed;
 
     /// <summary>
-    /// Takes in a snapshot that lies ready beside the log. When this returns, consensus has seen it; it is in use, or
-    /// was found to be old. False if it came too soon after another one. Driver thread.
+    /// Offers Raft a received snapshot that is staged next to the log. On return, it has been installed or discarded as stale. Returns
+    /// false if the previous snapshot is still being installed. Driver thread only.
     /// </summary>
-    public bool TryTakeIn(ReceivedSnapshot received)
+    public bool TryInstallSnapshot(ReceivedSnapshot received)
     {
-        CarryOutAll(); // What came before it must not be mixed up with it.
-        if (installer.IsBehind)
+        DrainReady(); // Finish earlier work first, so that it is not mixed up with the snapshot.
+        if (installer.IsPending)
         {
             received.Dispose();
             return false;
@@ -149,35 +151,35 @@ internal sealed class MemberDriver(
 
         installer.Offer(received);
         node.Step(received.Message);
-        CarryOutAll();
+        DrainReady();
         installer.Withdraw();
         return true;
     }
 
-    /// <summary>Whether there is a leader that takes proposals; else they wait.</summary>
-    private bool TakesProposals => node.Leader != MemberId.None && !node.IsHandingOver;
+    /// <summary>Whether there is a leader that accepts proposals. Otherwise they stay queued.</summary>
+    private bool AcceptsProposals => node.Leader != MemberId.None && !node.IsTransferringLeadership;
 
-    /// <summary>Whether the last turn left something that waits for nobody.</summary>
-    private bool HasWorkLeft => _isFreeing || (TakesProposals && duties.IsBehind);
+    /// <summary>Whether the last iteration left work that needs no new input.</summary>
+    private bool HasWorkLeft => _isFreeing || (AcceptsProposals && duties.IsBehind);
 
     private void Propose(ProposalBatch proposals)
     {
-        if (!TakesProposals)
+        if (!AcceptsProposals)
         {
-            inbox.PutBack(proposals); // The leader was lost just now, or hands over; they wait for the next.
+            inbox.Requeue(proposals); // The leader was just lost or is transferring leadership. Wait for the next one.
             return;
         }
 
         foreach (var command in proposals.Commands)
         {
             node.Propose(command.Data);
-            atLeader.Add(command.RequestId);
+            inFlight.Add(command.RequestId);
         }
 
         foreach (var change in proposals.ConfChanges)
         {
             node.ProposeConfChange(change.Data);
-            atLeader.Add(change.RequestId);
+            inFlight.Add(change.RequestId);
         }
 
         foreach (var message in proposals.Forwarded)
@@ -192,41 +194,41 @@ internal sealed class MemberDriver(
         node.Tick();
         duties.Tick();
         reads.Tick();
-        atLeader.Tick();
-        if (!TakesProposals)
+        inFlight.Tick();
+        if (!AcceptsProposals)
         {
             inbox.DropAbandoned(proposal => pending.IsWaiting(proposal.RequestId));
         }
 
-        if (_ticksToEnd >= 0 && _ticksToEnd-- == 0)
+        if (_ticksUntilStop >= 0 && _ticksUntilStop-- == 0)
         {
-            EndAsRemoved();
+            StopAsRemoved();
         }
     }
 
-    private void CarryOutAll()
+    private void DrainReady()
     {
-        reads.Continue();
-        var progresses = true;
-        while (progresses && node.HasReady)
+        reads.Advance();
+        var madeProgress = true;
+        while (madeProgress && node.HasReady)
         {
-            leaders.Publish(node); // Before an answer goes out that shows the index it was committed at.
-            progresses = CarryOut(node.TakeReady());
-            reads.Continue();
+            leaders.Publish(node); // Publish before any response reveals the new commit index.
+            madeProgress = HandleReady(node.TakeReady());
+            reads.Advance();
         }
 
         leaders.Publish(node);
     }
 
     /// <summary>
-    /// Carries out one <see cref="Ready"/>. The order of these lines is the durability contract. False if the disk is
-    /// full: then nothing happened but what need not wait, and the same work comes again.
+    /// Processes one <see cref="Ready"/>. The order of these steps is the durability contract. Returns false if the disk is full: then
+    /// only the before-sync messages were sent, and the same work comes again.
     /// </summary>
-    private bool CarryOut(Ready ready)
+    private bool HandleReady(Ready ready)
     {
-        reads.Take(ready.ReadStates);
+        reads.OnReadStates(ready.ReadStates);
         sender.Send(ready.SendBeforeSync); // A leader replicates while it writes (thesis §10.2.1).
-        if (ready.Snapshot is { } place && !log.TryWrite(() => installer.Save(place, ready.HardState)))
+        if (ready.Snapshot is { } snapshot && !log.TryWrite(() => installer.Save(snapshot, ready.HardState)))
         {
             return false;
         }
@@ -236,14 +238,14 @@ internal sealed class MemberDriver(
             return false;
         }
 
-        sender.Send(ready.SendAfterSync); // Votes and acknowledgements promise what is on this disk now.
+        sender.Send(ready.SendAfterSync); // Votes and acknowledgements promise what is now on disk.
         if (ready.Snapshot is not null)
         {
             installer.Restore();
             snapshots.StartFrom(ready.Snapshot.Id);
         }
 
-        Apply(ready.Committed); // Only entries that this disk already holds.
+        Apply(ready.Committed); // Only entries that are already on this disk.
         node.Advance(ready);
         return true;
     }
@@ -258,8 +260,8 @@ internal sealed class MemberDriver(
         var nowNs = time.NowNs();
         foreach (var entry in committed)
         {
-            atLeader.Apply(entry.Term);
-            snapshots.Count(entry);
+            inFlight.OnApplying(entry.Term);
+            snapshots.RecordApplied(entry);
             if (entry.Type == EntryType.Normal)
             {
                 ApplyCommand(entry, nowNs);
@@ -274,11 +276,11 @@ internal sealed class MemberDriver(
     private void ApplyCommand(Entry entry, long nowNs)
     {
         var command = applier.ApplyCommand(entry, nowNs);
-        if (command is { Method: KeyMethod.QuorumGet })
+        if (command is { Method: V2Method.QuorumGet })
         {
-            reads.Pass(command.RequestId);
+            reads.OnEntryApplied(command.RequestId);
         }
-        else if (command is { Method: KeyMethod.Sync })
+        else if (command is { Method: V2Method.Sync })
         {
             duties.Apply(command);
         }
@@ -294,7 +296,7 @@ internal sealed class MemberDriver(
         node.ApplyConfChange(change);
         if (change is { Type: ConfChangeType.RemoveMember } && change.Member == self)
         {
-            _ticksToEnd = ticks.PerSecond; // As etcd: it may still have to tell others of it.
+            _ticksUntilStop = ticks.PerSecond; // As in etcd, keep running briefly: it may still need to tell other members of the commit.
         }
     }
 }

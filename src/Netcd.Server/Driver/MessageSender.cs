@@ -5,8 +5,8 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Sends what consensus has to say to other members. Driver thread only.</summary>
-internal sealed class MessageSender(IPeerTransport peers, LeaderTime time, SnapshotTransfers snapshots)
+/// <summary>Sends Raft messages to other members. Driver thread only.</summary>
+internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots)
 {
     public void Send(IReadOnlyList<Message> messages)
     {
@@ -29,7 +29,7 @@ internal sealed class MessageSender(IPeerTransport peers, LeaderTime time, Snaps
         }
     }
 
-    /// <summary>Takes in that a snapshot for a member has arrived or was lost.</summary>
+    /// <summary>Handles the end of a snapshot transfer to a member, whether it arrived or was lost.</summary>
     public void FinishSnapshot(MemberId member) => snapshots.Finish(member);
 
     private static bool IsSnapshot(Message message) => message.Type == MessageType.Snapshot;

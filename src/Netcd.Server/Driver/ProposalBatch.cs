@@ -2,14 +2,14 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Everything that wants to be in the log, from clients and from other members.</summary>
+/// <summary>A batch of proposals, from clients and from other members.</summary>
 internal sealed class ProposalBatch
 {
     public List<Proposal> Commands { get; } = [];
 
     public List<Proposal> ConfChanges { get; } = [];
 
-    /// <summary>What other members handed on because they think that this one leads.</summary>
+    /// <summary>Proposals forwarded by members that believe this one is the leader.</summary>
     public List<Message> Forwarded { get; } = [];
 
     public bool IsEmpty => Commands.Count == 0 && ConfChanges.Count == 0 && Forwarded.Count == 0;
@@ -21,8 +21,8 @@ internal sealed class ProposalBatch
         Forwarded.Clear();
     }
 
-    /// <summary>Puts those of <paramref name="earlier"/> before these.</summary>
-    public void PutBefore(ProposalBatch earlier)
+    /// <summary>Inserts the proposals of <paramref name="earlier"/> before these.</summary>
+    public void Prepend(ProposalBatch earlier)
     {
         Commands.InsertRange(0, earlier.Commands);
         ConfChanges.InsertRange(0, earlier.ConfChanges);

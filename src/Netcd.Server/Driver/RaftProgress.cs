@@ -3,7 +3,7 @@ using Netcd.Raft.Roles;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>How far consensus is, published by the driver thread for everybody else to read.</summary>
+/// <summary>The Raft status, published by the driver thread for all other threads to read.</summary>
 public sealed class RaftProgress
 {
     private ulong _term;
@@ -19,15 +19,15 @@ public sealed class RaftProgress
 
     public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
 
-    /// <summary>The leader of the present term; <see cref="MemberId.None"/> while none is known.</summary>
+    /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>
     public MemberId Leader => new(Volatile.Read(ref _leader));
 
-    public Role Role => (Role)Volatile.Read(ref _role);
+    public RaftRole Role => (RaftRole)Volatile.Read(ref _role);
 
-    /// <summary>How many leaders were elected as far as this member has heard; the same one counts again.</summary>
+    /// <summary>The number of elected leaders that this member has seen. A re-elected leader counts again.</summary>
     public long LeaderChanges => Interlocked.Read(ref _leaderChanges);
 
-    internal void CountLeader() => Interlocked.Increment(ref _leaderChanges);
+    internal void CountLeaderChange() => Interlocked.Increment(ref _leaderChanges);
 
     internal void Publish(RaftNode node)
     {

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>Has ticks come at an interval: by the time of a member, which is the system's unless a test moves it.</summary>
+/// <summary>Generates ticks at an interval on the member's clock, which is the system clock except in tests.</summary>
 internal sealed class Ticker(DriverInbox inbox, TimeProvider time) : IDisposable
 {
-    private ITimer? _timer; // Only where time is not the system's.
+    private ITimer? _timer; // Only used with a test clock.
 
     public void Start(TimeSpan interval)
     {
@@ -21,7 +21,7 @@ internal sealed class Ticker(DriverInbox inbox, TimeProvider time) : IDisposable
 
     public void Dispose() => _timer?.Dispose();
 
-    /// <summary>Whether time passes while a thread waits.</summary>
+    /// <summary>Whether the clock advances in real time while a thread waits.</summary>
     private bool IsSystemTime => time.TimestampFrequency == Stopwatch.Frequency
         && time.GetElapsedTime(Stopwatch.GetTimestamp()).Duration() < TimeSpan.FromSeconds(1);
 }

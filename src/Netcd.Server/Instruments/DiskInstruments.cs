@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Server.Instruments;
 
-/// <summary>How long the disk takes to make the log durable, under the names that etcd has for its log and its backend.</summary>
+/// <summary>Metrics for the time to persist the log, under etcd's names for its WAL and backend.</summary>
 public sealed class DiskInstruments
 {
     public const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
@@ -15,7 +15,7 @@ public sealed class DiskInstruments
     private readonly Histogram<double> _syncs;
     private readonly Histogram<double> _batches;
 
-    /// <param name="meter">What they belong to.</param>
+    /// <param name="meter">The meter that owns the instruments.</param>
     internal DiskInstruments(Meter meter)
     {
         _syncs = DurationHistogram.Create(

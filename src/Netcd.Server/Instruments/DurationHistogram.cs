@@ -2,14 +2,14 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Server.Instruments;
 
-/// <summary>Makes instruments for how long things take: in seconds, with buckets whose bounds double.</summary>
+/// <summary>Creates duration histograms in seconds, with exponential buckets that double.</summary>
 public static class DurationHistogram
 {
-    /// <param name="meter">What it belongs to.</param>
-    /// <param name="name">As <c>/metrics</c> shows it.</param>
-    /// <param name="help">What it is, likewise.</param>
-    /// <param name="firstBound">The bound of the first bucket.</param>
-    /// <param name="bucketCount">How many have a bound; one more takes what is longer than all of them.</param>
+    /// <param name="meter">The meter that owns the histogram.</param>
+    /// <param name="name">The name in <c>/metrics</c>.</param>
+    /// <param name="help">The help text in <c>/metrics</c>.</param>
+    /// <param name="firstBound">The upper bound of the first bucket.</param>
+    /// <param name="bucketCount">The number of bounded buckets. An overflow bucket follows them.</param>
     public static Histogram<double> Create(Meter meter, string name, string help, TimeSpan firstBound, int bucketCount)
     {
         ArgumentNullException.ThrowIfNull(meter);

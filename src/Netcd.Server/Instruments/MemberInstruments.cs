@@ -2,8 +2,8 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Server.Instruments;
 
-/// <summary>All that is measured of one member, with etcd's names and words.</summary>
-/// <param name="meter">What the instruments belong to.</param>
+/// <summary>All metrics of one member, with etcd's names and help texts.</summary>
+/// <param name="meter">The meter that owns the instruments.</param>
 /// <param name="dataPath">The data directory.</param>
 internal sealed class MemberInstruments(Meter meter, string dataPath)
 {
@@ -11,16 +11,16 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
 
     public PeerInstruments Peers { get; } = new(meter);
 
-    /// <summary>Adds those that are read from the member when somebody asks.</summary>
+    /// <summary>Adds the observable instruments, which read the member on each scrape.</summary>
     public void Observe(Member member)
     {
         PeerInstruments.Add(meter, member);
         ServerInstruments.Add(meter, member);
         SpaceInstruments.Add(meter, dataPath, member);
-        StoreInstruments.Add(meter, member.Store);
+        V2StoreInstruments.Add(meter, member.Store);
         if (member.V3.IsServed)
         {
-            RevisionInstruments.Add(meter, member.V3.Revisions, member.V3.KeyCounts, member.V3.LeaseClocks);
+            MvccInstruments.Add(meter, member.V3.Revisions, member.V3.MvccCounters, member.V3.LeaseClocks);
         }
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Server.Instruments;
 
-/// <summary>What goes to the other members and comes from them, under etcd's names; a member alone measures nothing.</summary>
+/// <summary>Metrics for peer traffic, under etcd's names. A member without peers records nothing.</summary>
 public sealed class PeerInstruments
 {
     public const string RoundTrips = "etcd_network_peer_round_trip_time_seconds";
@@ -14,12 +14,12 @@ public sealed class PeerInstruments
     internal PeerInstruments(Meter meter) => _roundTrips = DurationHistogram.Create(
         meter, RoundTrips, "Round-Trip-Time histogram between peers", TimeSpan.FromMicroseconds(100), bucketCount: 16);
 
-    /// <summary>The label of what goes to a member.</summary>
+    /// <summary>Returns the label for traffic to a member.</summary>
     public static KeyValuePair<string, object?> To(MemberId member) => new("To", member.ToString());
 
-    internal void ProbeAnswered(MemberId member, TimeSpan roundTrip) => _roundTrips.Record(roundTrip.TotalSeconds, To(member));
+    internal void RecordRoundTrip(MemberId member, TimeSpan roundTrip) => _roundTrips.Record(roundTrip.TotalSeconds, To(member));
 
-    /// <summary>Adds those that are read from a running member.</summary>
+    /// <summary>Adds the observable instruments, which read a running member.</summary>
     internal static void Add(Meter meter, Member member)
     {
         meter.CreateObservableGauge(

@@ -4,13 +4,13 @@ using Netcd.Raft.Roles;
 
 namespace Netcd.Server.Instruments;
 
-/// <summary>A member's identity, how far consensus has come and what waits for it, under etcd's names.</summary>
+/// <summary>Metrics for a member's identity, Raft status and pending proposals, under etcd's names.</summary>
 internal static class ServerInstruments
 {
     public static void Add(Meter meter, Member member)
     {
         AddIdentity(meter, member);
-        AddConsensus(meter, member);
+        AddRaft(meter, member);
         meter.CreateObservableCounter(
             "etcd_server_proposals_failed_total", () => member.Statistics.FailedProposals,
             unit: null, "The total number of failed proposals seen.");
@@ -18,34 +18,36 @@ internal static class ServerInstruments
             "etcd_server_proposals_pending", () => (long)member.Statistics.PendingProposals,
             unit: null, "The current number of pending proposals to commit.");
         meter.CreateObservableGauge(
-            "netcd_server_refuses_writes", () => OneIf(member.RefusesWrites),
+            "netcd_server_refuses_writes", () => OneIf(member.RejectsWrites),
             unit: null, "Whether or not writes are refused, since the disk is full. 1 if they are, 0 otherwise.");
     }
 
     private static void AddIdentity(Meter meter, Member member)
     {
-        AddFact("etcd_cluster_version", "cluster_version", () => member.Cluster.Version is { } version ? version[..version.LastIndexOf('.')] : null,
+        AddInfoGauge("etcd_cluster_version", "cluster_version", () => member.Cluster.Version is { } version
+            ? version[..version.LastIndexOf('.')]
+            : null,
             "Which version is running. 1 for 'cluster_version' label with current cluster version");
-        AddFact("etcd_server_id", "server_id", member.Id.ToString,
+        AddInfoGauge("etcd_server_id", "server_id", member.Id.ToString,
             "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.");
-        AddFact("etcd_server_version", "server_version", member.Version.Server.ToString,
+        AddInfoGauge("etcd_server_version", "server_version", member.Version.Server.ToString,
             "Which version is running. 1 for 'server_version' label with current version.");
         meter.CreateObservableGauge(
             "netcd_build_info", () => new Measurement<long>(1, new("commit", member.Build.Commit), new("version", member.Build.Version)),
             unit: null, "Which netcd is running. 1, with its version and commit as labels.");
 
-        void AddFact(string name, string label, Func<string?> read, string help) => meter.CreateObservableGauge(
+        void AddInfoGauge(string name, string label, Func<string?> read, string help) => meter.CreateObservableGauge(
             name,
             () => read() is { } text ? [new(1, new KeyValuePair<string, object?>(label, text))] : Array.Empty<Measurement<long>>(),
             unit: null, help);
     }
 
-    private static void AddConsensus(Meter meter, Member member)
+    private static void AddRaft(Meter meter, Member member)
     {
         var progress = member.Progress;
         AddGauge("etcd_server_has_leader", () => OneIf(progress.Leader != MemberId.None),
             "Whether or not a leader exists. 1 is existence, 0 is not.");
-        AddGauge("etcd_server_is_leader", () => OneIf(progress.Role == Role.Leader),
+        AddGauge("etcd_server_is_leader", () => OneIf(progress.Role == RaftRole.Leader),
             "Whether or not this member is a leader. 1 if is, 0 otherwise.");
         AddGauge("etcd_server_is_learner", () => OneIf(member.IsLearner),
             "Whether or not this member is a learner. 1 if is, 0 otherwise.");
@@ -60,5 +62,5 @@ internal static class ServerInstruments
         void AddGauge(string name, Func<long> read, string help) => meter.CreateObservableGauge(name, read, unit: null, help);
     }
 
-    private static long OneIf(bool holds) => holds ? 1 : 0;
+    private static long OneIf(bool condition) => condition ? 1 : 0;
 }

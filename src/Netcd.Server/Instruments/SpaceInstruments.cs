@@ -3,14 +3,14 @@ using System.Diagnostics.Metrics;
 namespace Netcd.Server.Instruments;
 
 /// <summary>
-/// How much room the data takes, and how much there is. etcd's names are about the keys of the v3 API; where those are not served, they
-/// tell the same as netcd's own, which are about the data directory.
+/// Metrics for used and available space. etcd's names describe the v3 store. If v3 is not served, they report the same as netcd's own
+/// metrics, which describe the data directory.
 /// </summary>
 internal static class SpaceInstruments
 {
-    /// <param name="meter">What they belong to.</param>
+    /// <param name="meter">The meter that owns the instruments.</param>
     /// <param name="dataPath">The data directory.</param>
-    /// <param name="member">The member that has it.</param>
+    /// <param name="member">The member that owns the directory.</param>
     public static void Add(Meter meter, string dataPath, Member member)
     {
         AddGauge("netcd_data_size_in_bytes", "What the data directory holds.", () => SpaceOf(dataPath)?.Used);
@@ -30,7 +30,7 @@ internal static class SpaceInstruments
             name, () => read() is { } bytes ? [new(bytes)] : Array.Empty<Measurement<long>>(), unit: "By", help);
     }
 
-    /// <summary>What the files in a directory take, and what else would fit onto its device; null if that cannot be read.</summary>
+    /// <summary>Returns the total size of a directory's files and the free space on its device, or null if they cannot be read.</summary>
     private static (long Used, long Free)? SpaceOf(string directory)
     {
         try
@@ -52,7 +52,7 @@ internal static class SpaceInstruments
         }
         catch (FileNotFoundException)
         {
-            return 0; // It was purged just now.
+            return 0; // The file was just purged.
         }
     }
 }

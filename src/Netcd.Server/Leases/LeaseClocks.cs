@@ -8,14 +8,14 @@ namespace Netcd.Server.Leases;
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
-    private const int RevokedQueuedMax = 1000; // Besides as many as there are leases.
+    private const int RevokedQueuedMax = 1000; // Allowed in addition to one per live lease.
 
-    private readonly RevisionReader _revisions;
+    private readonly MvccReader _revisions;
     private readonly TimeProvider _clock;
     private readonly long _graceNs;
     private readonly Lock _gate = new();
-    private readonly Dictionary<long, long> _ends = [];
-    private readonly PriorityQueue<long, long> _soonestFirst = new(); // When to look at a lease: it may have been renewed.
+    private readonly Dictionary<long, long> _expiries = [];
+    private readonly PriorityQueue<long, long> _checkQueue = new(); // When to check each lease. It may have been renewed by then.
     private readonly Dictionary<long, int> _renewalsInFlight = [];
     private long _renewed;
     private long _expired;
@@ -24,16 +24,16 @@ public sealed class LeaseClocks
     private long _stopsAtNs = long.MaxValue; // Unless a renewal is confirmed before.
     private bool _isRunning;
 
-    /// <param name="revisions">Has the leases, as the log says.</param>
-    /// <param name="clock">By which they end.</param>
-    /// <param name="grace">How much longer they live under a new leader: while there was none, nobody could renew them.</param>
-    internal LeaseClocks(RevisionReader revisions, TimeProvider clock, TimeSpan grace)
+    /// <param name="revisions">The store with the replicated leases.</param>
+    /// <param name="clock">The clock by which they expire.</param>
+    /// <param name="grace">The extra time they get under a new leader, since no client could renew them without one.</param>
+    internal LeaseClocks(MvccReader revisions, TimeProvider clock, TimeSpan grace)
     {
         (_revisions, _clock) = (revisions, clock);
         _graceNs = grace.Ticks * TimeSpan.NanosecondsPerTick;
     }
 
-    /// <summary>Whether this member leads, and so knows.</summary>
+    /// <summary>Whether this member is the leader and runs the clocks.</summary>
     public bool IsRunning
     {
         get
@@ -45,14 +45,14 @@ public sealed class LeaseClocks
         }
     }
 
-    /// <summary>How often this member had leases live on.</summary>
+    /// <summary>The number of renewals on this member.</summary>
     public long Renewed => Volatile.Read(ref _renewed);
 
-    /// <summary>How many leases ended because their time was over.</summary>
+    /// <summary>The number of leases that expired.</summary>
     public long Expired => Volatile.Read(ref _expired);
 
-    /// <summary>How many leases wait to be looked at, revoked ones among them. Driver thread only.</summary>
-    internal int QueuedCount => _soonestFirst.Count;
+    /// <summary>The number of leases queued for a check, including revoked ones. Driver thread only.</summary>
+    internal int QueuedCount => _checkQueue.Count;
 
     /// <summary>Keeps a lease from expiring until <see cref="EndRenewal"/>. Returns false, and does nothing, if it is not alive.</summary>
     internal bool TryBeginRenewal(long id)
@@ -115,28 +115,30 @@ public sealed class LeaseClocks
         }
     }
 
-    /// <summary>How many whole seconds a lease has left; null if there is no such lease.</summary>
+    /// <summary>Returns a lease's remaining TTL in whole seconds, or null if there is no such lease.</summary>
     public long? SecondsLeft(long id)
     {
         lock (_gate)
         {
-            return _ends.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / NsPerSecond : null;
+            return _expiries.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / NsPerSecond : null;
         }
     }
 
-    /// <summary>All leases, the soonest to end first.</summary>
+    /// <summary>Lists all leases, the soonest to expire first.</summary>
     public IReadOnlyList<long> List()
     {
-        KeyValuePair<long, long>[] ends;
+        KeyValuePair<long, long>[] expiries;
         lock (_gate)
         {
-            ends = [.. _ends]; // The driver needs the lock in each turn, so they are sorted outside.
+            expiries = [.. _expiries]; // Sort outside the lock, which the driver needs in each iteration.
         }
 
-        return [.. ends.OrderBy(static lease => lease.Value).Select(static lease => lease.Key)];
+        return [.. expiries.OrderBy(static lease => lease.Value).Select(static lease => lease.Key)];
     }
 
-    /// <summary>Starts the clocks of all leases, because this member leads now. Driver thread, as all that follows.</summary>
+    /// <summary>
+    /// Starts the clocks of all leases when this member becomes the leader. This and the following methods run on the driver thread.
+    /// </summary>
     internal void Start()
     {
         lock (_gate)
@@ -146,7 +148,7 @@ public sealed class LeaseClocks
             _isRunning = true;
             foreach (var lease in _revisions.Leases.List())
             {
-                Begin(lease.Id, lease.RemainingTtlSeconds > 0 ? lease.RemainingTtlSeconds : lease.TtlSeconds, _graceNs);
+                StartClock(lease.Id, lease.RemainingTtlSeconds > 0 ? lease.RemainingTtlSeconds : lease.TtlSeconds, _graceNs);
             }
         }
     }
@@ -160,48 +162,50 @@ public sealed class LeaseClocks
         }
     }
 
-    /// <summary>Starts the clock of a lease that was granted.</summary>
+    /// <summary>Starts the clock of a newly granted lease.</summary>
     internal void Add(Lease lease)
     {
         lock (_gate)
         {
             if (_isRunning)
             {
-                Begin(lease.Id, lease.TtlSeconds, graceNs: 0);
+                StartClock(lease.Id, lease.TtlSeconds, graceNs: 0);
             }
         }
     }
 
-    /// <summary>Forgets a lease that was revoked.</summary>
+    /// <summary>Removes a revoked lease.</summary>
     internal void Remove(long id)
     {
         lock (_gate)
         {
-            if (_ends.Remove(id, out var endNs) && endNs <= NowNs())
+            if (_expiries.Remove(id, out var endNs) && endNs <= NowNs())
             {
                 _expired++;
             }
 
-            // A revoked lease would stay in the queue until its time is over, which may be years.
-            if (_soonestFirst.Count > (2 * _ends.Count) + RevokedQueuedMax)
+            // Rebuild the queue. Otherwise a revoked lease stays in it until its expiry, which may be years away.
+            if (_checkQueue.Count > (2 * _expiries.Count) + RevokedQueuedMax)
             {
-                _soonestFirst.Clear();
-                _soonestFirst.EnqueueRange(_ends.Select(static lease => (lease.Key, lease.Value)));
+                _checkQueue.Clear();
+                _checkQueue.EnqueueRange(_expiries.Select(static lease => (lease.Key, lease.Value)));
             }
         }
     }
 
-    /// <summary>Leases that are over. They come again after a while if they are still there, for a proposal may be lost.</summary>
+    /// <summary>
+    /// Returns expired leases. Each is returned again after a delay if it still exists, since its revocation may be lost.
+    /// </summary>
     internal List<long> TakeExpired(int countMax, TimeSpan comesAgainAfter)
     {
         var over = new List<long>();
         lock (_gate)
         {
             var nowNs = NowNs();
-            while (over.Count < countMax && _soonestFirst.TryPeek(out var id, out var lookNs) && lookNs <= nowNs)
+            while (over.Count < countMax && _checkQueue.TryPeek(out var id, out var lookNs) && lookNs <= nowNs)
             {
-                _soonestFirst.Dequeue();
-                if (!_ends.TryGetValue(id, out var endNs))
+                _checkQueue.Dequeue();
+                if (!_expiries.TryGetValue(id, out var endNs))
                 {
                     continue; // It was revoked.
                 }
@@ -216,7 +220,7 @@ public sealed class LeaseClocks
                     endNs = nowNs + (comesAgainAfter.Ticks * TimeSpan.NanosecondsPerTick);
                 }
 
-                _soonestFirst.Enqueue(id, endNs);
+                _checkQueue.Enqueue(id, endNs);
             }
         }
 
@@ -242,7 +246,7 @@ public sealed class LeaseClocks
         _stopsAtNs = _advancedAtNs + _graceNs;
     }
 
-    private bool IsAlive(long id) => _ends.TryGetValue(id, out var endNs) && (endNs > NowNs() || _renewalsInFlight.ContainsKey(id));
+    private bool IsAlive(long id) => _expiries.TryGetValue(id, out var endNs) && (endNs > NowNs() || _renewalsInFlight.ContainsKey(id));
 
     /// <summary>Gives a live lease its whole TTL. Returns that in seconds, or 0 if the lease is not alive.</summary>
     private long Extend(long id)
@@ -252,24 +256,24 @@ public sealed class LeaseClocks
             return 0;
         }
 
-        _ends[id] = EndOf(NowNs(), lease.TtlSeconds);
+        _expiries[id] = ExpiryOf(NowNs(), lease.TtlSeconds);
         return lease.TtlSeconds;
     }
 
     private void Clear()
     {
-        _ends.Clear();
-        _soonestFirst.Clear();
+        _expiries.Clear();
+        _checkQueue.Clear();
     }
 
-    private void Begin(long id, long seconds, long graceNs)
+    private void StartClock(long id, long seconds, long graceNs)
     {
-        var endNs = EndOf(NowNs() + graceNs, seconds);
-        _ends[id] = endNs;
-        _soonestFirst.Enqueue(id, endNs);
+        var endNs = ExpiryOf(NowNs() + graceNs, seconds);
+        _expiries[id] = endNs;
+        _checkQueue.Enqueue(id, endNs);
     }
 
-    /// <summary>The longest lease, of 9,000,000,000 s, ends about when time itself does.</summary>
-    private static long EndOf(long fromNs, long seconds) =>
+    /// <summary>Saturates, since the longest TTL of 9,000,000,000 s can exceed the range of the clock.</summary>
+    private static long ExpiryOf(long fromNs, long seconds) =>
         (long)Math.Min(fromNs + ((decimal)seconds * NsPerSecond), long.MaxValue);
 }

@@ -5,23 +5,25 @@ using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Leases;
 
-/// <summary>Has a leader end leases that are over, through the log: then they end at the same place everywhere. Driver thread only.</summary>
+/// <summary>
+/// Makes the leader revoke expired leases through the log, so that they end at the same index on every member. Driver thread only.
+/// </summary>
 internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSequence requestIds, TimeProvider time)
 {
-    private const int LeasesAtOnceMax = 500; // As etcd, so with the interval.
+    private const int RevocationsPerCheckMax = 500; // This and the interval are the same as in etcd.
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
 
-    private ulong _term; // The last in which this member led.
-    private long _lookedAt;
+    private ulong _term; // The last term in which this member was the leader.
+    private long _checkedAt;
 
-    /// <summary>To be called at each turn.</summary>
-    /// <param name="takesProposals">Whether this member would take a proposal now.</param>
-    public void Observe(bool takesProposals)
+    /// <summary>Call it in each driver iteration.</summary>
+    /// <param name="acceptsProposals">Whether this member currently accepts proposals.</param>
+    public void Observe(bool acceptsProposals)
     {
-        // Entries of earlier leaders may still end leases, which nobody must renew before.
-        if (node.Role != Role.Leader || node.TermAt(node.AppliedIndex) != node.Term)
+        // Unapplied entries of earlier leaders may still revoke leases, so allow no renewals until they are applied.
+        if (node.Role != RaftRole.Leader || node.TermAt(node.AppliedIndex) != node.Term)
         {
             if (clocks.IsRunning)
             {
@@ -37,12 +39,12 @@ internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSe
             clocks.Start();
         }
 
-        if (takesProposals && time.GetElapsedTime(_lookedAt) >= Interval)
+        if (acceptsProposals && time.GetElapsedTime(_checkedAt) >= Interval)
         {
-            _lookedAt = time.GetTimestamp();
-            foreach (var lease in clocks.TakeExpired(LeasesAtOnceMax, RetryInterval))
+            _checkedAt = time.GetTimestamp();
+            foreach (var lease in clocks.TakeExpired(RevocationsPerCheckMax, RetryInterval))
             {
-                node.Propose(LogCommandCodec.EncodeRevocation(requestIds.Next(), lease));
+                node.Propose(V3CommandCodec.EncodeRevocation(requestIds.Next(), lease));
             }
         }
     }

@@ -3,20 +3,20 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Leases;
 
-/// <summary>What members of etcd 3.4 say to their leader about leases, and it to them. A lease that is gone has no answer.</summary>
+/// <summary>The lease messages between etcd 3.4 members and their leader. The response for an unknown lease is empty.</summary>
 public static class LeaseMessages
 {
-    /// <summary>A LeaseKeepAliveRequest.</summary>
-    public static ReadOnlyMemory<byte> WriteRenewal(long lease)
+    /// <summary>Encodes a LeaseKeepAliveRequest.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewRequest(long lease)
     {
         var output = new ArrayBufferWriter<byte>();
         new ProtoWriter(output).Varint(field: 1, (ulong)lease);
         return output.WrittenMemory;
     }
 
-    /// <summary>The lease that is to live on.</summary>
-    /// <exception cref="WireFormatException">It is no such message.</exception>
-    public static long ReadRenewal(ReadOnlySpan<byte> message)
+    /// <summary>Decodes the ID of the lease to renew.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static long ReadRenewRequest(ReadOnlySpan<byte> message)
     {
         var lease = 0L;
         var fields = new ProtoReader(message);
@@ -35,8 +35,8 @@ public static class LeaseMessages
         return lease;
     }
 
-    /// <summary>A LeaseKeepAliveResponse.</summary>
-    public static ReadOnlyMemory<byte> WriteRenewed(long lease, long seconds)
+    /// <summary>Encodes a LeaseKeepAliveResponse.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewResponse(long lease, long seconds)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new ProtoWriter(output);
@@ -45,9 +45,9 @@ public static class LeaseMessages
         return output.WrittenMemory;
     }
 
-    /// <summary>For how many seconds a lease lives on.</summary>
-    /// <exception cref="WireFormatException">It is no such message.</exception>
-    public static LeaseTime ReadRenewed(ReadOnlySpan<byte> message)
+    /// <summary>Decodes the TTL of a renewed lease.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static LeaseTtl ReadRenewResponse(ReadOnlySpan<byte> message)
     {
         var seconds = 0L;
         var fields = new ProtoReader(message);
@@ -63,25 +63,25 @@ public static class LeaseMessages
             }
         }
 
-        return new LeaseTime(seconds, seconds, Keys: []);
+        return new LeaseTtl(seconds, seconds, Keys: []);
     }
 
-    /// <summary>A LeaseInternalRequest, which has a LeaseTimeToLiveRequest in it.</summary>
-    public static ReadOnlyMemory<byte> WriteQuestion(long lease, bool withKeys)
+    /// <summary>Encodes a LeaseInternalRequest that wraps a LeaseTimeToLiveRequest.</summary>
+    public static ReadOnlyMemory<byte> WriteTtlRequest(long lease, bool withKeys)
     {
-        var question = new ArrayBufferWriter<byte>();
-        var writer = new ProtoWriter(question);
+        var request = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(request);
         writer.Varint(field: 1, (ulong)lease);
         writer.Bool(field: 2, withKeys);
-        return Wrapped(question);
+        return Wrap(request);
     }
 
-    /// <summary>The lease whose time is asked for, and whether its keys are.</summary>
-    /// <exception cref="WireFormatException">It is no such message.</exception>
-    public static (long Lease, bool WithKeys) ReadQuestion(ReadOnlySpan<byte> message)
+    /// <summary>Decodes the ID of the requested lease, and whether its keys are requested.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static (long Lease, bool WithKeys) ReadTtlRequest(ReadOnlySpan<byte> message)
     {
         var (lease, withKeys) = (0L, false);
-        var fields = new ProtoReader(Unwrapped(message));
+        var fields = new ProtoReader(Unwrap(message));
         while (fields.Next())
         {
             switch (fields.Field)
@@ -101,12 +101,12 @@ public static class LeaseMessages
         return (lease, withKeys);
     }
 
-    /// <summary>A LeaseInternalResponse, which has a LeaseTimeToLiveResponse in it, with an empty header as in etcd.</summary>
-    public static ReadOnlyMemory<byte> WriteTime(long lease, LeaseTime time)
+    /// <summary>Encodes a LeaseInternalResponse that wraps a LeaseTimeToLiveResponse, with an empty header as in etcd.</summary>
+    public static ReadOnlyMemory<byte> WriteTtlResponse(long lease, LeaseTtl time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        var answer = new ArrayBufferWriter<byte>();
-        var writer = new ProtoWriter(answer);
+        var response = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(response);
         writer.Bytes(field: 1, value: []);
         writer.Varint(field: 2, (ulong)lease);
         writer.Varint(field: 3, (ulong)time.SecondsLeft);
@@ -116,16 +116,16 @@ public static class LeaseMessages
             writer.Bytes(field: 5, key.Span);
         }
 
-        return Wrapped(answer);
+        return Wrap(response);
     }
 
-    /// <summary>The time of a lease.</summary>
-    /// <exception cref="WireFormatException">It is no such message.</exception>
-    public static LeaseTime ReadTime(ReadOnlySpan<byte> message)
+    /// <summary>Decodes the TTL of a lease.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static LeaseTtl ReadTtlResponse(ReadOnlySpan<byte> message)
     {
         var (left, granted) = (0L, 0L);
         var keys = new List<ReadOnlyMemory<byte>>();
-        var fields = new ProtoReader(Unwrapped(message));
+        var fields = new ProtoReader(Unwrap(message));
         while (fields.Next())
         {
             switch (fields.Field)
@@ -145,17 +145,17 @@ public static class LeaseMessages
             }
         }
 
-        return new LeaseTime(left, granted, keys);
+        return new LeaseTtl(left, granted, keys);
     }
 
-    private static ReadOnlyMemory<byte> Wrapped(ArrayBufferWriter<byte> message)
+    private static ReadOnlyMemory<byte> Wrap(ArrayBufferWriter<byte> message)
     {
         var output = new ArrayBufferWriter<byte>();
         new ProtoWriter(output).Bytes(field: 1, message.WrittenSpan);
         return output.WrittenMemory;
     }
 
-    private static ReadOnlySpan<byte> Unwrapped(ReadOnlySpan<byte> message)
+    private static ReadOnlySpan<byte> Unwrap(ReadOnlySpan<byte> message)
     {
         ReadOnlySpan<byte> inner = default;
         var fields = new ProtoReader(message);

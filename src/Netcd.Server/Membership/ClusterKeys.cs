@@ -4,7 +4,7 @@ using Netcd.Store;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Where the membership stands in the store, in a key space that no client can reach.</summary>
+/// <summary>The paths of the membership in the v2 store, in a key space that clients cannot reach.</summary>
 public static class ClusterKeys
 {
     public static readonly KeyPath Members = KeySpaces.Cluster.Append("members"u8);
@@ -19,7 +19,7 @@ public static class ClusterKeys
 
     public static KeyPath Removed(MemberId member) => KeyPath.Parse($"{RemovedMembers}/{member}");
 
-    /// <summary>The member whose name and client URLs stand at <paramref name="path"/>, if it is such a key.</summary>
+    /// <summary>If <paramref name="path"/> is the key of a member's name and client URLs, returns that member's ID.</summary>
     public static bool TryParseAttributes(KeyPath path, out MemberId member)
     {
         member = MemberId.None;

@@ -8,72 +8,71 @@ using Netcd.Store;
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// The membership as the log made it. The driver thread applies changes to it and to the store; anybody may read
-/// <see cref="Current"/>.
+/// The replicated membership. The driver thread applies changes to it and to the store. Any thread may read <see cref="Current"/>.
 /// </summary>
-/// <param name="self">This member and its cluster.</param>
-/// <param name="store">Where the log keeps the membership.</param>
-internal sealed class ClusterMembership(WalMetadata self, KeyStore store)
+/// <param name="self">The IDs of this member and its cluster.</param>
+/// <param name="store">The store that holds the membership.</param>
+internal sealed class ClusterMembership(WalMetadata self, V2Store store)
 {
-    private ClusterView _applied = ClusterView.Empty; // What the log says, which is all that counts for a change.
+    private ClusterView _applied = ClusterView.Empty; // The applied membership. Changes are validated against this alone.
     private ImmutableArray<MemberRecord> _joined = [];
     private volatile ClusterView _current = ClusterView.Empty;
 
     /// <summary>Raised on the driver thread after <see cref="Current"/> has changed.</summary>
     public event Action? Changed;
 
-    /// <summary>What the log says and, until it has caught up, what other members said when this one joined.</summary>
+    /// <summary>The applied membership, plus the members reported at join time until the log has caught up.</summary>
     public ClusterView Current => _current;
 
     public MemberId Id => self.Member;
 
     public ClusterId ClusterId => self.Cluster;
 
-    /// <summary>This member as the cluster knows it; null if it does not.</summary>
+    /// <summary>This member's record, or null if it is not in the membership.</summary>
     public MemberRecord? Self => Current.Members.GetValueOrDefault(Id);
 
     /// <summary>Whether there is no other member.</summary>
     public bool IsAlone => Current.Members is { Count: 1 } members && members.ContainsKey(Id);
 
-    /// <summary>Takes the membership over from a store that was read from a snapshot.</summary>
+    /// <summary>Loads the membership from a store that was restored from a snapshot.</summary>
     public void ReadFromStore()
     {
         _joined = [];
         Publish(ClusterViewReader.Read(store));
     }
 
-    /// <summary>Adds the members of the cluster that this one joins, until the log names them.</summary>
+    /// <summary>Adds the members of the cluster being joined, until the log has them.</summary>
     public void AddJoined(ImmutableArray<MemberRecord> members)
     {
         _joined = members;
         Publish(_applied);
     }
 
-    /// <summary>Reads what etcd reads of a recovered store when it starts: only for the statistics to be the same.</summary>
-    public static void CountRecovery(KeyReader store)
+    /// <summary>Repeats the reads that etcd makes on a recovered store at startup, only so that the statistics match.</summary>
+    public static void CountRecoveryReads(V2StoreReader store)
     {
         store.Get(ClusterKeys.Version);
-        CountCheck(store);
+        CountValidationReads(store);
     }
 
     /// <summary>
-    /// Applies a configuration change. Failed if it no longer fits the membership, as every member finds alike: then it
-    /// changes nothing (etcd checks at apply, not at proposal).
+    /// Applies a configuration change. If it is invalid for the current membership, it fails identically on every member and has no
+    /// effect. etcd also validates on apply, not on proposal.
     /// </summary>
     public MembershipResult Apply(ConfChange change, long nowNs)
     {
-        CountCheck(store);
-        var result = MembershipRules.Judge(_applied, change);
+        CountValidationReads(store);
+        var result = MembershipRules.Validate(_applied, change);
         if (result is MembershipResult.Done done)
         {
             Write(change.Type, done.Member, nowNs);
-            Publish(MembershipRules.After(_applied, change.Type, done.Member));
+            Publish(MembershipRules.Apply(_applied, change.Type, done.Member));
         }
 
         return result;
     }
 
-    /// <summary>Takes over what a member published of itself.</summary>
+    /// <summary>Applies the attributes that a member published.</summary>
     public void ApplyAttributes(MemberId member, byte[] json)
     {
         if (_applied.Members.TryGetValue(member, out var known))
@@ -86,10 +85,10 @@ internal sealed class ClusterMembership(WalMetadata self, KeyStore store)
     public void ApplyVersion(byte[] version) =>
         Publish(_applied with { Version = Encoding.UTF8.GetString(version) });
 
-    // etcd checks a change against the membership in the store, and the store counts that reading.
-    private static void CountCheck(KeyReader store)
+    // etcd validates a change against the membership in the store, and those reads count in the statistics.
+    private static void CountValidationReads(V2StoreReader store)
     {
-        if (store.Get(ClusterKeys.Members) is GetResult.Found)
+        if (store.Get(ClusterKeys.Members) is V2GetResult.Found)
         {
             store.Get(ClusterKeys.RemovedMembers);
         }

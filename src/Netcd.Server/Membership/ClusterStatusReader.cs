@@ -7,31 +7,33 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Looks how the members of the cluster are doing. Thread-safe.</summary>
+/// <summary>Reads the status of the cluster's members. Thread-safe.</summary>
 internal sealed class ClusterStatusReader(
     MemberId self,
     DateTimeOffset startTime,
     RaftNode node,
     ClusterMembership membership,
     IPeerTransport peers,
-    V3Part? v3,
+    V3Components? v3,
     DriverInbox inbox,
     IClusterInquiry inquiry,
     Task completion)
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Takes a turn of the driver, to which consensus belongs.</summary>
+    /// <summary>Reads on the driver thread, which owns the Raft node.</summary>
     public async Task<ClusterStatus> ReadAsync()
     {
-        var turn = new TaskCompletionSource<ClusterStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
-        inbox.Post(() => turn.SetResult(Read()));
-        await Task.WhenAny(turn.Task, completion);
-        return turn.Task.IsCompleted ? await turn.Task : Read(); // The driver has ended: nothing changes any more.
+        var result = new TaskCompletionSource<ClusterStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        inbox.Post(() => result.SetResult(Read()));
+        await Task.WhenAny(result.Task, completion);
+        return result.Task.IsCompleted ? await result.Task : Read(); // The driver has stopped, so the state no longer changes.
     }
 
-    /// <summary>What a netcd that leads says, as JSON; null if there is none, it is this member, or it does not answer.</summary>
-    public async Task<byte[]?> AskLeaderAsync(MemberId leader, CancellationToken cancellationToken)
+    /// <summary>
+    /// Fetches the status from a netcd leader as JSON. Returns null if there is none, it is this member, or it does not respond.
+    /// </summary>
+    public async Task<byte[]?> FetchFromLeaderAsync(MemberId leader, CancellationToken cancellationToken)
     {
         if (leader == self || !membership.Current.Members.TryGetValue(leader, out var record))
         {
@@ -40,9 +42,9 @@ internal sealed class ClusterStatusReader(
 
         foreach (var url in record.PeerUrls)
         {
-            if (await inquiry.GetStatusAsync(url, AnswerTime, cancellationToken) is { } answer)
+            if (await inquiry.GetStatusAsync(url, PeerTimeout, cancellationToken) is { } response)
             {
-                return answer;
+                return response;
             }
         }
 
@@ -54,12 +56,13 @@ internal sealed class ClusterStatusReader(
         var followers = node.Progress().ToDictionary(follower => follower.Id);
         return new ClusterStatus
         {
-            AnsweredBy = self,
+            ReportedBy = self,
             Leader = node.Leader,
             Term = node.Term,
             CommitIndex = node.CommitIndex,
             V3Revision = v3?.Revisions.CurrentRevision,
-            V3LeasesGranted = v3 is { Revisions.CurrentRevision: 1 } && (v3.KeyCounts.GrantedLeases > 0 || v3.Revisions.Leases.List().Count > 0),
+            V3LeasesGranted = v3 is { Revisions.CurrentRevision: 1 }
+                && (v3.MvccCounters.GrantedLeases > 0 || v3.Revisions.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(
                 member => StatusOf(
                     member with { IsLearner = node.Configuration.Learners.Contains(member.Id) },
@@ -79,7 +82,7 @@ internal sealed class ClusterStatusReader(
         };
         if (isSelf)
         {
-            return status with { Match = last, Lag = node.Role == Role.Leader ? 0 : null };
+            return status with { Match = last, Lag = node.Role == RaftRole.Leader ? 0 : null };
         }
 
         return follower is null ? status : status with

@@ -9,32 +9,32 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>While this member leads: asks all members for their versions and sets that of the cluster to the lowest.</summary>
-/// <remarks>It is never lowered. A cluster of one sets its version when it publishes itself.</remarks>
+/// <summary>While this member is the leader, polls the versions of all members and sets the cluster version to the lowest.</summary>
+/// <remarks>The cluster version is never lowered. A single-member cluster sets it when the member publishes its attributes.</remarks>
 internal sealed class ClusterVersionMonitor(
     ClusterMembership membership,
     AnnouncedVersion announced,
     Proposer proposals,
     LeaderObserver leaders,
-    MemberLife life,
+    MemberLifetime life,
     IClusterInquiry inquiry,
     TimeProvider time,
     ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
 
     public async Task RunAsync()
     {
         while (!life.Completion.IsCompleted)
         {
             var change = leaders.NextChange;
-            if (leaders.Progress.Role == Role.Leader && membership.Current.Members.Count > 1)
+            if (leaders.Progress.Role == RaftRole.Leader && membership.Current.Members.Count > 1)
             {
                 await CheckAsync();
             }
 
-            using var wait = new CancellationTokenSource(); // Nobody waits any more when it is cancelled.
+            using var wait = new CancellationTokenSource(); // Stops the timer after the wait.
             await Task.WhenAny(change, Task.Delay(Interval, time, wait.Token), life.Completion);
             wait.Cancel();
         }
@@ -43,28 +43,28 @@ internal sealed class ClusterVersionMonitor(
     private async Task CheckAsync()
     {
         var decided = await DecideAsync();
-        var present = membership.Current.Version;
-        if (present is null)
+        var current = membership.Current.Version;
+        if (current is null)
         {
             var first = decided ?? announced.MinCluster;
-            var shown = Shown(first);
-            Log.SetsInitialVersion(logger, shown);
+            var formatted = Format(first);
+            MemberLog.SetsInitialVersion(logger, formatted);
             await ProposeAsync(first);
         }
-        else if (decided is not null && EtcdVersion.TryParse(present, out var known) && known < decided)
+        else if (decided is not null && EtcdVersion.TryParse(current, out var known) && known < decided)
         {
-            var (before, after) = (Shown(known), Shown(decided));
-            Log.UpdatesVersion(logger, before, after);
+            var (before, after) = (Format(known), Format(decided));
+            MemberLog.UpdatesVersion(logger, before, after);
             await ProposeAsync(decided);
         }
     }
 
-    /// <summary>The lowest version of all members; null if one of them does not tell.</summary>
+    /// <summary>Returns the lowest version of all members, or null if one does not report its version.</summary>
     private async Task<Version?> DecideAsync()
     {
         var own = announced.Server;
         var others = membership.Current.Members.Values.Where(other => other.Id != membership.Id).ToArray();
-        var versions = await Task.WhenAll(others.Select(AskAsync));
+        var versions = await Task.WhenAll(others.Select(FetchVersionAsync));
         var lowest = own;
         for (var i = 0; i < others.Length; i++)
         {
@@ -75,8 +75,8 @@ internal sealed class ClusterVersionMonitor(
 
             if (version > own)
             {
-                Log.NotUpToDate(logger, own.ToString());
-                Log.HasHigherVersion(logger, others[i].Id, version.ToString());
+                MemberLog.NotUpToDate(logger, own.ToString());
+                MemberLog.HasHigherVersion(logger, others[i].Id, version.ToString());
             }
 
             lowest = version < lowest ? version : lowest;
@@ -85,36 +85,36 @@ internal sealed class ClusterVersionMonitor(
         return AnnouncedVersion.ClusterVersionOf(lowest);
     }
 
-    private async Task<Version?> AskAsync(MemberRecord other)
+    private async Task<Version?> FetchVersionAsync(MemberRecord other)
     {
         foreach (var url in other.PeerUrls)
         {
-            if (await inquiry.GetVersionAsync(url, AnswerTime, life.Ending) is { } answer
-                && EtcdVersion.TryParse(answer.Server, out var version))
+            if (await inquiry.GetVersionAsync(url, PeerTimeout, life.Stopping) is { } response
+                && EtcdVersion.TryParse(response.Server, out var version))
             {
                 return version;
             }
         }
 
-        Log.NoVersion(logger, other.Id);
+        MemberLog.NoVersion(logger, other.Id);
         return null;
     }
 
-    private static string Shown(Version version) => version.ToString(fieldCount: 2);
+    private static string Format(Version version) => version.ToString(fieldCount: 2);
 
     private async Task ProposeAsync(Version version)
     {
         var result = await proposals.ProposeAsync(
-            new KeyCommand
+            new V2Command
             {
-                Method = KeyMethod.Put,
+                Method = V2Method.Put,
                 Path = ClusterKeys.Version,
                 Value = Encoding.UTF8.GetBytes(version.ToString()),
             },
-            life.Ending);
+            life.Stopping);
         if (result is ProposalResult.Failed failed)
         {
-            Log.VersionNotSet(logger, failed.Cause);
+            MemberLog.VersionNotSet(logger, failed.Cause);
         }
     }
 }

@@ -4,25 +4,25 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>The members of the cluster, those that were removed, and the cluster's version, at one applied index. Immutable.</summary>
+/// <summary>The members, the removed members and the cluster version at one applied index. Immutable.</summary>
 public sealed record ClusterView
 {
     public static readonly ClusterView Empty = new();
 
-    /// <summary>The members by their ID, ascending.</summary>
+    /// <summary>The members, sorted by ID.</summary>
     public ImmutableSortedDictionary<MemberId, MemberRecord> Members { get; init; } =
         ImmutableSortedDictionary<MemberId, MemberRecord>.Empty;
 
-    /// <summary>The IDs that can never come back.</summary>
+    /// <summary>The IDs of removed members, which can never rejoin.</summary>
     public ImmutableSortedSet<MemberId> Removed { get; init; } = [];
 
-    /// <summary>Those that were learners once, as far as the log goes back: a restart may forget them.</summary>
+    /// <summary>The members promoted from learners, as far as the log goes back. A restart may lose some.</summary>
     public ImmutableSortedSet<MemberId> Promoted { get; init; } = [];
 
     /// <summary>The version that all members agreed on, such as <c>3.4.0</c>; null until it is decided.</summary>
     public string? Version { get; init; }
 
-    /// <summary>As it stands in the file that etcd 3.4 keeps beside its snapshots.</summary>
-    internal BackendCluster ToBackend() =>
+    /// <summary>Converts to the form in the backend file that etcd 3.4 keeps next to its snapshots.</summary>
+    internal BackendMembership ToBackend() =>
         new(Members.ToDictionary(member => member.Key, member => MemberJson.WriteContext(member.Value)), Removed, Version);
 }

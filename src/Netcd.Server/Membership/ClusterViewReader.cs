@@ -7,10 +7,10 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Finds the membership in a store that was read from a snapshot.</summary>
+/// <summary>Reads the membership from a store that was restored from a snapshot.</summary>
 internal static class ClusterViewReader
 {
-    public static ClusterView Read(KeyReader store)
+    public static ClusterView Read(V2StoreReader store)
     {
         var view = ClusterView.Empty;
         foreach (var node in ChildrenOf(store, ClusterKeys.Members))
@@ -41,7 +41,7 @@ internal static class ClusterViewReader
             catch (JsonException malformed)
             {
                 throw new MemberStartException(
-                    $"the snapshot holds no JSON of a member at {part.Path}: {malformed.Message} "
+                    $"the snapshot has invalid member JSON at {part.Path}: {malformed.Message} "
                     + "Restore the data directory from a backup.");
             }
         }
@@ -52,7 +52,7 @@ internal static class ClusterViewReader
     private static MemberId IdOf(StoreNode node) => ClusterKeys.TryParseId(node.Path.Name, out var member)
         ? member
         : throw new MemberStartException(
-            $"the snapshot holds {node.Path}, which names no member. Restore the data directory from a backup.");
+            $"the snapshot holds {node.Path}, which is not a member ID. Restore the data directory from a backup.");
 
-    private static IEnumerable<StoreNode> ChildrenOf(KeyReader store, KeyPath path) => store.Peek(path)?.Children ?? [];
+    private static IEnumerable<StoreNode> ChildrenOf(V2StoreReader store, KeyPath path) => store.Peek(path)?.Children ?? [];
 }

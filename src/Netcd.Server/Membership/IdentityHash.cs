@@ -5,20 +5,20 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>The IDs of members and clusters, computed as etcd does: the first 8 bytes of a SHA-1.</summary>
+/// <summary>Computes member and cluster IDs as etcd does: the first 8 bytes of a SHA-1.</summary>
 public static class IdentityHash
 {
-    /// <summary>The ID of a founding member: all members come to the same one without talking.</summary>
-    public static MemberId OfFoundingMember(IEnumerable<string> peerUrls, string clusterToken) =>
-        new(NameDigest.Of(Encoding.UTF8.GetBytes(string.Concat(peerUrls.Order(StringComparer.Ordinal)) + clusterToken)));
+    /// <summary>The ID of an initial member. All members compute the same one independently.</summary>
+    public static MemberId OfInitialMember(IEnumerable<string> peerUrls, string clusterToken) =>
+        new(Sha1Prefix.Compute(Encoding.UTF8.GetBytes(string.Concat(peerUrls.Order(StringComparer.Ordinal)) + clusterToken)));
 
-    /// <summary>The ID of a member that is added later; the time makes sure that a removed ID never comes back.</summary>
+    /// <summary>The ID of a member added later. Including the time ensures that a removed ID is never reused.</summary>
     public static MemberId OfAddedMember(IEnumerable<string> peerUrls, DateTimeOffset now) =>
-        OfFoundingMember(peerUrls, now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
+        OfInitialMember(peerUrls, now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
 
-    public static ClusterId OfCluster(IEnumerable<MemberId> foundingMembers)
+    public static ClusterId OfCluster(IEnumerable<MemberId> initialMembers)
     {
-        ulong[] members = [.. foundingMembers.Select(member => member.Value)];
+        ulong[] members = [.. initialMembers.Select(member => member.Value)];
         Array.Sort(members);
         var bytes = new byte[members.Length * sizeof(ulong)];
         for (var i = 0; i < members.Length; i++)
@@ -26,6 +26,6 @@ public static class IdentityHash
             BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(i * sizeof(ulong)), members[i]);
         }
 
-        return new ClusterId(NameDigest.Of(bytes));
+        return new ClusterId(Sha1Prefix.Compute(bytes));
     }
 }

@@ -7,7 +7,7 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>The JSON in which members stand in the log and in the store, to the byte as etcd writes it.</summary>
+/// <summary>The JSON of members in the log and the store, byte for byte as etcd writes it.</summary>
 public static class MemberJson
 {
     /// <summary>The context of the configuration change that adds a member.</summary>
@@ -26,11 +26,11 @@ public static class MemberJson
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>The context of the configuration change that gives a learner a vote (etcd 3.4).</summary>
+    /// <summary>The context of the configuration change that promotes a learner (etcd 3.4).</summary>
     public static byte[] WritePromotion(MemberId member) =>
         Encoding.ASCII.GetBytes($"{{\"id\":{member.Value},\"peerURLs\":null,\"isPromote\":true}}");
 
-    /// <summary>What <c>raftAttributes</c> holds: what consensus and the transport need of a member.</summary>
+    /// <summary>The value of <c>raftAttributes</c>: what Raft and the transport need to know about a member.</summary>
     public static byte[] WriteRaftAttributes(MemberRecord member)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -43,7 +43,7 @@ public static class MemberJson
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>What <c>attributes</c> holds: what the member publishes of itself when it starts.</summary>
+    /// <summary>The value of <c>attributes</c>: what the member publishes at startup.</summary>
     public static byte[] WriteAttributes(string name, ImmutableArray<string> clientUrls)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -55,8 +55,8 @@ public static class MemberJson
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads any of the three forms over what is already known of the member.</summary>
-    /// <exception cref="JsonException">The text is not JSON, or not of a member.</exception>
+    /// <summary>Reads any of the three forms and merges it into the known record.</summary>
+    /// <exception cref="JsonException">The text is not JSON, or does not describe a member.</exception>
     public static MemberRecord Read(ReadOnlyMemory<byte> json, MemberRecord known) => Parse(json, root => known with
     {
         Name = root.TryGetProperty("name", out var name) ? name.GetString() ?? "" : known.Name,
@@ -65,7 +65,7 @@ public static class MemberJson
         IsLearner = root.TryGetProperty("isLearner", out var learner) ? learner.GetBoolean() : known.IsLearner,
     });
 
-    /// <summary>Whether the context of a change makes a learner a voter (etcd 3.4).</summary>
+    /// <summary>Whether a change's context promotes a learner (etcd 3.4).</summary>
     /// <exception cref="JsonException">The text is not JSON.</exception>
     public static bool IsPromotion(ReadOnlyMemory<byte> json) =>
         Parse(json, static root => root.TryGetProperty("isPromote", out var isPromotion) && isPromotion.GetBoolean());

@@ -3,7 +3,7 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>A row of the membership: one member of the cluster as the store knows it. Immutable.</summary>
+/// <summary>One member of the cluster, as recorded in the store. Immutable.</summary>
 public sealed record MemberRecord
 {
     public required MemberId Id { get; init; }
@@ -11,16 +11,16 @@ public sealed record MemberRecord
     /// <summary>Empty until the member has started for the first time.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>Where the other members reach it.</summary>
+    /// <summary>The URLs at which other members reach it.</summary>
     public ImmutableArray<string> PeerUrls { get; init; } = [];
 
-    /// <summary>Where clients reach it; empty until it has started for the first time.</summary>
+    /// <summary>The URLs at which clients reach it. Empty until its first start.</summary>
     public ImmutableArray<string> ClientUrls { get; init; } = [];
 
     public bool IsLearner { get; init; }
 
     public bool IsStarted => Name.Length > 0;
 
-    /// <summary>Whether it has ever told its client URLs; founders have a name before.</summary>
+    /// <summary>Whether it has ever published its client URLs. Initial members have a name even before that.</summary>
     public bool HasPublished => ClientUrls.Length > 0;
 }

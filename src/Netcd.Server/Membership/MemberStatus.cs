@@ -1,21 +1,21 @@
 namespace Netcd.Server.Membership;
 
-/// <summary>How one member of the cluster is doing, as the member that was asked sees it. Immutable.</summary>
+/// <summary>One member's status, as the reporting member sees it. Immutable.</summary>
 public sealed record MemberStatus
 {
     public required MemberRecord Member { get; init; }
 
     public required bool IsLeader { get; init; }
 
-    /// <summary>The highest index known to be on its disk; null where only the leader knows.</summary>
+    /// <summary>The highest index known to be on its disk. Null if only the leader knows.</summary>
     public ulong? Match { get; init; }
 
-    /// <summary>How many entries of the leader's log it lacks; null where only the leader knows.</summary>
+    /// <summary>The number of entries by which it trails the leader. Null if only the leader knows.</summary>
     public ulong? Lag { get; init; }
 
-    /// <summary>How the log is sent to it: probe, replicate or snapshot; null where only the leader knows.</summary>
+    /// <summary>Its replication state: probe, replicate or snapshot. Null if only the leader knows.</summary>
     public string? State { get; init; }
 
-    /// <summary>Since when it has been reachable without a break; null while it is not.</summary>
+    /// <summary>Since when it has been continuously reachable, or null if it is unreachable.</summary>
     public DateTimeOffset? ReachableSince { get; init; }
 }

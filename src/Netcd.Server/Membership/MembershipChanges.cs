@@ -10,7 +10,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Proposes changes of the membership and tells what became of them.</summary>
+/// <summary>Proposes membership changes and returns their results.</summary>
 internal sealed class MembershipChanges(
     MemberId self,
     AnnouncedVersion announced,
@@ -24,7 +24,7 @@ internal sealed class MembershipChanges(
     TimeProvider time,
     ILogger logger) : IMembershipChanges
 {
-    /// <summary>The first version of a cluster whose members all know learners.</summary>
+    /// <summary>The first cluster version in which all members support learners.</summary>
     private static readonly Version FirstWithLearners = new(3, 4);
 
     private static readonly MembershipResult.Failed NoLearnersYet = new(MembershipFailure.Unhealthy)
@@ -37,7 +37,7 @@ internal sealed class MembershipChanges(
     {
         var view = membership.Current;
         var isChecked = isStrict && !isForced;
-        var isLearner = !isForced && KnowsLearners(view) && (isChecked || QuorumGuard.FindLearner(view) is null);
+        var isLearner = !isForced && SupportsLearners(view) && (isChecked || QuorumGuard.FindLearner(view) is null);
         return AddAsync(view, peerUrls, isLearner, isChecked, cancellationToken);
     }
 
@@ -47,13 +47,13 @@ internal sealed class MembershipChanges(
     private async ValueTask<MembershipResult> AddAsync(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, bool isChecked, CancellationToken cancellationToken)
     {
-        var obstacle = isLearner && !KnowsLearners(view) ? NoLearnersYet
-            : isChecked ? await FindObstacleAsync(view, peerUrls, isLearner, cancellationToken)
+        var rejection = isLearner && !SupportsLearners(view) ? NoLearnersYet
+            : isChecked ? await ValidateAddAsync(view, peerUrls, isLearner, cancellationToken)
             : null;
-        if (obstacle is not null)
+        if (rejection is not null)
         {
-            Log.AddRefused(logger, string.Join(',', peerUrls), obstacle.Failure, obstacle.Explanation);
-            return obstacle;
+            MemberLog.AddRefused(logger, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
+            return rejection;
         }
 
         var member = new MemberRecord
@@ -69,44 +69,44 @@ internal sealed class MembershipChanges(
     public ValueTask<MembershipResult> RemoveAsync(
         MemberId member, bool isForced, CancellationToken cancellationToken)
     {
-        var obstacle = isStrict && !isForced
-            ? QuorumGuard.FindObstacleToRemoving(
+        var rejection = isStrict && !isForced
+            ? QuorumGuard.ValidateRemove(
                 member, membership.Current, self, peers.ActiveSince, time.GetUtcNow())
             : null;
-        if (obstacle is null)
+        if (rejection is null)
         {
             return ProposeAsync(ConfChangeType.RemoveMember, member, context: default, cancellationToken);
         }
 
-        Log.RemovalRefused(logger, member, obstacle.Failure, obstacle.Explanation);
-        return ValueTask.FromResult<MembershipResult>(obstacle);
+        MemberLog.RemovalRefused(logger, member, rejection.Failure, rejection.Explanation);
+        return ValueTask.FromResult<MembershipResult>(rejection);
     }
 
     public async ValueTask<MembershipResult> UpdateAsync(
         MemberId member, IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
-        var obstacle = isStrict && !isForced
-            ? await FindObstacleToMovingAsync(membership.Current, member, peerUrls, cancellationToken)
+        var rejection = isStrict && !isForced
+            ? await ValidateUpdateAsync(membership.Current, member, peerUrls, cancellationToken)
             : null;
-        if (obstacle is not null)
+        if (rejection is not null)
         {
-            Log.MoveRefused(logger, member, string.Join(',', peerUrls), obstacle.Failure, obstacle.Explanation);
-            return obstacle;
+            MemberLog.MoveRefused(logger, member, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
+            return rejection;
         }
 
         var record = new MemberRecord { Id = member, PeerUrls = Sorted(peerUrls), IsLearner = IsLearner(member) };
         return await UpdateAsync(record, cancellationToken);
     }
 
-    /// <summary>Gives a learner a vote.</summary>
+    /// <summary>Promotes a learner to a voter.</summary>
     public ValueTask<MembershipResult> PromoteAsync(MemberId learner, CancellationToken cancellationToken) =>
         ProposeAsync(ConfChangeType.AddMember, learner, MemberJson.WritePromotion(learner), cancellationToken);
 
     /// <summary>
-    /// Has the membership say again that a member is a learner, which it is for consensus: an etcd that moves a learner
-    /// to another URL takes the mark away, and then nobody can promote it any more.
+    /// Marks a Raft learner as a learner in the membership again. etcd drops that flag when it updates a learner's URL, and the learner
+    /// then cannot be promoted.
     /// </summary>
-    public ValueTask<MembershipResult> RemindAsync(MemberRecord learner, CancellationToken cancellationToken) =>
+    public ValueTask<MembershipResult> RestoreLearnerFlagAsync(MemberRecord learner, CancellationToken cancellationToken) =>
         UpdateAsync(learner with { IsLearner = true, Name = "", ClientUrls = [] }, cancellationToken);
 
     private ValueTask<MembershipResult> UpdateAsync(MemberRecord record, CancellationToken cancellationToken) =>
@@ -115,70 +115,68 @@ internal sealed class MembershipChanges(
     private bool IsLearner(MemberId member) =>
         membership.Current.Members.TryGetValue(member, out var known) && known.IsLearner;
 
-    private bool KnowsLearners(ClusterView view) => announced.HasLearners
+    private bool SupportsLearners(ClusterView view) => announced.HasLearners
         && EtcdVersion.TryParse(view.Version, out var version) && version >= FirstWithLearners;
 
-    private async ValueTask<MembershipResult.Failed?> FindObstacleAsync(
+    private async ValueTask<MembershipResult.Failed?> ValidateAddAsync(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken)
     {
         if (isLearner)
         {
-            // The URL is not tried: a learner has no vote to lose. But a mistaken port would keep the next learner out.
-            return QuorumGuard.FindObstacleToAddingLearner(view, self, peers.ActiveSince)
-                ?? Refuse(peerUrls.Select(url => PeerUrlCheck.FindProblemOfClientUrl(url, view)).FirstOrDefault(problem => problem is not null));
+            // Do not probe the URL, since a learner cannot cost the quorum. But a wrong port would block the next learner.
+            return QuorumGuard.ValidateAddLearner(view, self, peers.ActiveSince)
+                ?? ToBadUrlFailure(
+                    peerUrls.Select(url => PeerUrlCheck.ValidateNotClientUrl(url, view)).FirstOrDefault(problem => problem is not null));
         }
 
-        if (QuorumGuard.FindObstacleToAdding(view, self, peers.ActiveSince, time.GetUtcNow()) is { } obstacle)
+        if (QuorumGuard.ValidateAddVoter(view, self, peers.ActiveSince, time.GetUtcNow()) is { } rejection)
         {
-            return obstacle;
+            return rejection;
         }
 
         if (view.Members.Values.Any(member => member.PeerUrls.Any(peerUrls.Contains)))
         {
-            return null; // Known: applying it tells so, in etcd's words.
+            return null; // A duplicate URL: applying the change reports that, with etcd's error.
         }
 
-        return Refuse(await urls.FindProblemOfAddingAsync(peerUrls, view, cancellationToken));
+        return ToBadUrlFailure(await urls.ValidateAddAsync(peerUrls, view, cancellationToken));
     }
 
-    private static MembershipResult.Failed? Refuse(string? problemWithUrl) =>
-        problemWithUrl is null ? null : new MembershipResult.Failed(MembershipFailure.BadPeerUrl) { Explanation = problemWithUrl };
+    private static MembershipResult.Failed? ToBadUrlFailure(string? urlError) =>
+        urlError is null ? null : new MembershipResult.Failed(MembershipFailure.BadPeerUrl) { Explanation = urlError };
 
-    /// <summary>
-    /// Where a member is said to be that is elsewhere, nobody finds it after its next restart; with a few of them nobody
-    /// finds a quorum.
-    /// </summary>
-    private async Task<MembershipResult.Failed?> FindObstacleToMovingAsync(
+    /// <summary>A member registered at a wrong URL is unreachable after its next restart. A few such members cost the quorum.</summary>
+    private async Task<MembershipResult.Failed?> ValidateUpdateAsync(
         ClusterView view, MemberId moving, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken)
     {
         var others = view.Members.Values.Where(other => other.Id != moving).ToArray();
         if (!view.Members.TryGetValue(moving, out var known) || others.Any(other => other.PeerUrls.Any(peerUrls.Contains))
             || others.Length == 0 || !QuorumGuard.HasQuorum(view, self, peers.ActiveSince))
         {
-            return null; // What comes of it tells what is wrong, in etcd's words; or nobody has to find it.
+            return null; // Either the proposal itself fails with etcd's error, or no other member needs to reach it.
         }
 
-        var (problem, isThere) = await urls.FindProblemOfMovingAsync(moving, peerUrls, view, cancellationToken);
+        var (problem, isListening) = await urls.ValidateUpdateAsync(moving, peerUrls, view, cancellationToken);
         if (problem is not null)
         {
             return new MembershipResult.Failed(MembershipFailure.BadPeerUrl) { Explanation = problem };
         }
 
-        if (isThere || known.IsLearner)
+        if (isListening || known.IsLearner)
         {
             return null;
         }
 
         var voters = others.Where(other => !other.IsLearner).ToArray();
-        var isInPlace = await Task.WhenAll(voters.Select(other => urls.IsInPlaceAsync(other, cancellationToken)));
-        return QuorumGuard.FindObstacleToMoving(voters, isInPlace);
+        var isReachable = await Task.WhenAll(voters.Select(other => urls.IsReachableAsync(other, cancellationToken)));
+        return QuorumGuard.ValidateUpdate(voters, isReachable);
     }
 
     private async ValueTask<MembershipResult> ProposeAsync(
         ConfChangeType type, MemberId member, ReadOnlyMemory<byte> context, CancellationToken cancellationToken)
     {
         var requestId = requestIds.Next();
-        var result = pending.Add(requestId); // Before it is posted, or its end could be missed.
+        var result = pending.Add(requestId); // Register before posting, or the result could be missed.
         var data = new ArrayBufferWriter<byte>();
         ConfChangeCodec.Encode(data, new ConfChange
         {
@@ -193,7 +191,7 @@ internal sealed class MembershipChanges(
 
     private static MembershipResult ResultOf(ProposalResult result) => result switch
     {
-        ProposalResult.Configured configured => configured.Result,
+        ProposalResult.ConfChangeApplied configured => configured.Result,
         _ when result == ProposalResult.Stopped => new MembershipResult.Failed(MembershipFailure.Stopped),
         _ when result == ProposalResult.NoSpace => new MembershipResult.Failed(MembershipFailure.NoSpace),
         _ => new MembershipResult.Failed(MembershipFailure.TimedOut),

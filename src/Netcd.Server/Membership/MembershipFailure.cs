@@ -1,12 +1,12 @@
 namespace Netcd.Server.Membership;
 
-/// <summary>Why the membership was not changed.</summary>
+/// <summary>Why a membership change failed.</summary>
 public enum MembershipFailure
 {
-    /// <summary>The member was removed before, for good.</summary>
+    /// <summary>The member was already removed, which is permanent.</summary>
     IdRemoved,
 
-    /// <summary>There is a member with that ID: the same URLs were added within the same second.</summary>
+    /// <summary>A member with that ID exists: the same URLs were added within the same second.</summary>
     IdExists,
 
     IdNotFound,
@@ -17,22 +17,22 @@ public enum MembershipFailure
     /// <summary>Only a learner can be promoted.</summary>
     NotLearner,
 
-    /// <summary>There is a learner already.</summary>
+    /// <summary>The cluster already has a learner.</summary>
     TooManyLearners,
 
-    /// <summary>No answer in time: no leader, no quorum, or another change was under way. It may still be applied.</summary>
+    /// <summary>No result in time: no leader, no quorum, or another change was pending. The change may still be applied.</summary>
     TimedOut,
 
-    /// <summary>Strict check: too few members have ever started for the quorum that there would be.</summary>
+    /// <summary>Strict check: too few members have ever started to form the new quorum.</summary>
     NotEnoughStarted,
 
     /// <summary>Strict check: some members are not reachable, and the change could cost the quorum.</summary>
     Unhealthy,
 
-    /// <summary>Check: nobody can be reached at one of the URLs, or it cannot be a peer URL of this member.</summary>
+    /// <summary>URL check: one of the URLs is unreachable, or cannot be a peer URL of this member.</summary>
     BadPeerUrl,
 
-    /// <summary>This member stops.</summary>
+    /// <summary>This member is stopping.</summary>
     Stopped,
 
     /// <summary>The disk is full; nothing can be written.</summary>

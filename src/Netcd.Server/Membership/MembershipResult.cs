@@ -1,19 +1,19 @@
 namespace Netcd.Server.Membership;
 
-/// <summary>What became of a change of the membership.</summary>
+/// <summary>The result of a membership change.</summary>
 public abstract record MembershipResult
 {
     private MembershipResult()
     {
     }
 
-    /// <summary>It is applied. The member as it is now, or as it was before it was removed.</summary>
+    /// <summary>The change was applied. Holds the member as it is now, or as it was before its removal.</summary>
     public sealed record Done(MemberRecord Member) : MembershipResult;
 
-    /// <summary>Nothing was changed, unless <see cref="MembershipFailure.TimedOut"/>.</summary>
+    /// <summary>The change had no effect, unless the failure is <see cref="MembershipFailure.TimedOut"/>.</summary>
     public sealed record Failed(MembershipFailure Failure) : MembershipResult
     {
-        /// <summary>For the operator: what stands against the change and what to do; null where etcd's words say it all.</summary>
+        /// <summary>For the operator: why the change was rejected and what to do. Null if etcd's message is enough.</summary>
         public string? Explanation { get; init; }
     }
 }

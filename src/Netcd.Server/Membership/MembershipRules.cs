@@ -4,15 +4,13 @@ using Netcd.Raft.Membership;
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// What a configuration change makes of a membership. Pure, so that every member finds the same: etcd checks a change when
-/// it is applied, not when it is proposed.
+/// Validates and applies configuration changes. These are pure functions, so all members agree: etcd validates a change when it is
+/// applied, not when it is proposed.
 /// </summary>
 internal static class MembershipRules
 {
-    /// <summary>
-    /// Done with the member as it is afterwards, or was before its removal; failed if the change no longer fits.
-    /// </summary>
-    public static MembershipResult Judge(ClusterView view, ConfChange change) =>
+    /// <summary>Returns Done with the resulting or removed member, or Failed if the change is invalid for this membership.</summary>
+    public static MembershipResult Validate(ClusterView view, ConfChange change) =>
         view.Removed.Contains(change.Member)
             ? new MembershipResult.Failed(MembershipFailure.IdRemoved)
             : change.Type switch
@@ -25,8 +23,8 @@ internal static class MembershipRules
                 _ => throw new InvariantViolatedException($"configuration change of type {change.Type}"),
             };
 
-    /// <summary>The membership after a change that <see cref="Judge"/> found done.</summary>
-    public static ClusterView After(ClusterView view, ConfChangeType change, MemberRecord member) =>
+    /// <summary>Returns the membership after a change that <see cref="Validate"/> accepted.</summary>
+    public static ClusterView Apply(ClusterView view, ConfChangeType change, MemberRecord member) =>
         change == ConfChangeType.RemoveMember
             ? view with { Members = view.Members.Remove(member.Id), Removed = view.Removed.Add(member.Id) }
             : view with
@@ -80,7 +78,7 @@ internal static class MembershipRules
         return IsPeerUrlTaken(view, member)
             ? new MembershipResult.Failed(MembershipFailure.PeerUrlExists)
 
-            // As etcd, whose own changes do not say that a member is a learner: the store must be the same on all members.
+            // Overwrite the learner flag as etcd does, although its own updates omit it: the store must be identical on all members.
             : new MembershipResult.Done(known with { PeerUrls = member.PeerUrls, IsLearner = member.IsLearner });
     }
 }

@@ -16,7 +16,7 @@ namespace Netcd.Server.Membership;
 /// </remarks>
 internal sealed class PeerCapabilities(
     ClusterMembership membership,
-    RevisionReader revisions,
+    MvccReader revisions,
     IPeerTransport transport,
     IClusterInquiry inquiry,
     DataDirectory directory,

@@ -4,20 +4,19 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Tells the transport which members to talk to, as the membership changes. Driver thread only.</summary>
+/// <summary>Keeps the transport's peers in sync with the membership. Driver thread only.</summary>
 /// <remarks>
-/// It begins with the first <see cref="TakeOver"/>: a former member, of the time when the log that a restart carries out again was
-/// written, is not called.
+/// It does nothing before the first <see cref="Reset"/>, so that replaying the log after a restart does not contact former members.
 /// </remarks>
 internal sealed class PeerRoster(MemberId self, IPeerTransport peers)
 {
     private readonly Dictionary<MemberId, IReadOnlyList<string>> _known = [];
-    private bool _hasBegun;
+    private bool _isStarted;
 
-    /// <summary>After an applied change: <paramref name="member"/> as it is now, or was before its removal.</summary>
+    /// <summary>Applies a change. <paramref name="member"/> is the member as it is now, or as it was before its removal.</summary>
     public void Apply(ConfChangeType change, MemberRecord member)
     {
-        if (!_hasBegun)
+        if (!_isStarted)
         {
             return;
         }
@@ -28,30 +27,30 @@ internal sealed class PeerRoster(MemberId self, IPeerTransport peers)
         }
         else
         {
-            Put(member);
+            AddOrUpdate(member);
         }
     }
 
-    /// <summary>After the whole membership was read anew.</summary>
-    public void TakeOver(ClusterView view)
+    /// <summary>Replaces all peers after the whole membership was reloaded.</summary>
+    public void Reset(ClusterView view)
     {
-        if (_hasBegun)
+        if (_isStarted)
         {
-            foreach (var gone in _known.Keys.Where(member => !view.Members.ContainsKey(member)).ToList())
+            foreach (var removed in _known.Keys.Where(member => !view.Members.ContainsKey(member)).ToList())
             {
-                Remove(gone);
+                Remove(removed);
             }
         }
 
-        _hasBegun = true;
+        _isStarted = true;
 
         foreach (var member in view.Members.Values)
         {
-            Put(member);
+            AddOrUpdate(member);
         }
     }
 
-    private void Put(MemberRecord member)
+    private void AddOrUpdate(MemberRecord member)
     {
         if (member.Id == self || member.PeerUrls.IsEmpty)
         {

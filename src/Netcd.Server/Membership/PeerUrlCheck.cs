@@ -3,28 +3,28 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Looks whether peer URLs can be those of a member that is added or moves, by asking what listens there.</summary>
+/// <summary>Validates the peer URLs of a member being added or updated, by probing what listens there.</summary>
 internal sealed class PeerUrlCheck(ClusterId cluster, IClusterInquiry inquiry)
 {
     private const string OfThisCluster = "a member of this cluster";
 
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// What is wrong with one of the URLs of a new member; null if nothing is known against them. Nobody should answer there
-    /// yet: a member is added before it starts.
+    /// Returns the problem with a new member's URLs, or null if none is found. Nothing should listen there yet, since a member is added
+    /// before it starts.
     /// </summary>
-    public async Task<string?> FindProblemOfAddingAsync(
+    public async Task<string?> ValidateAddAsync(
         IReadOnlyList<string> peerUrls, ClusterView view, CancellationToken cancellationToken)
     {
         foreach (var url in peerUrls)
         {
-            if (await FindProblemOfNameAsync(url, view, cancellationToken) is { } problem)
+            if (await ValidateHostAsync(url, view, cancellationToken) is { } problem)
             {
                 return problem;
             }
 
-            if (await FindListenerAsync(url, cancellationToken) is { } listener)
+            if (await DescribeListenerAsync(url, cancellationToken) is { } listener)
             {
                 return $"{listener} listens at {url}; give the peer URL at which the new member will listen";
             }
@@ -33,56 +33,53 @@ internal sealed class PeerUrlCheck(ClusterId cluster, IClusterInquiry inquiry)
         return null;
     }
 
-    /// <summary>
-    /// What is wrong with one of the URLs that a member is to have from now on; null if nothing is known against them. It may
-    /// listen there already, but no other member, and nobody else.
-    /// </summary>
-    /// <returns>The problem, and whether the member seems to be there already.</returns>
-    public async Task<(string? Problem, bool IsThere)> FindProblemOfMovingAsync(
+    /// <summary>Validates a member's new URLs. The member itself may already listen there, but nothing else may.</summary>
+    /// <returns>The problem or null, and whether the member seems to listen there already.</returns>
+    public async Task<(string? Problem, bool IsThere)> ValidateUpdateAsync(
         MemberId moving, IReadOnlyList<string> peerUrls, ClusterView view, CancellationToken cancellationToken)
     {
-        var isThere = false;
+        var isListening = false;
         foreach (var url in peerUrls)
         {
-            if (await FindProblemOfNameAsync(url, view, cancellationToken) is { } problem)
+            if (await ValidateHostAsync(url, view, cancellationToken) is { } problem)
             {
                 return (problem, false);
             }
 
-            var listener = await FindListenerAsync(url, cancellationToken);
+            var listener = await DescribeListenerAsync(url, cancellationToken);
             if (listener is not (null or OfThisCluster))
             {
                 return ($"{listener} listens at {url}; give the peer URL at which member {moving} listens or will listen", false);
             }
 
-            if (listener is not null && await FindNamesakeAsync(moving, url, view, cancellationToken) is { } other)
+            if (listener is not null && await FindMemberAtSameAddressAsync(moving, url, view, cancellationToken) is { } other)
             {
-                return ($"{url} is another name of where member {other.Name} listens; give that of member {moving}", false);
+                return ($"{url} resolves to the address where member {other.Name} listens; give the URL of member {moving}", false);
             }
 
-            isThere |= listener is not null;
+            isListening |= listener is not null;
         }
 
-        return (null, isThere);
+        return (null, isListening);
     }
 
-    /// <summary>Whether a member answers at one of the URLs that the cluster has of it.</summary>
-    public async Task<bool> IsInPlaceAsync(MemberRecord member, CancellationToken cancellationToken)
+    /// <summary>Whether a member responds at one of its registered URLs.</summary>
+    public async Task<bool> IsReachableAsync(MemberRecord member, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(member.PeerUrls.Select(
-            url => inquiry.GetMembersAsync(url, AnswerTime, cancellationToken)));
-        return answers.Any(answer => answer?.Id == cluster);
+        var responses = await Task.WhenAll(member.PeerUrls.Select(
+            url => inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken)));
+        return responses.Any(response => response?.Id == cluster);
     }
 
-    /// <summary>What is wrong with a URL that a member has for its clients; null if none has it.</summary>
-    public static string? FindProblemOfClientUrl(string url, ClusterView view) =>
+    /// <summary>Returns a problem if the URL is a member's client URL, or else null.</summary>
+    public static string? ValidateNotClientUrl(string url, ClusterView view) =>
         view.Members.Values.FirstOrDefault(member => member.ClientUrls.Contains(url)) is { } served
             ? $"{url} is where member {served.Name} answers clients; give a peer URL"
             : null;
 
-    private async Task<string?> FindProblemOfNameAsync(string url, ClusterView view, CancellationToken cancellationToken)
+    private async Task<string?> ValidateHostAsync(string url, ClusterView view, CancellationToken cancellationToken)
     {
-        if (FindProblemOfClientUrl(url, view) is { } problem)
+        if (ValidateNotClientUrl(url, view) is { } problem)
         {
             return problem;
         }
@@ -92,28 +89,28 @@ internal sealed class PeerUrlCheck(ClusterId cluster, IClusterInquiry inquiry)
             : $"the host name of {url} does not resolve here; correct it, or add it to the name service first";
     }
 
-    /// <summary>What answers there, in words; null if nothing does.</summary>
-    private async Task<string?> FindListenerAsync(string url, CancellationToken cancellationToken)
+    /// <summary>Describes what responds at a URL, or returns null if nothing does.</summary>
+    private async Task<string?> DescribeListenerAsync(string url, CancellationToken cancellationToken)
     {
-        if (await inquiry.GetMembersAsync(url, AnswerTime, cancellationToken) is { } found)
+        if (await inquiry.GetMembersAsync(url, ProbeTimeout, cancellationToken) is { } found)
         {
             return found.Id == cluster ? OfThisCluster : $"a member of another cluster ({found.Id})";
         }
 
-        return await inquiry.GetVersionAsync(url, AnswerTime, cancellationToken) is null
+        return await inquiry.GetVersionAsync(url, ProbeTimeout, cancellationToken) is null
             ? null
-            : "something that answers clients and not members";
+            : "something that serves clients and not members";
     }
 
-    private async Task<MemberRecord?> FindNamesakeAsync(
+    private async Task<MemberRecord?> FindMemberAtSameAddressAsync(
         MemberId moving, string url, ClusterView view, CancellationToken cancellationToken)
     {
-        var places = await inquiry.ResolveAsync(url, cancellationToken);
+        var addresses = await inquiry.ResolveAsync(url, cancellationToken);
         foreach (var other in view.Members.Values.Where(other => other.Id != moving))
         {
             foreach (var known in other.PeerUrls)
             {
-                if ((await inquiry.ResolveAsync(known, cancellationToken)).Any(places.Contains))
+                if ((await inquiry.ResolveAsync(known, cancellationToken)).Any(addresses.Contains))
                 {
                     return other;
                 }

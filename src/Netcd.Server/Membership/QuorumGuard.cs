@@ -2,21 +2,21 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Refuses changes of the membership that could cost the cluster its quorum (--strict-reconfig-check).</summary>
+/// <summary>Rejects membership changes that could cost the cluster its quorum (--strict-reconfig-check).</summary>
 /// <remarks>
-/// The rules for voters are those of etcd 3.4, which counts the members that have ever started and those that are connected now; a
-/// second voter is another matter, for a cluster of one that adds it can do nothing until it runs.
+/// The rules for voters are those of etcd 3.4, which counts the members that have ever started and those connected now. Adding a second
+/// voter is an exception: a single-member cluster that does so is unavailable until that voter runs.
 /// </remarks>
 internal static class QuorumGuard
 {
-    private static readonly TimeSpan ConnectedFor = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectedTimeMin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Why no voter may be added now; null when one may.</summary>
+    /// <summary>Returns why a voter cannot be added now, or null if it can.</summary>
     /// <param name="view">The membership.</param>
-    /// <param name="self">The member that is asked.</param>
-    /// <param name="activeSince">Since when another member has been connected; null while it is not.</param>
-    /// <param name="now">The clock.</param>
-    public static MembershipResult.Failed? FindObstacleToAdding(
+    /// <param name="self">The member that handles the request.</param>
+    /// <param name="activeSince">Returns when another member connected, or null if it is not connected.</param>
+    /// <param name="now">The current time.</param>
+    public static MembershipResult.Failed? ValidateAddVoter(
         ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
     {
         var voters = VotersOf(view);
@@ -24,30 +24,30 @@ internal static class QuorumGuard
         var quorum = QuorumOf(voters.Length + 1);
         if (started < quorum)
         {
-            return Refused(
+            return Rejected(
                 MembershipFailure.NotEnoughStarted,
                 $"with one more voter {quorum} of {voters.Length + 1} must run, but only {started} ever started; start the "
                 + "members that were added before, or remove them");
         }
 
-        return ConnectedCount(voters, self, activeSince, now - ConnectedFor) == voters.Length
+        return ConnectedCount(voters, self, activeSince, now - ConnectedTimeMin) == voters.Length
             ? null
-            : Refused(
+            : Rejected(
                 MembershipFailure.Unhealthy,
                 "not all members have been connected for 5 s; wait, or repair "
-                + Names(voters.Where(voter => voter.Id != self && !(activeSince(voter.Id) < now - ConnectedFor))));
+                + FormatNames(voters.Where(voter => voter.Id != self && !(activeSince(voter.Id) < now - ConnectedTimeMin))));
     }
 
     /// <summary>
-    /// Why no learner may be added now; null when one may. It has no vote, so all that is needed is a quorum to agree,
-    /// and that no other learner is waited for: etcd 3.4 knows one at a time.
+    /// Returns why a learner cannot be added now, or null if it can. It has no vote, so this needs only a connected quorum and no other
+    /// learner: etcd 3.4 allows one at a time.
     /// </summary>
-    public static MembershipResult.Failed? FindObstacleToAddingLearner(
+    public static MembershipResult.Failed? ValidateAddLearner(
         ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
     {
         if (FindLearner(view) is { } learner)
         {
-            return Refused(
+            return Rejected(
                 MembershipFailure.TooManyLearners,
                 $"member {learner.Id} at {string.Join(',', learner.PeerUrls)} was added before and has not caught up yet; "
                 + "start it, or remove it if its URL is wrong");
@@ -60,21 +60,21 @@ internal static class QuorumGuard
 
         var voters = VotersOf(view);
         var connected = ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue);
-        return Refused(
+        return Rejected(
             MembershipFailure.Unhealthy,
             $"{connected} of {voters.Length} voters are connected and {QuorumOf(voters.Length)} are needed; start or "
-            + $"repair {Names(voters.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+            + $"repair {FormatNames(voters.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
     }
 
-    /// <summary>Whether enough voters are connected to agree on anything.</summary>
+    /// <summary>Whether a quorum of the voters is connected.</summary>
     public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
     {
         var voters = VotersOf(view);
         return ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue) >= QuorumOf(voters.Length);
     }
 
-    /// <summary>Why <paramref name="target"/> may not be removed now; null when it may.</summary>
-    public static MembershipResult.Failed? FindObstacleToRemoving(
+    /// <summary>Returns why <paramref name="target"/> cannot be removed now, or null if it can.</summary>
+    public static MembershipResult.Failed? ValidateRemove(
         MemberId target, ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
     {
         if (view.Members.TryGetValue(target, out var known) && known.IsLearner)
@@ -87,7 +87,7 @@ internal static class QuorumGuard
         var started = others.Count(voter => voter.IsStarted);
         if (started < QuorumOf(others.Length))
         {
-            return Refused(
+            return Rejected(
                 MembershipFailure.NotEnoughStarted,
                 others.Length == 0
                     ? "it is the only voter; add another one first"
@@ -97,36 +97,36 @@ internal static class QuorumGuard
 
         if (target != self && activeSince(target) is null)
         {
-            return null; // It is down already, so the quorum does without it.
+            return null; // It is already down, so the quorum does not depend on it.
         }
 
-        var left = ConnectedCount(voters, self, activeSince, now) - 1;
-        return left >= QuorumOf(voters.Length - 1)
+        var remaining = ConnectedCount(voters, self, activeSince, now) - 1;
+        return remaining >= QuorumOf(voters.Length - 1)
             ? null
-            : Refused(
+            : Rejected(
                 MembershipFailure.Unhealthy,
-                $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but {left} are "
-                + $"connected; start or repair {Names(others.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+                $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but {remaining} are "
+                + $"connected; start or repair {FormatNames(others.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
     }
 
     /// <summary>
-    /// Why no voter may be moved to where it does not answer yet; null when one may. All others must be where the cluster
-    /// looks for them: moved one by one to where they never start, they would be lost at their next restart.
+    /// Returns why a voter cannot be moved to a URL at which it does not respond yet, or null if it can. All other voters must be at
+    /// their registered URLs. Voters moved one by one to URLs they never use would be lost at their next restart.
     /// </summary>
     /// <param name="others">The other voters.</param>
-    /// <param name="isInPlace">For each of them, whether it answers at its URL.</param>
-    public static MembershipResult.Failed? FindObstacleToMoving(MemberRecord[] others, bool[] isInPlace)
+    /// <param name="isReachable">For each of them, whether it responds at its URL.</param>
+    public static MembershipResult.Failed? ValidateUpdate(MemberRecord[] others, bool[] isReachable)
     {
-        var missing = others.Where((_, i) => !isInPlace[i]).ToArray();
+        var missing = others.Where((_, i) => !isReachable[i]).ToArray();
         return missing.Length == 0
             ? null
-            : Refused(
+            : Rejected(
                 MembershipFailure.Unhealthy,
-                $"nobody answers at the new URL yet, and {missing.Length} of the {others.Length} other voters do not answer at "
-                + $"theirs; first start {Names(missing)} where the cluster looks for it, or move it to where it runs");
+                $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not answer at "
+                + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
     }
 
-    /// <summary>The member that was added and has no vote yet, if there is one.</summary>
+    /// <summary>Returns the cluster's learner, or null.</summary>
     public static MemberRecord? FindLearner(ClusterView view) =>
         view.Members.Values.FirstOrDefault(member => member.IsLearner);
 
@@ -139,9 +139,9 @@ internal static class QuorumGuard
         MemberRecord[] voters, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset since) =>
         voters.Count(voter => voter.Id == self || activeSince(voter.Id) < since);
 
-    private static string Names(IEnumerable<MemberRecord> members) => string.Join(
+    private static string FormatNames(IEnumerable<MemberRecord> members) => string.Join(
         ", ", members.Select(member => member.IsStarted ? $"{member.Name} ({member.Id})" : member.Id.ToString()));
 
-    private static MembershipResult.Failed Refused(MembershipFailure failure, string explanation) =>
+    private static MembershipResult.Failed Rejected(MembershipFailure failure, string explanation) =>
         new(failure) { Explanation = explanation };
 }

@@ -5,21 +5,21 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Stops a member whose cluster has gone on to a version that it does not speak.</summary>
-internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion announced, MembershipNews news)
+/// <summary>Stops a member whose cluster has moved to a version that it does not support.</summary>
+internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion announced, MembershipLogger news)
 {
-    /// <summary>Checks a version that the log sets, and says so.</summary>
-    /// <exception cref="MemberStartException">It is too high.</exception>
+    /// <summary>Checks and logs a version that an entry sets.</summary>
+    /// <exception cref="MemberStartException">The version is too high.</exception>
     public void Check(byte[] version)
     {
         var next = Encoding.UTF8.GetString(version);
         Check(next);
-        news.TellVersion(membership.Current.Version, next);
+        news.LogVersion(membership.Current.Version, next);
     }
 
-    /// <summary>Checks the version of a cluster that was read from a snapshot.</summary>
-    /// <exception cref="MemberStartException">It is too high.</exception>
-    public void CheckPresent()
+    /// <summary>Checks the cluster version that was read from a snapshot.</summary>
+    /// <exception cref="MemberStartException">The version is too high.</exception>
+    public void CheckCurrent()
     {
         if (membership.Current.Version is { } version)
         {

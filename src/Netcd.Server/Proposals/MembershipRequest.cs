@@ -8,16 +8,16 @@ using Netcd.Wire;
 namespace Netcd.Server.Proposals;
 
 /// <summary>
-/// The two requests that a cluster of version 3.5 writes in a form of their own. Before, and in the v2 store of every
-/// version, they are puts of the cluster's own keys, and that is what they are read as.
+/// Decodes the two requests for which a 3.5 cluster has dedicated messages. In earlier versions, and in the v2 store of every version,
+/// they are puts of the cluster's own keys, so they are decoded as such puts.
 /// </summary>
 internal static class MembershipRequest
 {
-    public static KeyCommand Decode(EntryEnvelope entry) => entry.Kind == EntryKind.ClusterVersionSet
+    public static V2Command Decode(EntryEnvelope entry) => entry.Kind == EntryKind.ClusterVersionSet
         ? Put(entry.Header.RequestId, ClusterKeys.Version, ReadText(entry.Body.Span))
         : ReadAttributes(entry.Body.Span, entry.Header.RequestId);
 
-    private static KeyCommand ReadAttributes(ReadOnlySpan<byte> request, ulong requestId)
+    private static V2Command ReadAttributes(ReadOnlySpan<byte> request, ulong requestId)
     {
         var reader = new ProtoReader(request);
         var member = MemberId.None;
@@ -84,6 +84,6 @@ internal static class MembershipRequest
         return text;
     }
 
-    private static KeyCommand Put(ulong requestId, KeyPath path, byte[] value) =>
-        new() { RequestId = requestId, Method = KeyMethod.Put, Path = path, Value = value };
+    private static V2Command Put(ulong requestId, KeyPath path, byte[] value) =>
+        new() { RequestId = requestId, Method = V2Method.Put, Path = path, Value = value };
 }

@@ -5,88 +5,94 @@ namespace Netcd.Server.Proposals;
 
 /// <summary>The requests of this member's clients that wait for their command to be applied. Thread-safe.</summary>
 /// <remarks>
-/// All waits are of one length, so the oldest always ends first: one timer and one queue serve them all, and no wait
-/// needs a timer of its own. While nobody waits the timer rests.
+/// All requests have the same timeout, so the oldest always expires first, and one timer and one queue serve them all. The timer is
+/// stopped while no request waits.
 /// </remarks>
 internal sealed class PendingProposals : IDisposable
 {
-    private const int LoneRequestsMin = 4;
+    private const int SequentialRequestsMin = 4;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
     private readonly Func<DateTimeOffset, ProposalResult.Failed> _causeOfTimeout;
-    private readonly TaskCreationOptions _waiting;
+    private readonly TaskCreationOptions _completionOptions;
     private readonly ITimer _sweeper;
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<ProposalResult>> _waiters = new();
     private readonly ConcurrentQueue<(ulong RequestId, long StartedAt)> _oldestFirst = new();
     private long _failures;
-    private int _count; // The dictionary would take all of its locks to tell.
-    private volatile int _loneRequests; // In a row. A race may miscount, which only chooses another thread.
+    private int _count; // The dictionary's Count would take all of its locks.
+    // Consecutive requests that waited alone. A race may miscount, which only affects the choice of thread.
+    private volatile int _sequentialRequests;
     private volatile bool _stopped;
     private int _isSweeping; // 1 while the timer runs.
 
     /// <param name="time">The clock.</param>
-    /// <param name="timeout">How long a request waits at most.</param>
-    /// <param name="causeOfTimeout">Tells why one that was made at a time got no answer.</param>
-    /// <param name="waiting">How waiting requests go on; the driver must not run their code.</param>
+    /// <param name="timeout">The request timeout.</param>
+    /// <param name="causeOfTimeout">Returns the likely cause of a timeout, given when the request was made.</param>
+    /// <param name="completionOptions">The options for the waiters' tasks. The driver must not run their continuations.</param>
     public PendingProposals(
         TimeProvider time,
         TimeSpan timeout,
         Func<DateTimeOffset, ProposalResult.Failed> causeOfTimeout,
-        TaskCreationOptions waiting = TaskCreationOptions.RunContinuationsAsynchronously)
+        TaskCreationOptions completionOptions = TaskCreationOptions.RunContinuationsAsynchronously)
     {
-        _waiting = waiting;
+        _completionOptions = completionOptions;
         _causeOfTimeout = causeOfTimeout;
         _time = time;
         _timeout = timeout;
         _sweeper = time.CreateTimer(_ => Sweep(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>How many wait now.</summary>
+    /// <summary>The number of waiting requests.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Whether each of the last requests was the only one to wait. The first of a crowd is alone, too, but only once.</summary>
-    public bool ComeOneByOne => _loneRequests == LoneRequestsMin;
+    /// <summary>
+    /// Whether each of the last few requests was the only one waiting. One is not enough, since the first request of a burst is alone
+    /// too.
+    /// </summary>
+    public bool IsSequential => _sequentialRequests == SequentialRequestsMin;
 
-    /// <summary>How many were told that they failed.</summary>
+    /// <summary>The number of failed requests.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
-    /// <summary>Counts a request that is refused before it could wait.</summary>
-    public ProposalResult.Failed Refuse(ProposalResult.Failed result)
+    /// <summary>Counts a request that is rejected before it waits.</summary>
+    public ProposalResult.Failed Reject(ProposalResult.Failed result)
     {
         Interlocked.Increment(ref _failures);
         return result;
     }
 
-    /// <summary>Registers a wait. To be called before the proposal is posted, or its end could be missed.</summary>
-    /// <param name="requestId">The number of the proposal.</param>
-    /// <param name="isBriefAfter">Whether the thread that ends the wait may do what follows it, while requests <see cref="ComeOneByOne"/>.</param>
-    public Task<ProposalResult> Add(ulong requestId, bool isBriefAfter = false)
+    /// <summary>Registers a waiter. Call it before posting the proposal, or the result could be missed.</summary>
+    /// <param name="requestId">The proposal's request ID.</param>
+    /// <param name="completeInline">
+    /// Whether the completing thread may run the continuation inline, if <see cref="IsSequential"/> is true.
+    /// </param>
+    public Task<ProposalResult> Add(ulong requestId, bool completeInline = false)
     {
-        _loneRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_loneRequests + 1, LoneRequestsMin) : 0;
+        _sequentialRequests = Interlocked.Increment(ref _count) == 1 ? Math.Min(_sequentialRequests + 1, SequentialRequestsMin) : 0;
         var waiter = new TaskCompletionSource<ProposalResult>(
-            Activity.Current, isBriefAfter && ComeOneByOne ? TaskCreationOptions.None : _waiting);
+            Activity.Current, completeInline && IsSequential ? TaskCreationOptions.None : _completionOptions);
         _waiters[requestId] = waiter;
         _oldestFirst.Enqueue((requestId, _time.GetTimestamp()));
         StartSweeping();
         if (_stopped)
         {
-            Complete(requestId, ProposalResult.Stopped); // It may have been added just after all were ended.
+            Complete(requestId, ProposalResult.Stopped); // It may have been added just after Stop failed all waiters.
         }
 
         return waiter.Task;
     }
 
-    /// <summary>Whether somebody still waits for a request of this member.</summary>
+    /// <summary>Whether a request of this member still has a waiter.</summary>
     public bool IsWaiting(ulong requestId) => _waiters.ContainsKey(requestId);
 
-    /// <summary>The span of a trace that a request belongs to; null if it is none of this member's or nobody traces it.</summary>
+    /// <summary>Returns a request's trace span, or null if it is not this member's or is not traced.</summary>
     public Activity? SpanOf(ulong requestId) =>
         _waiters.TryGetValue(requestId, out var waiter) ? waiter.Task.AsyncState as Activity : null;
 
-    /// <summary>Ends a wait. Nothing happens if the request is another member's or has timed out.</summary>
+    /// <summary>Completes a waiter. Does nothing if the request is another member's or has timed out.</summary>
     public void Complete(ulong requestId, ProposalResult result)
     {
         if (_waiters.TryRemove(requestId, out var waiter))
@@ -101,17 +107,17 @@ internal sealed class PendingProposals : IDisposable
         }
     }
 
-    /// <summary>Ends all waits, also those still to come, because nothing will be applied any more.</summary>
+    /// <summary>Fails all current and future waiters, because nothing more will be applied.</summary>
     public void Stop()
     {
         _stopped = true;
-        EndAll(ProposalResult.Stopped);
+        FailAll(ProposalResult.Stopped);
     }
 
-    /// <summary>Ends all present waits.</summary>
-    public void EndAll(ProposalResult.Failed result)
+    /// <summary>Fails all current waiters.</summary>
+    public void FailAll(ProposalResult.Failed result)
     {
-        foreach (var requestId in _waiters.Keys.Order()) // As they came, so that a simulation can be replayed.
+        foreach (var requestId in _waiters.Keys.Order()) // In request order, so that a simulation is deterministic.
         {
             Complete(requestId, result);
         }
@@ -129,7 +135,7 @@ internal sealed class PendingProposals : IDisposable
 
     private void Sweep()
     {
-        EndOverdue();
+        FailTimedOut();
         Volatile.Write(ref _isSweeping, 0);
         if (!_oldestFirst.IsEmpty)
         {
@@ -137,7 +143,7 @@ internal sealed class PendingProposals : IDisposable
         }
     }
 
-    private void EndOverdue()
+    private void FailTimedOut()
     {
         while (_oldestFirst.TryPeek(out var oldest) && !IsStillWaiting(oldest.RequestId, oldest.StartedAt))
         {

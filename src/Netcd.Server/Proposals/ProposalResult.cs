@@ -4,33 +4,33 @@ using Netcd.Store;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>What became of a proposal.</summary>
+/// <summary>The result of a proposal.</summary>
 public abstract record ProposalResult
 {
     private ProposalResult()
     {
     }
 
-    /// <summary>It is committed, durable and applied; the store may have refused it all the same.</summary>
-    public sealed record Applied(StoreResult Result) : ProposalResult;
+    /// <summary>A v2 command is committed, durable and applied. The store may still have rejected it.</summary>
+    public sealed record V2Applied(V2WriteResult Result) : ProposalResult;
 
-    /// <summary>It was a request of the v3 API, and is committed, durable and applied; the store may have refused it all the same.</summary>
-    public sealed record Revised(KeyResult Result) : ProposalResult;
+    /// <summary>A v3 request is committed, durable and applied. The store may still have rejected it.</summary>
+    public sealed record V3Applied(V3Result Result) : ProposalResult;
 
-    /// <summary>It is committed, durable and applied, and has no result of its own.</summary>
-    public sealed record Passed : ProposalResult;
+    /// <summary>The proposal is committed, durable and applied, and has no result value.</summary>
+    public sealed record Completed : ProposalResult;
 
-    /// <summary>It was a change of the membership, which is committed and durable; it may have been refused all the same.</summary>
-    public sealed record Configured(MembershipResult Result) : ProposalResult;
+    /// <summary>A membership change is committed and durable. It may still have been rejected.</summary>
+    public sealed record ConfChangeApplied(MembershipResult Result) : ProposalResult;
 
     /// <summary>The applier could not decode the request, so it was not proposed.</summary>
     public sealed record Malformed(string Reason) : ProposalResult;
 
-    /// <summary>No answer came in time or the member cannot take it. It may still be committed later.</summary>
-    /// <param name="Cause">The reason in etcd's words.</param>
+    /// <summary>The proposal timed out, or the member could not accept it. It may still be committed later.</summary>
+    /// <param name="Cause">etcd's error message.</param>
     public sealed record Failed(string Cause) : ProposalResult;
 
-    public static readonly Passed Done = new();
+    public static readonly Completed Done = new();
 
     public static readonly Failed TimedOut = new("etcdserver: request timed out");
 
@@ -47,7 +47,7 @@ public abstract record ProposalResult
     public static readonly Failed TooLarge = new("etcdserver: request is too large");
 
     public static readonly Failed NoSpace =
-        new("etcdserver: no space left on the device of the data directory; free some, and writes go on by themselves");
+        new("etcdserver: no space left on the device of the data directory; free some, and writes resume automatically");
 
     public static readonly Failed UnknownMethod = new("etcdserver: unknown method");
 }

@@ -8,7 +8,7 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>The way into the log for commands, and to a read that misses no write. Thread-safe.</summary>
+/// <summary>The entry point for proposals and linearizable reads. Thread-safe.</summary>
 public sealed class Proposer
 {
     private readonly DriverInbox _inbox;
@@ -17,8 +17,8 @@ public sealed class Proposer
     private readonly ClusterMembership _membership;
     private readonly RaftProgress _progress;
     private readonly SteadyClock _clock;
-    private readonly Task _timeKnown;
-    private readonly LogOnDisk _log;
+    private readonly Task _clockSynchronized;
+    private readonly RaftLogWriter _log;
     private readonly PeerCapabilities _capabilities;
 
     /// <param name="inbox">Where the driver finds what is proposed.</param>
@@ -27,7 +27,7 @@ public sealed class Proposer
     /// <param name="membership">Says whether this member is alone.</param>
     /// <param name="progress">Says whether it leads.</param>
     /// <param name="clock">By which keys expire.</param>
-    /// <param name="timeKnown">Ends when that clock is the cluster's.</param>
+    /// <param name="clockSynchronized">Ends when that clock is the cluster's.</param>
     /// <param name="log">Says whether the disk is full.</param>
     /// <param name="capabilities">Says whether all members know requests of the v3 API.</param>
     internal Proposer(
@@ -37,48 +37,50 @@ public sealed class Proposer
         ClusterMembership membership,
         RaftProgress progress,
         SteadyClock clock,
-        Task timeKnown,
-        LogOnDisk log,
+        Task clockSynchronized,
+        RaftLogWriter log,
         PeerCapabilities capabilities)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
-        (_progress, _clock, _timeKnown, _log, _capabilities) = (progress, clock, timeKnown, log, capabilities);
+        (_progress, _clock, _clockSynchronized, _log, _capabilities) = (progress, clock, clockSynchronized, log, capabilities);
     }
 
-    /// <summary>Has a command replicated and applied. Never throws for what became of it.</summary>
+    /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <remarks>
-    /// Cancelling ends the wait only: the command may still be committed. So may one whose result says that it
-    /// failed: it may have been late, not lost. While there is no leader, a command waits for one.
+    /// Cancellation only ends the wait: the command may still be committed. So may one that reports a failure, since it may be late
+    /// rather than lost. Without a leader, the command waits for one.
     /// </remarks>
-    public ValueTask<ProposalResult> ProposeAsync(KeyCommand command, CancellationToken cancellationToken) =>
-        ProposeAsync(command, isBriefAfter: false, cancellationToken);
+    public ValueTask<ProposalResult> ProposeAsync(V2Command command, CancellationToken cancellationToken) =>
+        ProposeAsync(command, completeInline: false, cancellationToken);
 
-    /// <summary>Has a command replicated and applied, and its caller go on quickly. Never throws for what became of it.</summary>
-    /// <param name="command">What is to be done.</param>
-    /// <param name="isBriefAfter">
-    /// Whether what the caller does next is as short as an answer to a client. If nobody else waits, the driver then does it
-    /// itself: to wake another thread for it would take longer.
+    /// <summary>
+    /// Proposes a command and waits until it is applied, optionally resuming the caller inline. Failures are returned, not thrown.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="completeInline">
+    /// Whether the caller's continuation is as short as writing a response. If no other request waits, the driver then runs it inline,
+    /// which is faster than waking another thread.
     /// </param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    public async ValueTask<ProposalResult> ProposeAsync(KeyCommand command, bool isBriefAfter, CancellationToken cancellationToken)
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
     {
         if (_log.IsDiskFull)
         {
-            return _pending.Refuse(ProposalResult.NoSpace);
+            return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        using var span = Spans.Source.StartActivity("propose");
+        using var span = ServerActivitySource.Source.StartActivity("propose");
         var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId, isBriefAfter); // Before it is posted, or its end could be missed.
-        if (command.ExpirationNs != 0 && !_timeKnown.IsCompleted)
+        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
+        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
         {
-            // What this system's clock says may be hours from what the cluster's does; the moment of expiry is set right then.
+            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
             var stepped = _clock.SteppedNs;
-            await Task.WhenAny(_timeKnown, result);
+            await Task.WhenAny(_clockSynchronized, result);
             command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
         }
 
-        var data = KeyCommandCodec.Encode(command with { RequestId = requestId });
+        var data = V2CommandCodec.Encode(command with { RequestId = requestId });
         if (!_inbox.TryPropose(new Proposal(requestId, data)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
@@ -90,42 +92,42 @@ public sealed class Proposer
     /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, int, bool, CancellationToken)"/>
     public ValueTask<ProposalResult> ProposeRequestAsync(
         EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
-        ProposeRequestAsync(field, request, bytesMax, isBriefAfter: false, cancellationToken);
+        ProposeRequestAsync(field, request, bytesMax, completeInline: false, cancellationToken);
 
     /// <summary>Has a request of the v3 API replicated and applied, in the same way.</summary>
     /// <param name="field">What is asked for.</param>
     /// <param name="request">Its message.</param>
     /// <param name="bytesMax">How long the entry in the log may be.</param>
-    /// <param name="isBriefAfter">See <see cref="ProposeAsync(KeyCommand, bool, CancellationToken)"/>.</param>
+    /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
-        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, bool isBriefAfter, CancellationToken cancellationToken)
+        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, bool completeInline, CancellationToken cancellationToken)
     {
         // Every v3 request passes here, so the log gets none that the applier cannot decode.
-        if (LogCommandCodec.DecodeBody(field, request) is LogCommand.Malformed malformed)
+        if (V3CommandCodec.DecodeBody(field, request) is V3Command.Malformed malformed)
         {
             return new ProposalResult.Malformed(malformed.Reason);
         }
 
         if (_log.IsDiskFull)
         {
-            return _pending.Refuse(ProposalResult.NoSpace);
+            return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        if (await _capabilities.FindObstacleAsync(cancellationToken) is { } obstacle)
+        if (await _capabilities.FindObstacleAsync(cancellationToken) is { } rejection)
         {
-            return _pending.Refuse(obstacle);
+            return _pending.Reject(rejection);
         }
 
         var requestId = _requestIds.Next();
-        var data = LogCommandCodec.Encode(requestId, field, request.Span);
+        var data = V3CommandCodec.Encode(requestId, field, request.Span);
         if (data.Length > bytesMax)
         {
-            return _pending.Refuse(ProposalResult.TooLarge);
+            return _pending.Reject(ProposalResult.TooLarge);
         }
 
-        using var span = Spans.Source.StartActivity("propose");
-        var result = _pending.Add(requestId, isBriefAfter); // Before it is posted, or its end could be missed.
+        using var span = ServerActivitySource.Source.StartActivity("propose");
+        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
         if (!_inbox.TryPropose(new Proposal(requestId, data)))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);
@@ -135,24 +137,23 @@ public sealed class Proposer
     }
 
     /// <summary>
-    /// Waits until this member may serve a linearizable read: a client that got an answer before this call began will find
-    /// its write in the store. Null when it may; otherwise why not.
+    /// Waits until this member can serve a linearizable read: the store then has every write acknowledged before this call. Returns
+    /// null on success, or the failure.
     /// </summary>
     /// <remarks>
-    /// A leader without other members needs no round of messages (thesis §6.4): nobody else can have been elected,
-    /// and it answers a write only after it is applied. In a cluster all who wait share one: see
-    /// <see cref="ReadRounds"/>.
+    /// A leader without other members needs no round trip (thesis §6.4): no other leader can exist, and it acknowledges a write only
+    /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
     /// </remarks>
     public async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_membership.IsAlone)
         {
-            return _progress.Role == Role.Leader ? null : ProposalResult.TimedOut;
+            return _progress.Role == RaftRole.Leader ? null : ProposalResult.TimedOut;
         }
 
         var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId); // Before it is posted, or its end could be missed.
+        var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
         if (!_inbox.TryRead(requestId))
         {
             _pending.Complete(requestId, ProposalResult.TooManyRequests);

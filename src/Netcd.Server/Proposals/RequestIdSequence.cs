@@ -2,9 +2,9 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>Numbers requests so that no two of a cluster are the same, also after a restart. Thread-safe.</summary>
+/// <summary>Generates request IDs that are unique in the cluster, even across restarts. Thread-safe.</summary>
 /// <remarks>
-/// As etcd composes them: 16 bits of the member ID, 40 bits of the start time in ms, an 8-bit head start of the counter.
+/// The layout is etcd's: 16 bits of the member ID, 40 bits of the start time in ms, and an 8-bit counter that overflows into the time.
 /// </remarks>
 internal sealed class RequestIdSequence(MemberId member, DateTimeOffset start)
 {

@@ -5,13 +5,13 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Proposals;
 
-/// <summary>Finds out why a request got no answer in time, as well as this member can tell. Thread-safe.</summary>
+/// <summary>Determines the likely cause of a request timeout, as far as this member can tell. Thread-safe.</summary>
 internal sealed class TimeoutCause(
     MemberId self,
     ClusterMembership membership,
     IPeerTransport peers,
     Driver.RaftProgress progress,
-    LeaderClock leaderClock,
+    LeaderTenureTracker leaderClock,
     TimeSpan electionTimeout)
 {
     public ProposalResult.Failed Find(DateTimeOffset requestedAt)

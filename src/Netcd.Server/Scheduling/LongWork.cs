@@ -3,66 +3,71 @@ using System.Runtime.CompilerServices;
 namespace Netcd.Server.Scheduling;
 
 /// <summary>
-/// Awaiting it moves a call that computes for long to a thread of its own, up to its next wait: so its answer is made and encoded there,
-/// too. The threads of the pool and of the sockets are few, and carry the heartbeats between members.
+/// Awaiting it moves a CPU-heavy call to a dedicated thread until its next await, so its response is also built and encoded there. The
+/// pool and socket threads are few, and they carry the heartbeats between members.
 /// </summary>
-/// <remarks>Work waits only for work of about its own length, so that a page of a list does not wait for whole lists.</remarks>
+/// <remarks>Work queues only behind work of the same cost class, so a page of a list does not wait for whole lists.</remarks>
 public readonly record struct LongWork : INotifyCompletion
 {
     private const long NsPerMs = 1_000_000;
-    private const int Brief = 0;
+    private const int Inline = 0;
 
-    /// <summary>More at once would end no sooner, and hold more answers in memory. With one, a hash would hold up all large ranges.</summary>
-    public static readonly int ThreadsOfLaneMax = Math.Max(2, Environment.ProcessorCount);
+    /// <summary>
+    /// The thread limit per cost class. More would not finish sooner, and would hold more responses in memory. With only one, a hash
+    /// would block all large ranges.
+    /// </summary>
+    public static readonly int ThreadsPerClassMax = Math.Max(2, Environment.ProcessorCount);
 
-    private static readonly SemaphoreSlim[] Turns = [new(ThreadsOfLaneMax), new(ThreadsOfLaneMax), new(ThreadsOfLaneMax)];
+    private static readonly SemaphoreSlim[] Slots = [new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(ThreadsPerClassMax)];
 
     [ThreadStatic]
-    private static int _laneOfThread;
+    private static int _threadCostClass;
 
-    private readonly int _lane;
+    private readonly int _costClass;
 
-    /// <param name="estimateNs">How long the work takes; the order of magnitude is enough.</param>
-    public LongWork(long estimateNs) => _lane = estimateNs switch
+    /// <param name="estimateNs">The estimated duration. The order of magnitude is enough.</param>
+    public LongWork(long estimateNs) => _costClass = estimateNs switch
     {
-        <= 2 * NsPerMs => Brief,
+        <= 2 * NsPerMs => Inline,
         <= 20 * NsPerMs => 1,
         <= 200 * NsPerMs => 2,
         _ => 3,
     };
 
-    public bool IsCompleted => _lane <= _laneOfThread;
+    public bool IsCompleted => _costClass <= _threadCostClass;
 
-    /// <summary>For making and encoding a message of so many keys, events or leases, with so many bytes in all.</summary>
-    public static LongWork ToAnswer(long items, long bytes) => new((items * 2000) + (bytes * 3));
+    /// <summary>
+    /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.
+    /// </summary>
+    public static LongWork ForResponse(long items, long bytes) => new((items * 2000) + (bytes * 3));
 
     public LongWork GetAwaiter() => this;
 
-    public void OnCompleted(Action continuation) => _ = RunAsync(_lane, continuation);
+    public void OnCompleted(Action continuation) => _ = RunAsync(_costClass, continuation);
 
     public void GetResult()
     {
     }
 
-    private static async Task RunAsync(int lane, Action rest)
+    private static async Task RunAsync(int costClass, Action continuation)
     {
-        var turns = Turns[lane - 1];
-        await turns.WaitAsync();
+        var slots = Slots[costClass - 1];
+        await slots.WaitAsync();
         try
         {
             new Thread(Run) { IsBackground = true, Name = "netcd long call" }.Start();
         }
         catch (OutOfMemoryException)
         {
-            turns.Release(); // The process may have no more threads. The call is answered all the same.
-            await Task.Run(rest);
+            slots.Release(); // The process cannot start more threads. Run the call on the pool instead.
+            await Task.Run(continuation);
         }
 
         void Run()
         {
-            _laneOfThread = lane;
-            rest(); // The rest of an async method, which puts its exceptions into its task.
-            turns.Release();
+            _threadCostClass = costClass;
+            continuation(); // The continuation of an async method, which stores any exception in its task.
+            slots.Release();
         }
     }
 }

@@ -5,29 +5,29 @@ using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
 
-/// <summary>The <c>db</c> file that a snapshot of one moment would have. Immutable; any thread may write it, and again.</summary>
+/// <summary>A point-in-time image of the <c>db</c> file of a snapshot. Immutable: any thread may write it out, repeatedly.</summary>
 public sealed class BackendImage
 {
     private readonly ulong _index;
-    private readonly BackendCluster _cluster;
+    private readonly BackendMembership _cluster;
     private readonly FrozenState _state;
 
-    private BackendImage(ulong index, BackendCluster cluster, FrozenState state) =>
+    private BackendImage(ulong index, BackendMembership cluster, FrozenState state) =>
         (_index, _cluster, _state) = (index, cluster, state);
 
-    /// <summary>The file that a snapshot of now would have. Driver thread.</summary>
-    internal static BackendImage Of(ulong appliedIndex, AppliedState state) =>
+    /// <summary>Captures the current state. Driver thread only.</summary>
+    internal static BackendImage Capture(ulong appliedIndex, AppliedState state) =>
         new(appliedIndex, ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze());
 
     public void Write(IBufferWriter<byte> output) => SnapshotBackend.WriteBackup(_index, _cluster, _state.Buckets, output);
 
-    /// <summary>etcd's sum of all that is in it.</summary>
+    /// <summary>Computes etcd's hash of the whole content.</summary>
     public uint Hash() => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets);
 
-    /// <summary>How long it is. Takes about as long as to write it.</summary>
+    /// <summary>Computes the size in bytes. Takes about as long as writing it.</summary>
     public long Measure()
     {
-        var counter = new CountingWriter();
+        var counter = new ByteCountingWriter();
         Write(counter);
         return counter.Bytes;
     }

@@ -49,13 +49,13 @@ internal sealed class Checkpointer(DataDirectory directory, AppliedState state, 
         return () => Write(appliedIndex, lastV3Index, cluster, buckets, isFinal);
     }
 
-    private void Write(ulong appliedIndex, ulong lastV3Index, BackendCluster cluster, IReadOnlyList<BucketSource> buckets, bool isFinal)
+    private void Write(ulong appliedIndex, ulong lastV3Index, BackendMembership cluster, IReadOnlyList<BucketSource> buckets, bool isFinal)
     {
         try
         {
             if (directory.ReadBackendIndex() < lastV3Index)
             {
-                directory.SaveRevisions(appliedIndex, cluster, buckets);
+                directory.SaveV3Data(appliedIndex, cluster, buckets);
             }
 
             if (isFinal)
@@ -66,7 +66,7 @@ internal sealed class Checkpointer(DataDirectory directory, AppliedState state, 
         catch (IOException failure)
         {
             _hasFailed = true;
-            Log.CheckpointFailed(logger, directory.BackendPath, failure.Message);
+            MemberLog.CheckpointFailed(logger, directory.BackendPath, failure.Message);
         }
     }
 }

@@ -12,7 +12,7 @@ namespace Netcd.Server.Snapshots;
 /// <param name="State">The state that was loaded from the snapshot's file and the backend.</param>
 internal sealed record ReceivedSnapshot(Message Message, IncomingSnapshot File, IncomingBackend? Backend, AppliedState State) : IDisposable
 {
-    /// <summary>Deletes what was not adopted.</summary>
+    /// <summary>Deletes the files that were not adopted.</summary>
     public void Dispose()
     {
         File.Dispose();

@@ -4,14 +4,14 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
 
-/// <summary>A frozen store as it is sent to a follower: written twice, the first time only to be measured.</summary>
+/// <summary>A frozen store to send to a follower. It is serialized twice, the first time only to measure its length.</summary>
 /// <param name="frozen">The store.</param>
-/// <param name="writeBackend">Writes what comes behind it.</param>
+/// <param name="writeBackend">Writes the backend that follows it.</param>
 internal sealed class SnapshotContent(FrozenState frozen, Action<IBufferWriter<byte>> writeBackend) : ISnapshotContent
 {
     private readonly Lazy<long> _lengthBytes = new(() =>
     {
-        var counter = new CountingWriter();
+        var counter = new ByteCountingWriter();
         frozen.WriteTo(counter);
         return counter.Bytes;
     });

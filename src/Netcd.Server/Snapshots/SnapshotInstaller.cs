@@ -7,63 +7,63 @@ using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
 
-/// <summary>Puts a received snapshot in the place of log and store, once consensus wants it. Driver thread only.</summary>
+/// <summary>Replaces the log and the store with a received snapshot, once Raft accepts it. Driver thread only.</summary>
 internal sealed class SnapshotInstaller(
     DataDirectory directory,
     AppliedState state,
     ClusterMembership membership,
     PeerRoster roster,
-    MembershipNews news,
+    MembershipLogger membershipLog,
     ILogger logger)
 {
     private ReceivedSnapshot? _offered;
-    private bool _isWanted;
+    private bool _isAccepted;
 
-    /// <summary>Whether consensus waits for a snapshot that could not be saved yet.</summary>
-    public bool IsBehind => _isWanted;
+    /// <summary>Whether Raft has accepted a snapshot that could not be saved yet.</summary>
+    public bool IsPending => _isAccepted;
 
-    /// <summary>Holds a snapshot ready while consensus looks at it.</summary>
+    /// <summary>Stages a snapshot while Raft decides on it.</summary>
     public void Offer(ReceivedSnapshot received)
     {
         Invariant.Holds(_offered is null);
         _offered = received;
     }
 
-    /// <summary>Makes it what the next start begins with.</summary>
-    public void Save(SnapshotMetadata place, HardState state)
+    /// <summary>Persists the snapshot as the state that the next start recovers from.</summary>
+    public void Save(SnapshotMetadata metadata, HardState state)
     {
         Invariant.Holds(_offered is not null);
         var file = _offered!.File; // Checked just above.
-        Invariant.Holds(file.Metadata!.Id == place.Id); // A file is offered when it is finished.
-        _isWanted = true;
-        directory.Adopt(file, _offered.Backend, ClusterViewReader.Read(_offered.State.Keys).ToBackend(), state);
+        Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
+        _isAccepted = true;
+        directory.InstallSnapshot(file, _offered.Backend, ClusterViewReader.Read(_offered.State.Keys).ToBackend(), state);
     }
 
-    /// <summary>Switches over to what was saved: store, membership, and the members to talk to.</summary>
+    /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>
     public void Restore()
     {
         var restored = _offered!; // Saved just before.
         state.Restore(restored.State);
         membership.ReadFromStore();
-        roster.TakeOver(membership.Current);
-        Log.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Set, as in Save.
-        news.TellPresent(membership.Current);
-        End();
+        roster.Reset(membership.Current);
+        MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Save.
+        membershipLog.LogCurrent(membership.Current);
+        Clear();
     }
 
-    /// <summary>Forgets a snapshot that consensus found to be old.</summary>
+    /// <summary>Discards a snapshot that Raft rejected as stale.</summary>
     public void Withdraw()
     {
-        if (!_isWanted)
+        if (!_isAccepted)
         {
-            End();
+            Clear();
         }
     }
 
-    private void End()
+    private void Clear()
     {
         _offered?.Dispose();
         _offered = null;
-        _isWanted = false;
+        _isAccepted = false;
     }
 }

@@ -9,19 +9,19 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
 
-/// <summary>Sends followers that are far behind the state that is applied here. Driver thread only.</summary>
+/// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
 internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeerTransport peers, TimeProvider time, ILogger logger)
 {
-    /// <summary>How long a follower that has its snapshot may take to ask for what follows.</summary>
+    /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
 
     private readonly List<Transfer> _transfers = [];
 
     /// <summary>
-    /// The first snapshot under way, after which the log must be kept, or its follower would need another one at once;
-    /// null when there is none.
+    /// The lowest index of the snapshots in flight, or null if there are none. The log after it must be kept, or the follower would
+    /// immediately need another snapshot.
     /// </summary>
-    public ulong? FirstUnderWay
+    public ulong? OldestInFlightIndex
     {
         get
         {
@@ -31,7 +31,7 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
         }
     }
 
-    /// <summary>Tells that a snapshot for <paramref name="member"/> has arrived or was lost.</summary>
+    /// <summary>Records that the snapshot transfer to <paramref name="member"/> has succeeded or failed.</summary>
     public void Finish(MemberId member)
     {
         for (var i = 0; i < _transfers.Count; i++)
@@ -43,7 +43,7 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
         }
     }
 
-    /// <summary>Sends the state with the message that announces it.</summary>
+    /// <summary>Sends the applied state together with Raft's snapshot message.</summary>
     public void Begin(Message message)
     {
         var index = node.AppliedIndex;
@@ -56,13 +56,13 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
         var cluster = ClusterViewReader.Read(state.Keys).ToBackend();
         var frozen = state.Freeze();
         _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
-        Log.SendsSnapshot(logger, index, message.To);
+        MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
             frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
     }
 
     /// <param name="To">The follower.</param>
-    /// <param name="Index">The index of the snapshot.</param>
-    /// <param name="KeptUntil">When the log after it may be compacted at the latest.</param>
+    /// <param name="Index">The snapshot's index.</param>
+    /// <param name="KeptUntil">The time until which the log after the snapshot is kept.</param>
     private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil);
 }

@@ -6,16 +6,16 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Chooses the dialect of the cluster that this member joins, by the versions its members report.</summary>
+/// <summary>Chooses the dialect of the cluster being joined from the versions that its members report.</summary>
 internal sealed class ClusterCompatibility(MemberOptions options, IClusterInquiry inquiry, ILogger logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <exception cref="MemberStartException">It is none that this member speaks.</exception>
+    /// <exception cref="MemberStartException">This member does not support the cluster's version.</exception>
     public async Task<Dialect> ChooseDialectAsync(
         IReadOnlyList<MemberRecord> others, CancellationToken cancellationToken)
     {
-        var reported = (await Task.WhenAll(others.Select(other => AskAsync(other, cancellationToken))))
+        var reported = (await Task.WhenAll(others.Select(other => GetVersionAsync(other, cancellationToken))))
             .OfType<RemoteVersion>().ToArray();
         var versions = reported.Select(version => version.Cluster)
             .Select(text => EtcdVersion.TryParse(text, out var version) ? version : null).OfType<Version>().ToArray();
@@ -26,7 +26,7 @@ internal sealed class ClusterCompatibility(MemberOptions options, IClusterInquir
                 return options.Dialect is null || options.Dialect == announced.Dialect
                     ? announced.Dialect
                     : throw Incompatible(
-                        $"its version is {versions[0]}; start without --dialect, and the member speaks what the cluster does");
+                        $"its version is {versions[0]}; start without --dialect, and the member uses the cluster's dialect");
             }
         }
 
@@ -36,7 +36,7 @@ internal sealed class ClusterCompatibility(MemberOptions options, IClusterInquir
                 + "2.2 and 2.3, or 3.0 to 3.4");
     }
 
-    private async Task<RemoteVersion?> AskAsync(MemberRecord member, CancellationToken cancellationToken)
+    private async Task<RemoteVersion?> GetVersionAsync(MemberRecord member, CancellationToken cancellationToken)
     {
         foreach (var url in member.PeerUrls)
         {
@@ -46,7 +46,7 @@ internal sealed class ClusterCompatibility(MemberOptions options, IClusterInquir
             }
         }
 
-        Log.NoVersion(logger, member.Id);
+        MemberLog.NoVersion(logger, member.Id);
         return null;
     }
 

@@ -5,11 +5,11 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>The entry that sets the version of the cluster.</summary>
+/// <summary>Recognizes the log entry that sets the cluster version.</summary>
 internal static class ClusterVersionEntry
 {
-    /// <summary>Whether it sets a version that etcd 2.3 refuses to start with.</summary>
-    public static bool IsOfEtcd3(Entry entry)
+    /// <summary>Whether the entry sets a 3.x version, with which etcd 2.3 refuses to start.</summary>
+    public static bool SetsVersion3(Entry entry)
     {
         if (entry.Type != EntryType.Normal || entry.Data.Span.IndexOf(ClusterKeys.Version.Span) < 0)
         {
@@ -18,7 +18,7 @@ internal static class ClusterVersionEntry
 
         try
         {
-            return KeyCommandCodec.Decode(entry.Data) is { Method: KeyMethod.Put } command
+            return V2CommandCodec.Decode(entry.Data) is { Method: V2Method.Put } command
                 && command.Path == ClusterKeys.Version && command.Value.AsSpan().StartsWith("3."u8);
         }
         catch (WireFormatException)

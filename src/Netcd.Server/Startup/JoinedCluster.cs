@@ -5,8 +5,8 @@ using Netcd.Server.Membership;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>The cluster that a member joins, as its members describe it.</summary>
-/// <param name="Identity">This member's ID and the cluster's.</param>
-/// <param name="Dialect">What its members speak.</param>
-/// <param name="Members">All of them, this one included.</param>
+/// <summary>The cluster being joined, as its members describe it.</summary>
+/// <param name="Identity">The member ID and cluster ID.</param>
+/// <param name="Dialect">The dialect of its members.</param>
+/// <param name="Members">All members, including this one.</param>
 internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members);

@@ -10,14 +10,14 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>The members of the cluster at the commit index, before the log is applied.</summary>
-/// <param name="View">The members as the store records them.</param>
-/// <param name="Configuration">The voters and learners of consensus.</param>
+/// <summary>The cluster membership at the commit index, computed before the log is applied.</summary>
+/// <param name="View">The members as recorded in the store.</param>
+/// <param name="Configuration">Raft's voters and learners.</param>
 internal sealed record RecoveredMembership(ClusterView View, Configuration Configuration)
 {
-    /// <summary>Judges the changes in the log as applying them will: one that does not fit changes nothing.</summary>
-    /// <exception cref="EntryNotUnderstoodException">One of them is malformed.</exception>
-    public static RecoveredMembership Of(RaftState state, KeyReader store)
+    /// <summary>Replays the committed configuration changes with the same validation as apply: an invalid change has no effect.</summary>
+    /// <exception cref="EntryNotApplicableException">A change is malformed.</exception>
+    public static RecoveredMembership Of(PersistedRaftState state, V2StoreReader store)
     {
         var (view, configuration) = (ClusterViewReader.Read(store), state.Configuration);
         foreach (var entry in state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit)
@@ -26,15 +26,15 @@ internal sealed record RecoveredMembership(ClusterView View, Configuration Confi
             try
             {
                 var change = ConfChangeCodec.Decode(entry.Data.Span);
-                if (MembershipRules.Judge(view, change) is MembershipResult.Done done)
+                if (MembershipRules.Validate(view, change) is MembershipResult.Done done)
                 {
-                    view = MembershipRules.After(view, change.Type, done.Member);
+                    view = MembershipRules.Apply(view, change.Type, done.Member);
                     configuration = configuration.With(change);
                 }
             }
             catch (Exception malformed) when (malformed is WireFormatException or JsonException)
             {
-                throw new EntryNotUnderstoodException(entry.Id, malformed.Message);
+                throw new EntryNotApplicableException(entry.Id, malformed.Message);
             }
         }
 

@@ -12,34 +12,34 @@ internal sealed class AppliedState
 
     /// <summary>Creates the state before the first entry.</summary>
     public AppliedState()
-        : this(new KeyStore())
+        : this(new V2Store())
     {
     }
 
-    private AppliedState(KeyStore keys)
+    private AppliedState(V2Store keys)
     {
         var v3 = new V3StoreBuckets();
         (Keys, Revisions, _owners) = (keys, v3.Store, [v3, new CarriedBuckets()]);
     }
 
     /// <summary>The v2 keys, with members, users and roles.</summary>
-    public KeyStore Keys { get; }
+    public V2Store Keys { get; }
 
     /// <summary>The v3 keys, leases and alarms.</summary>
-    public RevisionStore Revisions { get; }
+    public MvccStore Revisions { get; }
 
     /// <summary>The last entry that the buckets included when they were loaded. They may be ahead of the v2 keys.</summary>
-    public ulong RevisionsIndex { get; private set; }
+    public ulong ConsistentIndex { get; private set; }
 
     /// <summary>Loads the state, at a restart or from a leader's snapshot. Any thread.</summary>
     /// <param name="snapshotData">The v2 keys; null if there is no snapshot yet.</param>
     /// <param name="readBackend">Reads the buckets; null if there are none.</param>
-    /// <exception cref="Store.Persistence.StoreFormatException">The snapshot's data is not a v2 store.</exception>
-    /// <exception cref="StoredFormatException">The v3 keys in the backend are malformed.</exception>
+    /// <exception cref="Store.Persistence.V2StoreFormatException">The snapshot's data is not a v2 store.</exception>
+    /// <exception cref="MvccFormatException">The v3 keys in the backend are malformed.</exception>
     public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend)
     {
-        var state = new AppliedState(snapshotData is null ? new KeyStore() : KeyStore.Load(snapshotData));
-        state.RevisionsIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
+        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData));
+        state.ConsistentIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
         Array.ForEach(state._owners, static owner => owner.FinishLoad());
         return state;
     }
@@ -56,7 +56,7 @@ internal sealed class AppliedState
             owner.Restore(replacement);
         }
 
-        RevisionsIndex = loaded.RevisionsIndex;
+        ConsistentIndex = loaded.ConsistentIndex;
     }
 
     private void LoadKey(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

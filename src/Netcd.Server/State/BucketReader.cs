@@ -1,7 +1,7 @@
 namespace Netcd.Server.State;
 
-/// <summary>Reads buckets of a backend: the member's own, or one that a leader sent.</summary>
-/// <param name="buckets">The names of the buckets, in the order in which they are read.</param>
-/// <param name="take">Gets the name of a bucket, a key and its value, which are valid during the call.</param>
-/// <returns>The index of the last entry that the backend includes.</returns>
-internal delegate ulong BucketReader(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> take);
+/// <summary>Reads the buckets of a backend, either the member's own or one received from the leader.</summary>
+/// <param name="buckets">The bucket names, in reading order.</param>
+/// <param name="onRecord">Receives the bucket name, a key and its value. The spans are valid only during the call.</param>
+/// <returns>The index of the last entry included in the backend.</returns>
+internal delegate ulong BucketReader(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> onRecord);

@@ -11,7 +11,7 @@ internal sealed class CarriedBuckets : IBucketOwner
 {
     private List<(string Bucket, byte[] Key, byte[] Value)> _pairs = []; // Immutable once loaded.
 
-    public IReadOnlyList<string> Buckets { get; } = [StoredNames.Meta, "auth", "authRoles", "authUsers"];
+    public IReadOnlyList<string> Buckets { get; } = [MvccBuckets.Meta, "auth", "authRoles", "authUsers"];
 
     public bool IsReplicated => false;
 

@@ -4,12 +4,12 @@ using Netcd.Store.Persistence;
 
 namespace Netcd.Server.State;
 
-/// <summary>The state of one moment. Immutable; any thread may write it.</summary>
+/// <summary>A point-in-time view of the applied state. Immutable, so any thread may serialize it.</summary>
 internal sealed class FrozenState
 {
-    private readonly StoreSnapshot _keys;
+    private readonly V2StoreSnapshot _keys;
 
-    public FrozenState(StoreSnapshot keys, IEnumerable<IBucketOwner> owners)
+    public FrozenState(V2StoreSnapshot keys, IEnumerable<IBucketOwner> owners)
     {
         _keys = keys;
         var frozen = owners.SelectMany(static owner => owner.Freeze(), static (owner, bucket) => (owner.IsReplicated, bucket)).ToList();

@@ -7,22 +7,22 @@ namespace Netcd.Server.State;
 /// <summary>Stores the v3 keys, leases and alarms.</summary>
 internal sealed class V3StoreBuckets : IBucketOwner
 {
-    private RevisionLoader? _loader;
+    private MvccLoader? _loader;
 
-    public RevisionStore Store { get; } = new();
+    public MvccStore Store { get; } = new();
 
-    public IReadOnlyList<string> Buckets => RevisionLoader.Buckets;
+    public IReadOnlyList<string> Buckets => MvccLoader.Buckets;
 
     public bool IsReplicated => true;
 
     public bool TryLoad(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (!RevisionLoader.Owns(bucket, key))
+        if (!MvccLoader.Owns(bucket, key))
         {
             return false;
         }
 
-        (_loader ??= new RevisionLoader()).Add(bucket, key, value);
+        (_loader ??= new MvccLoader()).Add(bucket, key, value);
         return true;
     }
 

@@ -5,27 +5,28 @@ using Netcd.Server.Driver;
 
 namespace Netcd.Server.Stats;
 
-/// <summary>Publishes how far consensus is, and tells of each change of the leader. Driver thread, except where noted.</summary>
-internal sealed class LeaderObserver(MemberId self, RaftProgress progress, LeaderClock clock, IMemberThreads threads, ILogger logger)
+/// <summary>Publishes Raft's progress and reports leader changes. Driver thread only, except where noted.</summary>
+internal sealed class LeaderObserver(
+    MemberId self, RaftProgress progress, LeaderTenureTracker clock, IMemberThreads threads, ILogger logger)
 {
     private MemberId _leader;
-    private TaskCompletionSource<MemberId> _next = new(threads.Waiting);
+    private TaskCompletionSource<MemberId> _nextChange = new(threads.CompletionOptions);
 
-    /// <summary>Ends at the next change, with the new leader or <see cref="MemberId.None"/>. Any thread.</summary>
-    public Task<MemberId> NextChange => Volatile.Read(ref _next).Task;
+    /// <summary>Completes at the next leader change, with the new leader or <see cref="MemberId.None"/>. Any thread.</summary>
+    public Task<MemberId> NextChange => Volatile.Read(ref _nextChange).Task;
 
-    /// <summary>How far consensus is. Any thread.</summary>
+    /// <summary>Raft's current progress. Any thread.</summary>
     public RaftProgress Progress => progress;
 
     public void Publish(RaftNode node)
     {
-        if (node.Role == Role.Candidate && progress.Role != Role.Candidate)
+        if (node.Role == RaftRole.Candidate && progress.Role != RaftRole.Candidate)
         {
-            Log.BecameCandidate(logger, self, node.Term);
+            MemberLog.BecameCandidate(logger, self, node.Term);
         }
-        else if (node.Role == Role.Leader && progress.Role != Role.Leader)
+        else if (node.Role == RaftRole.Leader && progress.Role != RaftRole.Leader)
         {
-            Log.BecameLeader(logger, self, node.Term);
+            MemberLog.BecameLeader(logger, self, node.Term);
         }
 
         progress.Publish(node);
@@ -36,24 +37,24 @@ internal sealed class LeaderObserver(MemberId self, RaftProgress progress, Leade
 
         if (node.Leader == MemberId.None)
         {
-            Log.LeaderLost(logger, self, _leader, node.Term);
+            MemberLog.LeaderLost(logger, self, _leader, node.Term);
         }
         else if (_leader == MemberId.None)
         {
-            Log.Elected(logger, self, node.Leader, node.Term);
+            MemberLog.Elected(logger, self, node.Leader, node.Term);
         }
         else
         {
-            Log.LeaderChanged(logger, self, _leader, node.Leader, node.Term);
+            MemberLog.LeaderChanged(logger, self, _leader, node.Leader, node.Term);
         }
 
         _leader = node.Leader;
         if (_leader != MemberId.None)
         {
-            progress.CountLeader();
+            progress.CountLeaderChange();
         }
 
         clock.Observe(_leader);
-        Interlocked.Exchange(ref _next, new TaskCompletionSource<MemberId>(threads.Waiting)).SetResult(_leader);
+        Interlocked.Exchange(ref _nextChange, new TaskCompletionSource<MemberId>(threads.CompletionOptions)).SetResult(_leader);
     }
 }

@@ -3,11 +3,11 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Server.Stats;
 
-/// <summary>What <c>/v2/stats/leader</c> tells of the other members, at one moment. Immutable.</summary>
+/// <summary>The data of <c>/v2/stats/leader</c> at one point in time. Immutable.</summary>
 public sealed record LeaderStatistics
 {
     public required MemberId Leader { get; init; }
 
-    /// <summary>How appends to the other members went, ascending by ID; a member alone has none.</summary>
+    /// <summary>Append statistics per follower, sorted by ID. Empty in a single-member cluster.</summary>
     public required IReadOnlyList<FollowerStatistics> Followers { get; init; }
 }

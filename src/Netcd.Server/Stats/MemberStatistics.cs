@@ -7,14 +7,14 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Server.Stats;
 
-/// <summary>What a member counts. Thread-safe.</summary>
+/// <summary>A member's statistics. Thread-safe.</summary>
 public sealed class MemberStatistics
 {
     private readonly MemberId _id;
     private readonly string _name;
     private readonly DateTimeOffset _startTime;
     private readonly RaftProgress _progress;
-    private readonly LeaderClock _leaderClock;
+    private readonly LeaderTenureTracker _leaderClock;
     private readonly ClusterMembership _membership;
     private readonly PeerStatistics _peers;
     private readonly PendingProposals _pending;
@@ -25,7 +25,7 @@ public sealed class MemberStatistics
         string name,
         DateTimeOffset startTime,
         RaftProgress progress,
-        LeaderClock leaderClock,
+        LeaderTenureTracker leaderClock,
         ClusterMembership membership,
         PeerStatistics peers,
         PendingProposals pending,
@@ -42,18 +42,18 @@ public sealed class MemberStatistics
         _time = time;
     }
 
-    /// <summary>How many writes and quorum reads of this member's clients wait for the cluster.</summary>
+    /// <summary>The number of writes and quorum reads from this member's clients that are waiting for the cluster.</summary>
     public int PendingProposals => _pending.Count;
 
-    /// <summary>How many of them were refused or not done in time.</summary>
+    /// <summary>The number of proposals that were rejected or timed out.</summary>
     public long FailedProposals => _pending.Failures;
 
-    /// <summary>What went to the other members and came from them.</summary>
+    /// <summary>Traffic to and from each peer.</summary>
     public IReadOnlyList<PeerTraffic> Peers =>
         [.. _peers.Traffic().Where(peer => _membership.Current.Members.ContainsKey(peer.Member))];
 
-    /// <summary>How the other members are doing; null unless this one leads.</summary>
-    public LeaderStatistics? Leader => _progress.Role != Role.Leader
+    /// <summary>Statistics about the followers; null unless this member is the leader.</summary>
+    public LeaderStatistics? Leader => _progress.Role != RaftRole.Leader
         ? null
         : new LeaderStatistics { Leader = _id, Followers = _peers.Followers() };
 

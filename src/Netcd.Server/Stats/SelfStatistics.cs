@@ -4,30 +4,30 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Server.Stats;
 
-/// <summary>What <c>/v2/stats/self</c> tells of this member, at one moment.</summary>
+/// <summary>The data of <c>/v2/stats/self</c> at one point in time.</summary>
 public sealed record SelfStatistics
 {
     public required string Name { get; init; }
 
     public required MemberId Id { get; init; }
 
-    public required Role Role { get; init; }
+    public required RaftRole Role { get; init; }
 
-    /// <summary>When the process became a member.</summary>
+    /// <summary>When the member started.</summary>
     public required DateTimeOffset StartTime { get; init; }
 
-    /// <summary>The leader last heard of, which stays when it is lost; none before the first.</summary>
+    /// <summary>The last known leader, even if it has since been lost. None before the first leader.</summary>
     public required MemberId Leader { get; init; }
 
-    /// <summary>When this member first heard of that leader; <see cref="StartTime"/> before the first.</summary>
+    /// <summary>When this member first saw that leader; <see cref="StartTime"/> before the first leader.</summary>
     public required DateTimeOffset LeaderStartTime { get; init; }
 
     /// <summary>How long that leader has been known.</summary>
     public required TimeSpan LeaderUptime { get; init; }
 
-    /// <summary>The appends that came from leaders.</summary>
+    /// <summary>Appends received from leaders.</summary>
     public required AppendTraffic Received { get; init; }
 
-    /// <summary>The appends that went to followers.</summary>
+    /// <summary>Appends sent to followers.</summary>
     public required AppendTraffic Sent { get; init; }
 }

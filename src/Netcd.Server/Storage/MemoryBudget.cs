@@ -14,7 +14,7 @@ internal readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The largest quota that leaves room to receive a snapshot, to delete and to compact.</summary>
     public long QuotaBytesMax => Math.Max((LimitBytes - BaseBytes) / Shares, 2 * MiB);
 
-    /// <summary>The limit for <see cref="Mvcc.StoreSize.MemoryBytes"/>, whatever the quota.</summary>
+    /// <summary>The limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
     public long StoreBytesMax => 2 * QuotaBytesMax;
 
     /// <summary>The limit for log entries in memory, and between two snapshots.</summary>

@@ -17,8 +17,8 @@ public sealed class StorageQuota
     public const long DefaultBytes = 2048 * MemoryBudget.MiB;
 
     private readonly MemberId _self;
-    private readonly RevisionReader _store;
-    private readonly KeyCounts _counts;
+    private readonly MvccReader _store;
+    private readonly MvccCounters _counts;
     private readonly Proposer _proposals;
     private readonly MemoryBudget _memory;
     private readonly ILogger _logger;
@@ -28,7 +28,7 @@ public sealed class StorageQuota
     private long _reservedBytes;
     private long _writesSeen;
 
-    internal StorageQuota(MemberId self, MemberOptions options, RevisionReader store, KeyCounts counts, Proposer proposals, ILogger logger)
+    internal StorageQuota(MemberId self, MemberOptions options, MvccReader store, MvccCounters counts, Proposer proposals, ILogger logger)
     {
         (_self, _store, _counts, _proposals, _logger) = (self, store, counts, proposals, logger);
         (_configuredBytes, _memory) = (options.QuotaBytes, options.Memory);
@@ -111,7 +111,7 @@ public sealed class StorageQuota
         }
     }
 
-    private string DescribeNeed(StoreSize size) => _memory.DescribeNeed(Math.Max(size.Bytes, size.MemoryBytes / 2));
+    private string DescribeNeed(MvccSize size) => _memory.DescribeNeed(Math.Max(size.Bytes, size.MemoryBytes / 2));
 
     private async Task ProposeAlarmAsync(long bytes)
     {
@@ -133,7 +133,7 @@ public sealed class StorageQuota
     {
         var request = new ArrayBufferWriter<byte>();
         var writer = new ProtoWriter(request);
-        writer.Varint(field: 1, (ulong)AlarmAction.Raise);
+        writer.Varint(field: 1, (ulong)AlarmAction.Activate);
         writer.Varint(field: 2, _self.Value);
         writer.Varint(field: 3, (ulong)AlarmKind.NoSpace);
         return request.WrittenMemory;

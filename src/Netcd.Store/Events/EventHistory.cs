@@ -1,19 +1,20 @@
 namespace Netcd.Store.Events;
 
 /// <summary>
-/// The last events of the whole store, a ring laid out as etcd stores it in snapshots. Its owner keeps threads apart.
+/// The store's most recent events, in a ring buffer with the layout of etcd's snapshots. Not thread-safe: the owner synchronizes
+/// access.
 /// </summary>
 /// <remarks>
-/// It is limited in bytes, too, which etcd's is not: a few large values that are written again and again would fill the memory.
+/// Unlike etcd's history, it also has a byte limit, because a few large values that are rewritten repeatedly would exhaust memory.
 /// </remarks>
 internal sealed class EventHistory
 {
     /// <summary>How many events etcd keeps.</summary>
-    public const int CapacityDefault = 1000;
+    public const int DefaultCapacity = 1000;
 
     /// <summary>
-    /// Keys and values that the events may hold. A value counts in the event that wrote it and in the one that replaced it,
-    /// which share it until the next start. Values of up to 60 KB never come near.
+    /// The limit on key and value bytes in all events. A value counts both in the event that wrote it and in the one that replaced it,
+    /// although they share it until the next restart. Values of up to 60 KB never reach the limit.
     /// </summary>
     public const long BytesMax = 128_000_000;
 
@@ -21,13 +22,11 @@ internal sealed class EventHistory
     private long _bytes;
 
     public EventHistory()
-        : this(new StoreEvent?[CapacityDefault], front: 0, back: 0, count: 0)
+        : this(new StoreEvent?[DefaultCapacity], front: 0, back: 0, count: 0)
     {
     }
 
-    /// <summary>
-    /// Takes over <paramref name="events"/>, of which <paramref name="count"/> follow from the front.
-    /// </summary>
+    /// <summary>Takes ownership of <paramref name="events"/>, which holds <paramref name="count"/> events starting at the front.</summary>
     public EventHistory(StoreEvent?[] events, int front, int back, int count)
     {
         _events = events;
@@ -44,10 +43,10 @@ internal sealed class EventHistory
 
     public int Count { get; private set; }
 
-    /// <summary>Place of the oldest event.</summary>
+    /// <summary>The slot of the oldest event.</summary>
     public int Front { get; private set; }
 
-    /// <summary>Place of the next event.</summary>
+    /// <summary>The slot for the next event.</summary>
     public int Back { get; private set; }
 
     /// <summary>Index of the oldest event; 0 when there is none.</summary>
@@ -56,11 +55,11 @@ internal sealed class EventHistory
     /// <summary>Index of the newest event; 0 when there is none.</summary>
     public ulong LastIndex => Count == 0 ? 0 : At(Count - 1).Index;
 
-    /// <summary>The places of the ring as they are; null where there is no event.</summary>
-    public ReadOnlySpan<StoreEvent?> Places => _events;
+    /// <summary>The raw slots of the ring buffer. Empty slots are null.</summary>
+    public ReadOnlySpan<StoreEvent?> Slots => _events;
 
-    /// <summary>Gives up the oldest event if there is no room for the next one yet; null once there is.</summary>
-    public StoreEvent? GiveUpFor(StoreEvent next)
+    /// <summary>Evicts and returns the oldest event if the next one does not fit yet. Returns null once it fits.</summary>
+    public StoreEvent? EvictFor(StoreEvent next)
     {
         if (Count == 0 || (Count < Capacity && _bytes + next.Bytes <= BytesMax))
         {
@@ -75,7 +74,7 @@ internal sealed class EventHistory
         return oldest;
     }
 
-    /// <summary>Puts an event in, for which there must be room.</summary>
+    /// <summary>Appends an event. The caller must have made room for it.</summary>
     public void Add(StoreEvent added)
     {
         _events[Back] = added;
@@ -85,8 +84,7 @@ internal sealed class EventHistory
     }
 
     /// <summary>
-    /// The recorded events, from <paramref name="sinceIndex"/> on and in order, that a watch on <paramref name="path"/>
-    /// is told of.
+    /// Returns, in order, the events from <paramref name="sinceIndex"/> on that match a watch on <paramref name="path"/>.
     /// </summary>
     public IEnumerable<StoreEvent> Matches(KeyPath path, bool recursive, ulong sinceIndex)
     {
@@ -117,8 +115,8 @@ internal sealed class EventHistory
 
     public EventHistory Copy() => new([.. _events], Front, Back, Count);
 
-    // etcd: unlike live watchers, the history shows hidden keys to a recursive watch, and the removal of a directory
-    // to every watch whose key has the directory's as a plain prefix: /ab for /a too.
+    // As in etcd, and unlike live watchers, the history shows hidden keys to a recursive watch. It also reports a directory's removal
+    // to every watch whose key starts with the directory's key: removing /a matches /ab too.
     public static bool IsMatch(StoreEvent recorded, KeyPath path, bool recursive)
     {
         if (recorded.Refresh)
@@ -136,6 +134,6 @@ internal sealed class EventHistory
             && path.Span.StartsWith(removed.Key.Span);
     }
 
-    // The places from the front on are filled, as the constructor's caller vouches.
+    // The constructor's caller guarantees that the slots from the front on are filled.
     private StoreEvent At(int offset) => _events[(Front + offset) % Capacity]!;
 }

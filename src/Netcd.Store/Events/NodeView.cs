@@ -3,12 +3,12 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Store.Events;
 
-/// <summary>A node as an event shows it: no children, and the remaining time as it was then.</summary>
+/// <summary>A node as it appears in an event: without children, and with its TTL at the time of the event.</summary>
 public sealed record NodeView
 {
     public required KeyPath Key { get; init; }
 
-    /// <summary>Null for a directory and for a node that is gone; empty for a file without content.</summary>
+    /// <summary>Null for a directory or a deleted node; empty for a file without content.</summary>
     public byte[]? Value { get; init; }
 
     public bool Directory { get; init; }

@@ -1,6 +1,6 @@
 namespace Netcd.Store.Events;
 
-/// <summary>What an answer or event reports.</summary>
+/// <summary>The action that a v2 response or event reports.</summary>
 public enum StoreAction
 {
     Get,

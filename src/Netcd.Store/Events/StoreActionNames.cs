@@ -18,7 +18,7 @@ internal static class StoreActionNames
         _ => throw new UnreachableException($"{action} has no name."),
     };
 
-    /// <summary>False when no action has that name.</summary>
+    /// <summary>Returns false if no action has that name.</summary>
     public static bool TryParse(ReadOnlySpan<byte> name, out StoreAction action)
     {
         for (action = StoreAction.Get; action <= StoreAction.Expire; action++)

@@ -3,47 +3,46 @@ using Netcd.Store.Json;
 
 namespace Netcd.Store.Events;
 
-/// <summary>One change of the tree, as the writer is answered and as watchers are told.</summary>
+/// <summary>One change to the v2 tree, as returned to the writer and sent to watchers.</summary>
 public sealed class StoreEvent
 {
-    /// <summary>What is longer than this is shared only while somebody is told of it: the history would keep it for long.</summary>
-    private const int KeptJsonBytesMax = 4096;
+    /// <summary>Longer JSON is cached only by weak reference, because the history would keep it alive for a long time.</summary>
+    private const int MaxCachedJsonBytes = 4096;
 
     private byte[]? _clientJson;
-    private WeakReference<byte[]>? _longClientJson;
+    private WeakReference<byte[]>? _largeClientJson;
 
     public required StoreAction Action { get; init; }
 
     public required NodeView Node { get; init; }
 
-    /// <summary>The node as it was before; null when there was none.</summary>
+    /// <summary>The node before the change; null if there was none.</summary>
     public NodeView? PrevNode { get; init; }
 
-    /// <summary>A refresh is kept in the history but no watcher is told of it.</summary>
+    /// <summary>Whether this is a TTL refresh, which is recorded in the history but not sent to watchers.</summary>
     public bool Refresh { get; init; }
 
-    /// <summary>The store's index after this event; each event has its own.</summary>
+    /// <summary>The store index after this event. Unique per event.</summary>
     public ulong Index => Node.ModifiedIndex;
 
-    /// <summary>How many bytes of keys and values it holds.</summary>
+    /// <summary>The total size of the event's keys and values.</summary>
     internal long Bytes => Node.Bytes + (PrevNode?.Bytes ?? 0);
 
     /// <summary>
-    /// The event as clients see it: one JSON document without the key space, and a newline. Encoded once and then
-    /// shared by all watchers; any thread. An answer to a single client is better written with
-    /// <see cref="ClientJson.WriteEvent"/>, which keeps nothing.
+    /// The event as clients see it: one JSON document without the key space prefix, and a newline. Encoded once and shared by all
+    /// watchers. Any thread. For a response to a single client, prefer <see cref="V2ResponseJson.WriteEvent"/>, which caches nothing.
     /// </summary>
     public ReadOnlyMemory<byte> SharedClientJson =>
-        _clientJson ?? (_longClientJson is { } shared && shared.TryGetTarget(out var json) ? json : EncodeForClients());
+        _clientJson ?? (_largeClientJson is { } shared && shared.TryGetTarget(out var json) ? json : EncodeForClients());
 
     private byte[] EncodeForClients()
     {
         var output = new ArrayBufferWriter<byte>();
-        ClientJson.WriteEvent(output, this);
+        V2ResponseJson.WriteEvent(output, this);
         var json = output.WrittenSpan.ToArray();
-        if (json.Length > KeptJsonBytesMax)
+        if (json.Length > MaxCachedJsonBytes)
         {
-            _longClientJson = new WeakReference<byte[]>(json);
+            _largeClientJson = new WeakReference<byte[]>(json);
         }
         else
         {

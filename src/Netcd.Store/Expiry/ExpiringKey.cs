@@ -1,8 +1,6 @@
 namespace Netcd.Store.Expiry;
 
-/// <summary>
-/// A key and when it expires. Equal times are ordered by key, so that all members expire in the same order.
-/// </summary>
+/// <summary>A key and its expiration time. Ties are ordered by key, so that all members expire keys in the same order.</summary>
 internal readonly record struct ExpiringKey(long ExpirationNs, KeyPath Key) : IComparable<ExpiringKey>
 {
     public int CompareTo(ExpiringKey other)

@@ -3,8 +3,8 @@ using Netcd.Store.Tree;
 namespace Netcd.Store.Expiry;
 
 /// <summary>
-/// All nodes with an expiration, in order of expiry. A node is in here exactly as long as it is in the tree with that
-/// expiration. Driver thread only.
+/// All nodes that have a TTL, ordered by expiration time. Contains a node exactly as long as the tree holds it with that expiration.
+/// Driver thread only.
 /// </summary>
 internal sealed class ExpiryIndex
 {
@@ -12,11 +12,11 @@ internal sealed class ExpiryIndex
 
     public ExpiryIndex(IEnumerable<ExpiringKey> keys) => _keys = new SortedSet<ExpiringKey>(keys);
 
-    /// <summary>The next to expire; null when everything is permanent.</summary>
+    /// <summary>The next key to expire; null if no key has a TTL.</summary>
     public ExpiringKey? First => _keys.Count == 0 ? null : _keys.Min;
 
-    /// <summary>Records that the node at <paramref name="key"/> now expires at another time (0 = never).</summary>
-    public void Change(KeyPath key, long fromNs, long toNs)
+    /// <summary>Updates the expiration time of the node at <paramref name="key"/> (0 = never).</summary>
+    public void Update(KeyPath key, long fromNs, long toNs)
     {
         if (fromNs == toNs)
         {
@@ -34,10 +34,10 @@ internal sealed class ExpiryIndex
         }
     }
 
-    /// <summary>Forgets a node that left the tree, and all below it.</summary>
+    /// <summary>Removes a deleted node and its descendants from the index.</summary>
     public void RemoveSubtree(KeyPath key, Node node)
     {
-        Change(key, node.ExpirationNs, toNs: 0);
+        Update(key, node.ExpirationNs, toNs: 0);
         if (_keys.Count == 0 || node is not DirectoryNode { Children.Count: > 0 })
         {
             return;
@@ -48,16 +48,16 @@ internal sealed class ExpiryIndex
         {
             if (walk.Node.ExpirationNs != 0 && !walk.Leaving)
             {
-                _keys.Remove(new ExpiringKey(walk.Node.ExpirationNs, KeyPath.FromNormalised(walk.Path)));
+                _keys.Remove(new ExpiringKey(walk.Node.ExpirationNs, KeyPath.FromNormalized(walk.Path)));
             }
         }
     }
 
     /// <summary>
-    /// The greatest time up to <paramref name="nowNs"/> at which about <paramref name="keysMax"/> keys are due. More
-    /// only if they expire at the very same nanosecond.
+    /// Returns the latest time up to <paramref name="nowNs"/> by which at most <paramref name="keysMax"/> keys expire. The limit is
+    /// exceeded only by keys that expire in the same nanosecond.
     /// </summary>
-    public long DueUntil(long nowNs, int keysMax)
+    public long GetExpiryCutoff(long nowNs, int keysMax)
     {
         var count = 0;
         foreach (var key in _keys)

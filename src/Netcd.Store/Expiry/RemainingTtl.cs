@@ -6,8 +6,8 @@ internal static class RemainingTtl
     private const long NsPerSecond = 1_000_000_000;
 
     /// <summary>
-    /// Seconds left, rounded up while they are positive and toward zero once overdue; 0 for a permanent node. A span
-    /// beyond 64 bits saturates, as Go's <c>Time.Sub</c> does.
+    /// Returns the remaining seconds, rounded up while positive and toward zero once overdue; 0 for a permanent node. A duration beyond
+    /// 64 bits saturates, like Go's <c>Time.Sub</c>.
     /// </summary>
     public static long Seconds(long expirationNs, long nowNs)
     {

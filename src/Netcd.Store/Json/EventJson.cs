@@ -3,25 +3,25 @@ using Netcd.Store.Events;
 
 namespace Netcd.Store.Json;
 
-/// <summary>An event, as watchers see it and as snapshots keep it.</summary>
+/// <summary>Writes an event as JSON, for watchers and for snapshots.</summary>
 internal static class EventJson
 {
     /// <param name="json">Receives the object.</param>
-    /// <param name="shown">The event.</param>
-    /// <param name="forClients">Leave out the key space and the refresh mark, which snapshots keep.</param>
-    public static void Write(ref GoJsonWriter json, StoreEvent shown, bool forClients)
+    /// <param name="storeEvent">The event.</param>
+    /// <param name="forClients">Omit the key space prefix and the refresh flag, which snapshots keep.</param>
+    public static void Write(ref GoJsonWriter json, StoreEvent storeEvent, bool forClients)
     {
         json.Raw("{\"action\":"u8);
-        json.Text(StoreActionNames.NameOf(shown.Action));
+        json.Text(StoreActionNames.NameOf(storeEvent.Action));
         json.Raw(",\"node\":"u8);
-        Write(ref json, shown.Node, forClients);
-        if (shown.PrevNode is not null)
+        Write(ref json, storeEvent.Node, forClients);
+        if (storeEvent.PrevNode is not null)
         {
             json.Raw(",\"prevNode\":"u8);
-            Write(ref json, shown.PrevNode, forClients);
+            Write(ref json, storeEvent.PrevNode, forClients);
         }
 
-        if (shown.Refresh && !forClients)
+        if (storeEvent.Refresh && !forClients)
         {
             json.Raw(",\"refresh\":true"u8);
         }
@@ -32,7 +32,7 @@ internal static class EventJson
     private static void Write(ref GoJsonWriter json, NodeView node, bool forClients)
     {
         var hasKey = NodeFields.OpenWithKey(
-            ref json, forClients ? ClientJson.WithoutKeySpace(node.Key.Span) : node.Key.Span);
+            ref json, forClients ? V2ResponseJson.WithoutKeySpace(node.Key.Span) : node.Key.Span);
         NodeFields.WriteState(
             ref json, first: !hasKey, node.Value, node.Directory, node.ExpirationNs, node.Ttl);
         NodeFields.CloseWithIndexes(ref json, node.ModifiedIndex, node.CreatedIndex);

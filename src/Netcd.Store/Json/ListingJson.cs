@@ -6,29 +6,31 @@ using Netcd.Store.Tree;
 namespace Netcd.Store.Json;
 
 /// <summary>
-/// The answer to a GET of a directory, written piece by piece, so that a large one needs little memory and its reader
-/// sets the pace. Not thread-safe.
+/// Writes the response to a directory GET in chunks, so that a large listing needs little memory and the client can apply backpressure.
+/// Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Children are listed in byte order, which is one of the orders that etcd may choose when it is not asked to sort.
-/// What is listed is the tree as it was found, however long the writing takes.
+/// Children are listed in byte order, which is one of the orders that etcd may use for an unsorted listing. The listing shows the tree
+/// as of the read, however long writing takes.
 /// </remarks>
 /// <param name="found">The directory that was read.</param>
-/// <param name="recursive">Whether to show all levels, or only the children.</param>
-/// <param name="nowNs">The clock, from which the remaining time of nodes is counted.</param>
+/// <param name="recursive">Whether to list all descendants or only the children.</param>
+/// <param name="nowNs">The current time, for computing TTLs.</param>
 public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
 {
     private readonly TreeWalk _walk = new(found.Path, found.Node);
-    private bool _begun;
-    private bool _opened; // The step before opened the directory that is the parent of this step's node.
+    private bool _started;
+    private bool _opened; // The previous step opened the parent directory of this step's node.
 
-    /// <summary>Writes on until the end, which gives true, or until a little over <paramref name="bytesMax"/>.</summary>
+    /// <summary>
+    /// Writes the next chunk, stopping shortly after <paramref name="bytesMax"/> bytes. Returns true when the listing is complete.
+    /// </summary>
     public bool Write(IBufferWriter<byte> output, int bytesMax)
     {
         var json = new GoJsonWriter(output);
-        if (!_begun)
+        if (!_started)
         {
-            _begun = true;
+            _started = true;
             json.Raw("{\"action\":\"get\",\"node\":"u8);
         }
 
@@ -86,10 +88,10 @@ public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
         _opened = listed;
     }
 
-    /// <summary>All fields of a node but its children and the two indexes, which come last.</summary>
+    /// <summary>Writes all fields of a node except its children and the two indexes, which come last.</summary>
     internal static void Open(ref GoJsonWriter json, ReadOnlySpan<byte> path, Node node, long nowNs)
     {
-        var hasKey = NodeFields.OpenWithKey(ref json, ClientJson.WithoutKeySpace(path));
+        var hasKey = NodeFields.OpenWithKey(ref json, V2ResponseJson.WithoutKeySpace(path));
         NodeFields.WriteState(
             ref json, first: !hasKey, (node as FileNode)?.Value, node is DirectoryNode,
             node.ExpirationNs, RemainingTtl.Seconds(node.ExpirationNs, nowNs));

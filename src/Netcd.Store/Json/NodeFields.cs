@@ -2,12 +2,10 @@ using Netcd.GoText;
 
 namespace Netcd.Store.Json;
 
-/// <summary>The members of a node's JSON object in their order, each left out when it says nothing.</summary>
+/// <summary>Writes the fields of a node's JSON object in order, omitting empty ones.</summary>
 internal static class NodeFields
 {
-    /// <summary>
-    /// Opens the object; <paramref name="key"/> is left out when empty. Returns whether it wrote a member.
-    /// </summary>
+    /// <summary>Opens the object and writes <paramref name="key"/> unless it is empty. Returns whether it wrote a field.</summary>
     public static bool OpenWithKey(ref GoJsonWriter json, ReadOnlySpan<byte> key)
     {
         if (key.IsEmpty)
@@ -21,7 +19,7 @@ internal static class NodeFields
         return true;
     }
 
-    /// <summary>Value or <c>dir</c>, and expiration.</summary>
+    /// <summary>Writes the value or <c>dir</c>, and the expiration.</summary>
     public static void WriteState(
         ref GoJsonWriter json, bool first, byte[]? value, bool directory, long expirationNs, long ttl)
     {
@@ -50,7 +48,7 @@ internal static class NodeFields
         }
     }
 
-    /// <summary>The indexes, and the end of the object.</summary>
+    /// <summary>Writes the indexes and closes the object.</summary>
     public static void CloseWithIndexes(ref GoJsonWriter json, ulong modifiedIndex, ulong createdIndex)
     {
         if (modifiedIndex != 0)

@@ -2,7 +2,7 @@ using Netcd.GoText;
 
 namespace Netcd.Store.Json;
 
-/// <summary>The store's counters, as <c>/v2/stats/store</c> and snapshots show them.</summary>
+/// <summary>Writes the store's counters, for <c>/v2/stats/store</c> and for snapshots.</summary>
 internal static class StatisticsJson
 {
     public static void Write(ref GoJsonWriter json, StoreStatistics statistics)
@@ -21,7 +21,7 @@ internal static class StatisticsJson
         json.Raw("}"u8);
     }
 
-    /// <summary>False when it is not the name of a counter.</summary>
+    /// <summary>Returns false if no counter has that name.</summary>
     public static bool TryParse(ReadOnlySpan<byte> name, out StoreCounter counter)
     {
         for (counter = StoreCounter.GetsSuccess; counter <= StoreCounter.ExpireCount; counter++)

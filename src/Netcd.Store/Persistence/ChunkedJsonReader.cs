@@ -3,29 +3,29 @@ using Netcd.GoText;
 
 namespace Netcd.Store.Persistence;
 
-/// <summary>Reads JSON token by token from text that arrives in chunks; it holds little more than one chunk.</summary>
+/// <summary>Reads JSON tokens from input that arrives in chunks. Buffers little more than one chunk.</summary>
 internal ref struct ChunkedJsonReader
 {
     private readonly IEnumerator<ReadOnlyMemory<byte>> _chunks;
     private byte[] _text = [];
     private int _textLength;
-    private long _textOffset; // Of the first byte of _text in the whole.
+    private long _textOffset; // The input offset of the first byte of _text.
     private Utf8JsonReader _json;
 
     public ChunkedJsonReader(IEnumerator<ReadOnlyMemory<byte>> chunks)
     {
         _chunks = chunks;
-        // A tree is as deep as its keys are long, so the default limit of 64 levels would refuse good snapshots.
+        // Key depth is unlimited, so the default limit of 64 levels would reject valid snapshots.
         var options = new JsonReaderOptions { MaxDepth = int.MaxValue };
         _json = new Utf8JsonReader([], isFinalBlock: false, new JsonReaderState(options));
     }
 
     public readonly JsonTokenType Token => _json.TokenType;
 
-    /// <summary>The name of a member, as it stands in the text.</summary>
+    /// <summary>The current property name, not unescaped.</summary>
     public readonly ReadOnlySpan<byte> RawName => _json.ValueSpan;
 
-    /// <summary>Takes the next token; the text must not end here.</summary>
+    /// <summary>Reads the next token. Throws at the end of the input.</summary>
     public void Read()
     {
         try
@@ -34,7 +34,7 @@ internal ref struct ChunkedJsonReader
             {
                 if (_json.IsFinalBlock)
                 {
-                    throw Problem("the text ends too early");
+                    throw CreateError("the text ends too early");
                 }
 
                 Refill();
@@ -42,19 +42,19 @@ internal ref struct ChunkedJsonReader
         }
         catch (JsonException e)
         {
-            throw new StoreFormatException(_textOffset + _json.BytesConsumed, "this is not JSON", e);
+            throw new V2StoreFormatException(_textOffset + _json.BytesConsumed, "this is not JSON", e);
         }
     }
 
-    /// <summary>Takes the next token, which must be of that type.</summary>
+    /// <summary>Reads the next token, which must have the expected type.</summary>
     public void Read(JsonTokenType expected)
     {
         Read();
         Expect(expected);
     }
 
-    /// <summary>Takes the next name within an object; false at the object's end.</summary>
-    public bool NextMember()
+    /// <summary>Reads the next property name. Returns false at the end of the object.</summary>
+    public bool NextProperty()
     {
         Read();
         if (_json.TokenType == JsonTokenType.EndObject)
@@ -70,12 +70,12 @@ internal ref struct ChunkedJsonReader
     {
         if (_json.TokenType != expected)
         {
-            throw Problem($"{expected} expected, {_json.TokenType} found");
+            throw CreateError($"{expected} expected, {_json.TokenType} found");
         }
     }
 
-    /// <summary>The string or name just read, without escapes.</summary>
-    public readonly byte[] Text()
+    /// <summary>Returns the current string or property name, unescaped.</summary>
+    public readonly byte[] GetUnescaped()
     {
         if (!_json.ValueIsEscaped)
         {
@@ -89,24 +89,24 @@ internal ref struct ChunkedJsonReader
         }
         catch (InvalidOperationException e)
         {
-            throw new StoreFormatException(_textOffset + _json.TokenStartIndex, "the string has a broken escape", e);
+            throw new V2StoreFormatException(_textOffset + _json.TokenStartIndex, "the string has a broken escape", e);
         }
     }
 
-    /// <summary>Takes the next token, a string.</summary>
+    /// <summary>Reads the next token as a string.</summary>
     public byte[] ReadString()
     {
         Read(JsonTokenType.String);
-        return Text();
+        return GetUnescaped();
     }
 
-    /// <summary>Takes the next token, a time; 0 when it says "never".</summary>
+    /// <summary>Reads the next token as a timestamp. Returns 0 for Go's zero time, which means "never".</summary>
     public long ReadTime()
     {
         Read(JsonTokenType.String);
         if (!GoTime.TryParse(_json.ValueSpan, out var unixNs))
         {
-            throw Problem("this is not a time between the years 1678 and 2262");
+            throw CreateError("this is not a time between the years 1678 and 2262");
         }
 
         return unixNs;
@@ -115,13 +115,13 @@ internal ref struct ChunkedJsonReader
     public ulong ReadUnsigned()
     {
         Read(JsonTokenType.Number);
-        return _json.TryGetUInt64(out var value) ? value : throw Problem("this is not an index");
+        return _json.TryGetUInt64(out var value) ? value : throw CreateError("this is not an index");
     }
 
     public long ReadSigned()
     {
         Read(JsonTokenType.Number);
-        return _json.TryGetInt64(out var value) ? value : throw Problem("this is not a whole number");
+        return _json.TryGetInt64(out var value) ? value : throw CreateError("this is not a whole number");
     }
 
     public bool ReadBoolean()
@@ -129,10 +129,10 @@ internal ref struct ChunkedJsonReader
         Read();
         return _json.TokenType is JsonTokenType.True or JsonTokenType.False
             ? _json.TokenType == JsonTokenType.True
-            : throw Problem("this is not true or false");
+            : throw CreateError("this is not true or false");
     }
 
-    /// <summary>Passes over the value that follows a name.</summary>
+    /// <summary>Skips the value of the current property.</summary>
     public void SkipValue()
     {
         Read();
@@ -147,7 +147,7 @@ internal ref struct ChunkedJsonReader
         }
     }
 
-    public readonly StoreFormatException Problem(string problem) =>
+    public readonly V2StoreFormatException CreateError(string problem) =>
         new(_textOffset + _json.TokenStartIndex, problem, inner: null);
 
     private void Refill()
@@ -158,7 +158,7 @@ internal ref struct ChunkedJsonReader
         _textOffset += consumed;
         _textLength = rest;
 
-        // At least double what is left over, so that a token of many chunks is not scanned again for each of them.
+        // At least double the unconsumed data, so that a token that spans many chunks is not rescanned for each chunk.
         var more = true;
         while (_textLength <= 2 * rest && (more = _chunks.MoveNext()))
         {

@@ -6,16 +6,16 @@ namespace Netcd.Store.Persistence;
 /// <summary>Reads the event history of a snapshot.</summary>
 internal sealed class HistoryReader
 {
-    private readonly List<StoreEvent?> _places = [];
+    private readonly List<StoreEvent?> _slots = [];
     private long _count;
     private long _front;
     private long _back;
 
-    /// <summary>Reads the value that follows the name <c>Queue</c>.</summary>
+    /// <summary>Reads the value of the <c>Queue</c> property.</summary>
     public EventHistory Read(ref ChunkedJsonReader json)
     {
         json.Read(JsonTokenType.StartObject);
-        while (json.NextMember())
+        while (json.NextProperty())
         {
             if (json.RawName.SequenceEqual("Events"u8))
             {
@@ -35,26 +35,26 @@ internal sealed class HistoryReader
             }
             else
             {
-                json.SkipValue(); // The capacity is the number of places.
+                json.SkipValue(); // The capacity equals the number of slots.
             }
         }
 
-        return IsRing()
-            ? new EventHistory([.. _places], (int)_front, (int)_back, (int)_count)
-            : throw json.Problem("the event history is not a ring of events");
+        return IsValidRing()
+            ? new EventHistory([.. _slots], (int)_front, (int)_back, (int)_count)
+            : throw json.CreateError("the event history is not a ring of events");
     }
 
-    private bool IsRing()
+    private bool IsValidRing()
     {
-        if (_places.Count == 0 || _count < 0 || _count > _places.Count || _front < 0 || _front >= _places.Count
-            || _back != (_front + _count) % _places.Count)
+        if (_slots.Count == 0 || _count < 0 || _count > _slots.Count || _front < 0 || _front >= _slots.Count
+            || _back != (_front + _count) % _slots.Count)
         {
             return false;
         }
 
         for (var i = 0; i < _count; i++)
         {
-            if (_places[(int)((_front + i) % _places.Count)] is null)
+            if (_slots[(int)((_front + i) % _slots.Count)] is null)
             {
                 return false;
             }
@@ -74,11 +74,11 @@ internal sealed class HistoryReader
                 case JsonTokenType.EndArray:
                     return;
                 case JsonTokenType.Null:
-                    _places.Add(null);
+                    _slots.Add(null);
                     break;
                 default:
                     json.Expect(JsonTokenType.StartObject);
-                    _places.Add(ReadEvent(ref json));
+                    _slots.Add(ReadEvent(ref json));
                     break;
             }
         }
@@ -90,13 +90,13 @@ internal sealed class HistoryReader
         NodeView? node = null;
         NodeView? prevNode = null;
         var refresh = false;
-        while (json.NextMember())
+        while (json.NextProperty())
         {
             if (json.RawName.SequenceEqual("action"u8))
             {
                 action = StoreActionNames.TryParse(json.ReadString(), out var known)
                     ? known
-                    : throw json.Problem("this is not an action");
+                    : throw json.CreateError("this is not an action");
             }
             else if (json.RawName.SequenceEqual("node"u8))
             {
@@ -118,8 +118,8 @@ internal sealed class HistoryReader
 
         return new StoreEvent
         {
-            Action = action ?? throw json.Problem("the event has no action"),
-            Node = node ?? throw json.Problem("the event has no node"),
+            Action = action ?? throw json.CreateError("the event has no action"),
+            Node = node ?? throw json.CreateError("the event has no node"),
             PrevNode = prevNode,
             Refresh = refresh,
         };
@@ -129,7 +129,7 @@ internal sealed class HistoryReader
     {
         var view = new NodeView { Key = KeyPath.Root, ModifiedIndex = 0, CreatedIndex = 0 };
         json.Read(JsonTokenType.StartObject);
-        while (json.NextMember())
+        while (json.NextProperty())
         {
             if (json.RawName.SequenceEqual("key"u8))
             {

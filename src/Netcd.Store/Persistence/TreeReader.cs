@@ -4,17 +4,15 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Store.Persistence;
 
-/// <summary>
-/// Reads the tree of a snapshot. Its stack is on the heap, because the keys decide how deep the tree is.
-/// </summary>
-/// <param name="expiring">Receives the nodes that are not permanent.</param>
+/// <summary>Reads the tree of a snapshot. Uses an explicit stack instead of recursion, because key depth is unlimited.</summary>
+/// <param name="expiring">Receives the nodes that have a TTL.</param>
 internal sealed class TreeReader(List<ExpiringKey> expiring)
 {
-    private readonly Stack<UnfinishedNode> _parents = new();
-    private UnfinishedNode _node = new(name: [], pathLength: 0);
+    private readonly Stack<NodeBuilder> _parents = new();
+    private NodeBuilder _node = new(name: [], pathLength: 0);
     private byte[] _path = new byte[256];
 
-    /// <summary>Reads the root, of which the reader has just seen the opening brace.</summary>
+    /// <summary>Reads the root node. The reader must be positioned on its opening brace.</summary>
     public DirectoryNode Read(ref ChunkedJsonReader json)
     {
         while (true)
@@ -31,7 +29,7 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
                 var finished = Finish(_node);
                 if (!_parents.TryPop(out var parent))
                 {
-                    return finished as DirectoryNode ?? throw json.Problem("the root is not a directory");
+                    return finished as DirectoryNode ?? throw json.CreateError("the root is not a directory");
                 }
 
                 _node = parent;
@@ -42,17 +40,17 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
             json.Expect(JsonTokenType.PropertyName);
             if (_node.InChildren)
             {
-                BeginChild(json.Text());
+                BeginChild(json.GetUnescaped());
                 json.Read(JsonTokenType.StartObject);
             }
             else
             {
-                ReadMember(ref json);
+                ReadProperty(ref json);
             }
         }
     }
 
-    private void ReadMember(ref ChunkedJsonReader json)
+    private void ReadProperty(ref ChunkedJsonReader json)
     {
         var name = json.RawName;
         if (name.SequenceEqual("CreatedIndex"u8))
@@ -83,7 +81,7 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
         }
         else
         {
-            json.SkipValue(); // The path follows from the names.
+            json.SkipValue(); // The path is derived from the names.
         }
     }
 
@@ -98,14 +96,14 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
         _path[_node.PathLength] = (byte)'/';
         name.CopyTo(_path, _node.PathLength + 1);
         _parents.Push(_node);
-        _node = new UnfinishedNode(name, length);
+        _node = new NodeBuilder(name, length);
     }
 
-    private Node Finish(UnfinishedNode node)
+    private Node Finish(NodeBuilder node)
     {
         if (node.ExpirationNs != 0)
         {
-            expiring.Add(new ExpiringKey(node.ExpirationNs, KeyPath.FromNormalised(_path.AsSpan(0, node.PathLength))));
+            expiring.Add(new ExpiringKey(node.ExpirationNs, KeyPath.FromNormalized(_path.AsSpan(0, node.PathLength))));
         }
 
         return node.Directory
@@ -115,7 +113,7 @@ internal sealed class TreeReader(List<ExpiringKey> expiring)
             : new FileNode(node.Name, node.Value, node.ExpirationNs, node.CreatedIndex, node.ModifiedIndex);
     }
 
-    private struct UnfinishedNode(byte[] name, int pathLength)
+    private struct NodeBuilder(byte[] name, int pathLength)
     {
         private List<Node>? _children;
 

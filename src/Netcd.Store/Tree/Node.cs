@@ -1,8 +1,6 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>
-/// One immutable node of the tree. It knows only its own name: its path is the way by which it was reached.
-/// </summary>
+/// <summary>An immutable tree node. It stores only its own name; its path follows from its position in the tree.</summary>
 internal abstract class Node(byte[] name, long expirationNs, ulong createdIndex, ulong modifiedIndex)
 {
     public byte[] Name { get; } = name;
@@ -14,7 +12,7 @@ internal abstract class Node(byte[] name, long expirationNs, ulong createdIndex,
 
     public ulong ModifiedIndex { get; } = modifiedIndex;
 
-    /// <summary>Listings of the parent leave it out.</summary>
+    /// <summary>Whether listings of the parent omit this node.</summary>
     public bool IsHidden => Name is [(byte)'_', ..];
 }
 
@@ -32,6 +30,6 @@ internal sealed class DirectoryNode(
 {
     public NodeMap Children { get; } = children;
 
-    /// <summary>The same directory with other children. Its indexes stay: they tell of the directory alone.</summary>
+    /// <summary>Returns a copy with other children. The indexes are unchanged, because they describe only the directory itself.</summary>
     public DirectoryNode With(NodeMap children) => new(Name, children, ExpirationNs, CreatedIndex, ModifiedIndex);
 }

@@ -1,31 +1,29 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>One block of a <see cref="NodeMap"/>: a leaf of nodes or a branch of blocks, never empty.</summary>
+/// <summary>One B+ tree block of a <see cref="NodeMap"/>: a leaf that holds nodes or a branch that holds blocks. Never empty.</summary>
 internal abstract class NodeBlock(int count)
 {
-    /// <summary>A fuller block is split in two.</summary>
+    /// <summary>A block with more items is split in two.</summary>
     public const int WidthMax = 16;
 
-    /// <summary>A narrower block is joined with its neighbour if both fit into one.</summary>
+    /// <summary>A block with fewer items is merged with its neighbor if both fit into one.</summary>
     protected const int WidthMin = WidthMax / 4;
 
-    /// <summary>Number of nodes in and below this block.</summary>
+    /// <summary>The number of nodes in this subtree.</summary>
     public int Count { get; } = count;
 
-    /// <summary>The lowest name in and below this block.</summary>
-    public abstract byte[] Low { get; }
+    /// <summary>The lowest name in this subtree.</summary>
+    public abstract byte[] MinName { get; }
 
-    /// <summary>Number of nodes or blocks directly in this block.</summary>
+    /// <summary>The number of nodes or blocks directly in this block.</summary>
     public abstract int Width { get; }
 
-    /// <summary>
-    /// This block with <paramref name="node"/> in it; a second block follows when it had to be split.
-    /// </summary>
+    /// <summary>Returns a copy that contains <paramref name="node"/>, and a second block if it had to be split.</summary>
     public abstract (NodeBlock First, NodeBlock? Second) With(Node node);
 
-    /// <summary>This block without the node called <paramref name="name"/>; null when nothing is left.</summary>
+    /// <summary>Returns a copy without the node named <paramref name="name"/>, or null if it would be empty.</summary>
     public abstract NodeBlock? Without(ReadOnlySpan<byte> name);
 
-    /// <summary>This block and its right neighbour <paramref name="next"/>, of the same kind, in one.</summary>
-    public abstract NodeBlock JoinedWith(NodeBlock next);
+    /// <summary>Merges this block with its right neighbor <paramref name="next"/>, which is of the same kind.</summary>
+    public abstract NodeBlock MergeWith(NodeBlock next);
 }

@@ -1,37 +1,37 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>A block of blocks. Their lowest names are kept here, so that a search touches few objects.</summary>
+/// <summary>An inner block of the B+ tree. Caches its children's lowest names, so that a search touches few objects.</summary>
 internal sealed class NodeBranch : NodeBlock
 {
-    private readonly byte[][] _lows;
+    private readonly byte[][] _minNames;
 
     public NodeBranch(NodeBlock[] blocks)
-        : this(blocks, Array.ConvertAll(blocks, block => block.Low), blocks.Sum(block => block.Count))
+        : this(blocks, Array.ConvertAll(blocks, block => block.MinName), blocks.Sum(block => block.Count))
     {
     }
 
-    // Changed copies take over what stays: looking again at every block would cost more than all the rest.
-    private NodeBranch(NodeBlock[] blocks, byte[][] lows, int count)
+    // Modified copies reuse the unchanged names and count: recomputing them from every block would dominate the cost.
+    private NodeBranch(NodeBlock[] blocks, byte[][] minNames, int count)
         : base(count)
     {
         Blocks = blocks;
-        _lows = lows;
+        _minNames = minNames;
     }
 
     public NodeBlock[] Blocks { get; }
 
-    public override byte[] Low => _lows[0];
+    public override byte[] MinName => _minNames[0];
 
     public override int Width => Blocks.Length;
 
-    /// <summary>The only block in which <paramref name="name"/> can be.</summary>
+    /// <summary>Returns the index of the only block that can contain <paramref name="name"/>.</summary>
     public int IndexOf(ReadOnlySpan<byte> name)
     {
-        int low = 1, high = _lows.Length - 1;
+        int low = 1, high = _minNames.Length - 1;
         while (low <= high)
         {
             var middle = (low + high) / 2;
-            if (name.SequenceCompareTo(_lows[middle]) >= 0)
+            if (name.SequenceCompareTo(_minNames[middle]) >= 0)
             {
                 low = middle + 1;
             }
@@ -75,28 +75,28 @@ internal sealed class NodeBranch : NodeBlock
         }
 
         var changed = WithBlock(at, block);
-        return block.Width < WidthMin ? changed.WithJoined(at) : changed;
+        return block.Width < WidthMin ? changed.MergeUnderfull(at) : changed;
     }
 
-    public override NodeBlock JoinedWith(NodeBlock next) => new NodeBranch([.. Blocks, .. ((NodeBranch)next).Blocks]);
+    public override NodeBlock MergeWith(NodeBlock next) => new NodeBranch([.. Blocks, .. ((NodeBranch)next).Blocks]);
 
     private NodeBranch WithBlock(int at, NodeBlock block)
     {
-        var lows = ReferenceEquals(block.Low, _lows[at]) ? _lows : _lows.Replaced(at, block.Low);
-        return new NodeBranch(Blocks.Replaced(at, block), lows, Count - Blocks[at].Count + block.Count);
+        var minNames = ReferenceEquals(block.MinName, _minNames[at]) ? _minNames : _minNames.Replaced(at, block.MinName);
+        return new NodeBranch(Blocks.Replaced(at, block), minNames, Count - Blocks[at].Count + block.Count);
     }
 
-    /// <summary>This branch with a narrow block joined to a neighbour, if both fit into one.</summary>
-    private NodeBranch WithJoined(int narrow)
+    /// <summary>Merges an underfull block with a neighbor if both fit into one.</summary>
+    private NodeBranch MergeUnderfull(int underfull)
     {
-        var first = narrow > 0 ? narrow - 1 : narrow;
+        var first = underfull > 0 ? underfull - 1 : underfull;
         if (first + 1 == Blocks.Length || Blocks[first].Width + Blocks[first + 1].Width > WidthMax)
         {
             return this;
         }
 
         var blocks = Blocks.Removed(first + 1);
-        blocks[first] = Blocks[first].JoinedWith(Blocks[first + 1]);
+        blocks[first] = Blocks[first].MergeWith(Blocks[first + 1]);
         return new NodeBranch(blocks);
     }
 }

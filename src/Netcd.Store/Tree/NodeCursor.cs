@@ -2,25 +2,25 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Store.Tree;
 
-/// <summary>Steps through the nodes of a <see cref="NodeMap"/> in order of their names.</summary>
+/// <summary>Iterates over the nodes of a <see cref="NodeMap"/> in name order.</summary>
 internal struct NodeCursor
 {
     private readonly NodeBlock? _root;
     private Node[] _leaf = [];
-    private int _inLeaf;
-    private int _leavesEnd; // Number of nodes up to the end of the present leaf.
+    private int _indexInLeaf;
+    private int _leavesEnd; // The number of nodes up to the end of the current leaf.
 
     public NodeCursor(NodeBlock? root) => _root = root;
 
     public bool Next([NotNullWhen(true)] out Node? node)
     {
-        if (_inLeaf == _leaf.Length && !NextLeaf())
+        if (_indexInLeaf == _leaf.Length && !NextLeaf())
         {
             node = null;
             return false;
         }
 
-        node = _leaf[_inLeaf++];
+        node = _leaf[_indexInLeaf++];
         return true;
     }
 
@@ -32,20 +32,20 @@ internal struct NodeCursor
         }
 
         var block = _root;
-        var ahead = _leavesEnd;
+        var toSkip = _leavesEnd;
         while (block is NodeBranch branch)
         {
             var at = 0;
-            for (; ahead >= branch.Blocks[at].Count; at++)
+            for (; toSkip >= branch.Blocks[at].Count; at++)
             {
-                ahead -= branch.Blocks[at].Count;
+                toSkip -= branch.Blocks[at].Count;
             }
 
             block = branch.Blocks[at];
         }
 
         _leaf = ((NodeLeaf)block).Nodes;
-        _inLeaf = 0;
+        _indexInLeaf = 0;
         _leavesEnd += _leaf.Length;
         return true;
     }

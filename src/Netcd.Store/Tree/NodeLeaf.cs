@@ -1,11 +1,11 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>A block of nodes in byte order of their names.</summary>
+/// <summary>A leaf block of the B+ tree: nodes in byte order of their names.</summary>
 internal sealed class NodeLeaf(Node[] nodes) : NodeBlock(nodes.Length)
 {
     public Node[] Nodes { get; } = nodes;
 
-    public override byte[] Low => Nodes[0].Name;
+    public override byte[] MinName => Nodes[0].Name;
 
     public override int Width => Nodes.Length;
 
@@ -40,9 +40,9 @@ internal sealed class NodeLeaf(Node[] nodes) : NodeBlock(nodes.Length)
         return Nodes.Length == 1 ? null : new NodeLeaf(Nodes.Removed(at));
     }
 
-    public override NodeBlock JoinedWith(NodeBlock next) => new NodeLeaf([.. Nodes, .. ((NodeLeaf)next).Nodes]);
+    public override NodeBlock MergeWith(NodeBlock next) => new NodeLeaf([.. Nodes, .. ((NodeLeaf)next).Nodes]);
 
-    /// <summary>The place of that name, or the complement of where it would be inserted.</summary>
+    /// <summary>Returns the index of the name, or the bitwise complement of its insertion point.</summary>
     private int IndexOf(ReadOnlySpan<byte> name)
     {
         int low = 0, high = Nodes.Length - 1;

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Netcd.Store.Tree;
 
 /// <summary>
-/// The children of a directory: an immutable map from name to node, in byte order of the names. A B+ tree; a changed
-/// copy shares all blocks but the few on the way to the change.
+/// The children of a directory: an immutable map from name to node, in byte order of the names. A copy-on-write B+ tree: a modified
+/// copy shares all blocks except those on the path to the change.
 /// </summary>
 internal readonly struct NodeMap
 {
@@ -16,7 +16,7 @@ internal readonly struct NodeMap
 
     public int Count => _root?.Count ?? 0;
 
-    /// <summary>Null when there is no such child.</summary>
+    /// <summary>Returns null if there is no such child.</summary>
     public Node? Find(ReadOnlySpan<byte> name)
     {
         var block = _root;
@@ -28,7 +28,7 @@ internal readonly struct NodeMap
         return (block as NodeLeaf)?.Find(name);
     }
 
-    /// <summary>This map with <paramref name="node"/> in it, in place of any node of that name.</summary>
+    /// <summary>Returns a copy that contains <paramref name="node"/>, replacing any node with the same name.</summary>
     public NodeMap With(Node node)
     {
         if (_root is null)
@@ -40,7 +40,7 @@ internal readonly struct NodeMap
         return new NodeMap(second is null ? first : new NodeBranch([first, second]));
     }
 
-    /// <summary>This map without the child called <paramref name="name"/>.</summary>
+    /// <summary>Returns a copy without the child named <paramref name="name"/>.</summary>
     public NodeMap Without(ReadOnlySpan<byte> name)
     {
         var root = _root?.Without(name);
@@ -52,7 +52,7 @@ internal readonly struct NodeMap
         return new NodeMap(root);
     }
 
-    /// <summary>A map of nodes that come in strictly rising order of their names; in linear time.</summary>
+    /// <summary>Builds a map in linear time from nodes in strictly ascending name order.</summary>
     public static NodeMap FromSorted(ReadOnlySpan<Node> nodes)
     {
         if (nodes.IsEmpty)
@@ -74,9 +74,7 @@ internal readonly struct NodeMap
         return new NodeMap(level[0]);
     }
 
-    /// <summary>
-    /// A map of nodes in any order; in linear time if they come in order. Of nodes with one name the last counts.
-    /// </summary>
+    /// <summary>Builds a map from nodes in any order, in linear time if they are sorted. For duplicate names the last node wins.</summary>
     public static NodeMap FromUnsorted(List<Node> nodes)
     {
         for (var i = 1; i < nodes.Count; i++)

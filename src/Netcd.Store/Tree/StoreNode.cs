@@ -1,8 +1,6 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>
-/// A node as it was when it was read, with all below it. Any thread may walk it; writes do not change it.
-/// </summary>
+/// <summary>A node and its subtree as of the time of the read. Immutable, so any thread may walk it.</summary>
 public readonly struct StoreNode
 {
     internal StoreNode(KeyPath path, Node node)
@@ -15,7 +13,7 @@ public readonly struct StoreNode
 
     public bool IsDirectory => Node is DirectoryNode;
 
-    /// <summary>Null for a directory. Not to be written to.</summary>
+    /// <summary>Null for a directory. Callers must not modify it.</summary>
     public byte[]? Value => (Node as FileNode)?.Value;
 
     /// <summary>Nanoseconds since the Unix epoch; 0 for a permanent node.</summary>
@@ -25,10 +23,10 @@ public readonly struct StoreNode
 
     public ulong CreatedIndex => Node.CreatedIndex;
 
-    /// <summary>Number of children, hidden ones too.</summary>
+    /// <summary>The number of children, including hidden ones.</summary>
     public int ChildCount => (Node as DirectoryNode)?.Children.Count ?? 0;
 
-    /// <summary>The children in byte order of their names, hidden ones too; none for a file.</summary>
+    /// <summary>The children in byte order of their names, including hidden ones. Empty for a file.</summary>
     public IEnumerable<StoreNode> Children
     {
         get
@@ -43,10 +41,10 @@ public readonly struct StoreNode
 
     internal Node Node { get; }
 
-    /// <summary>Whether both are the same node and nothing in or below it was changed in between.</summary>
+    /// <summary>Whether both refer to the same version of the node and its subtree.</summary>
     public bool IsSameVersionAs(StoreNode other) => ReferenceEquals(Node, other.Node);
 
-    /// <summary>Null when there is no such child.</summary>
+    /// <summary>Returns null if there is no such child.</summary>
     public StoreNode? Child(ReadOnlySpan<byte> name) =>
         (Node as DirectoryNode)?.Children.Find(name) is { } child ? new StoreNode(Path.Append(name), child) : null;
 }

@@ -1,11 +1,11 @@
 namespace Netcd.Store.Tree;
 
-/// <summary>Changed copies of the tree: new directories from the root down to the change, all else shared.</summary>
+/// <summary>Edits the tree by path copying: copies the directories from the root to the change and shares everything else.</summary>
 internal static class TreeEdit
 {
     /// <summary>
-    /// The tree with <paramref name="node"/> at <paramref name="path"/>. Missing parents become permanent directories
-    /// of that index. No file may be in the way.
+    /// Returns the tree with <paramref name="node"/> at <paramref name="path"/>. Missing parents are created as permanent directories
+    /// with the given index. No ancestor may be a file.
     /// </summary>
     public static DirectoryNode Put(DirectoryNode root, KeyPath path, Node node, ulong index)
     {
@@ -19,7 +19,7 @@ internal static class TreeEdit
         return (DirectoryNode)changed;
     }
 
-    /// <summary>The tree without the node at <paramref name="path"/>, which must exist and not be the root.</summary>
+    /// <summary>Returns the tree without the node at <paramref name="path"/>, which must exist and must not be the root.</summary>
     public static DirectoryNode Remove(DirectoryNode root, KeyPath path)
     {
         var parents = ParentsOf(path, root, newIndex: 0);

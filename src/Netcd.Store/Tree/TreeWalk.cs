@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Netcd.Store.Tree;
 
 /// <summary>
-/// A walk over a node and all below it, in order of their names. Each node is entered; a directory is also left, after
-/// its children. The stack is on the heap, because a client decides how deep the tree is.
+/// A depth-first walk over a node and its descendants, in name order. Each node is entered, and a directory is also left after its
+/// children. Uses an explicit stack, because clients control the tree's depth.
 /// </summary>
 internal sealed class TreeWalk
 {
@@ -30,10 +30,10 @@ internal sealed class TreeWalk
     /// <summary>The path of <see cref="Node"/>. Valid until the next step.</summary>
     public ReadOnlySpan<byte> Path => _pathLength == 0 ? "/"u8 : _path.AsSpan(0, _pathLength);
 
-    /// <summary>How far <see cref="Node"/> is below the start; 0 for the start itself.</summary>
+    /// <summary>The depth of <see cref="Node"/> below the start node, which has depth 0.</summary>
     public int Depth { get; private set; }
 
-    /// <summary>Takes the next step; false at the end.</summary>
+    /// <summary>Advances to the next step. Returns false at the end.</summary>
     public bool Next()
     {
         if (_start is not null)
@@ -64,7 +64,7 @@ internal sealed class TreeWalk
         return true;
     }
 
-    /// <summary>After entering a directory: passes over its children, and over leaving it.</summary>
+    /// <summary>Skips the children and the leave step of the directory that was just entered.</summary>
     public void SkipChildren() => _levels.RemoveAt(_levels.Count - 1);
 
     private void Enter(Node node)

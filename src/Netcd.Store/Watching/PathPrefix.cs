@@ -1,8 +1,8 @@
 namespace Netcd.Store.Watching;
 
 /// <summary>
-/// The start of a path and its hash. A longer start's hash follows from a shorter one's, so that looking up every
-/// ancestor of a key takes one pass over its bytes and no memory.
+/// A path prefix and its incremental hash. A longer prefix's hash continues from a shorter one's, so looking up every ancestor of a key
+/// takes one pass over its bytes and no allocation.
 /// </summary>
 internal readonly ref struct PathPrefix
 {
@@ -18,7 +18,7 @@ internal readonly ref struct PathPrefix
 
     public static PathPrefix Of(ReadOnlySpan<byte> path) => default(PathPrefix).ExtendedTo(path);
 
-    /// <summary>The longer start <paramref name="path"/>, which begins with this one.</summary>
+    /// <summary>Extends this prefix to <paramref name="path"/>, which must start with it.</summary>
     public PathPrefix ExtendedTo(ReadOnlySpan<byte> path)
     {
         var hash = Hash;

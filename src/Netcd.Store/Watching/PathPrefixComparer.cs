@@ -11,5 +11,5 @@ internal sealed class PathPrefixComparer : IEqualityComparer<KeyPath>, IAlternat
 
     public int GetHashCode(PathPrefix alternate) => (int)alternate.Hash;
 
-    public KeyPath Create(PathPrefix alternate) => KeyPath.FromNormalised(alternate.Path);
+    public KeyPath Create(PathPrefix alternate) => KeyPath.FromNormalized(alternate.Path);
 }

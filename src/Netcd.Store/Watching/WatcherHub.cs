@@ -5,160 +5,159 @@ using Netcd.Store.Tree;
 namespace Netcd.Store.Watching;
 
 /// <summary>
-/// Records each event and tells the watchers it concerns. A watch may begin and end on any thread; only the driver
-/// thread publishes.
+/// Records each event and notifies the matching watchers. Watches may start and stop on any thread; only the driver thread publishes.
 /// </summary>
 internal sealed class WatcherHub(EventHistory initialHistory)
 {
     private EventHistory _history = initialHistory;
     private readonly Lock _lock = new();
-    private readonly Dictionary<KeyPath, WatchPoint> _points = new(new PathPrefixComparer());
+    private readonly Dictionary<KeyPath, WatcherList> _watchersByPath = new(new PathPrefixComparer());
     private int _count;
 
-    /// <summary>What is remembered beyond the history. To be set up before the first event.</summary>
-    public OlderEvents Older { get; } = new();
+    /// <summary>Events kept beyond the main history. Configure it before the first event.</summary>
+    public ExtendedEventHistory ExtendedHistory { get; } = new();
 
-    /// <summary>Number of live watchers.</summary>
+    /// <summary>The number of active watchers.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>A copy of the history. Driver thread.</summary>
+    /// <summary>Returns a copy of the history. Driver thread only.</summary>
     public EventHistory CopyHistory() => _history.Copy();
 
-    /// <summary>The events after an index that the history holds. Driver thread.</summary>
+    /// <summary>Returns the events in the history after an index. Driver thread only.</summary>
     public IEnumerable<StoreEvent> EventsAfter(ulong index) => _history.After(index);
 
-    /// <summary>Begins a watch, with all that the history holds for it.</summary>
+    /// <summary>Starts a watch, with the matching events from the history as its backlog.</summary>
     /// <param name="path">The key to watch.</param>
-    /// <param name="recursive">Whether keys below it count too.</param>
-    /// <param name="stream">Whether to go on after the first event.</param>
-    /// <param name="sinceIndex">The first index of interest; 0 means the next.</param>
-    /// <param name="storeIndexNow">Asked once no event can slip in between.</param>
-    public WatchResult Watch(KeyPath path, bool recursive, bool stream, ulong sinceIndex, Func<ulong> storeIndexNow)
+    /// <param name="recursive">Whether to watch its descendants too.</param>
+    /// <param name="stream">Whether to continue after the first event.</param>
+    /// <param name="sinceIndex">The first index to report; 0 means the next event.</param>
+    /// <param name="getStoreIndex">Returns the store index. Called under the lock, so that no event is missed.</param>
+    public V2WatchResult Watch(KeyPath path, bool recursive, bool stream, ulong sinceIndex, Func<ulong> getStoreIndex)
     {
         lock (_lock)
         {
-            var storeIndex = storeIndexNow();
-            var request = new WatchRequest(path, recursive, stream, sinceIndex == 0 ? storeIndex + 1 : sinceIndex);
-            var firstIndex = Older.StartIndex ?? _history.StartIndex;
+            var storeIndex = getStoreIndex();
+            var request = new V2WatchRequest(path, recursive, stream, sinceIndex == 0 ? storeIndex + 1 : sinceIndex);
+            var firstIndex = ExtendedHistory.StartIndex ?? _history.StartIndex;
             if (request.SinceIndex < firstIndex)
             {
                 var cause = $"the requested history has been cleared [{firstIndex}/{request.SinceIndex}]";
-                return new WatchResult.Refused(
-                    new StoreError(StoreErrorCode.HistoryCleared, Encoding.UTF8.GetBytes(cause), storeIndex), firstIndex);
+                return new V2WatchResult.Refused(
+                    new V2StoreError(V2StoreErrorCode.HistoryCleared, Encoding.UTF8.GetBytes(cause), storeIndex), firstIndex);
             }
 
-            var missed = OlderMatches(request).Concat(_history.Matches(request.Path, request.Recursive, request.SinceIndex));
+            var missed = ExtendedHistoryMatches(request).Concat(_history.Matches(request.Path, request.Recursive, request.SinceIndex));
             StoreEvent[] backlog = [.. request.Stream ? missed : missed.Take(1)];
-            var watcher = new Watcher(this, request, storeIndex, backlog);
+            var watcher = new V2Watcher(this, request, storeIndex, backlog);
             if (request.Stream || backlog.Length == 0)
             {
                 Add(watcher);
             }
             else
             {
-                watcher.Close(overflowed: false); // A long poll ends with its first event, and it has that already.
+                watcher.Close(overflowed: false); // A long poll ends with its first event, which it already has.
             }
 
-            return new WatchResult.Watching(watcher);
+            return new V2WatchResult.Watching(watcher);
         }
     }
 
-    /// <summary>Records an event and tells the watchers. Never waits for one of them.</summary>
+    /// <summary>Records an event and notifies the watchers without blocking.</summary>
     /// <param name="published">The event.</param>
-    /// <param name="removed">The directory that the event removed from the tree; null for any other event.</param>
+    /// <param name="removed">The directory that the event deleted; null for any other event.</param>
     public void Publish(StoreEvent published, DirectoryNode? removed)
     {
         lock (_lock)
         {
-            while (_history.GiveUpFor(published) is { } oldest)
+            while (_history.EvictFor(published) is { } oldest)
             {
-                Older.Add(oldest);
+                ExtendedHistory.Add(oldest);
             }
 
             _history.Add(published);
-            if (published.Refresh || _points.Count == 0)
+            if (published.Refresh || _watchersByPath.Count == 0)
             {
                 return;
             }
 
-            NotifyAlong(published);
+            NotifyKeyAndAncestors(published);
             if (removed is { Children.Count: > 0 })
             {
-                NotifyBelow(published, removed);
+                NotifyDescendants(published, removed);
             }
         }
     }
 
     /// <summary>
-    /// Goes on with another history. Watchers are told of its events after <paramref name="indexBefore"/>; a watch that
-    /// misses some, because the history begins later, is over.
+    /// Replaces the history and sends watchers its events after <paramref name="indexBefore"/>. Closes the watches that would miss
+    /// events because the new history starts later.
     /// </summary>
     public void Restore(EventHistory history, ulong indexBefore, ulong indexAfter)
     {
         lock (_lock)
         {
             _history = history;
-            Older.Clear();
+            ExtendedHistory.Clear();
             var firstKnown = history.Count > 0 ? history.StartIndex : indexAfter + 1;
             if (firstKnown > indexBefore + 1)
             {
-                EndThoseBefore(firstKnown);
+                CloseWatchersBefore(firstKnown);
             }
 
             foreach (var missed in history.After(indexBefore))
             {
                 if (!missed.Refresh)
                 {
-                    NotifyAlong(missed);
-                    NotifyBelowRemoved(missed);
+                    NotifyKeyAndAncestors(missed);
+                    NotifyDescendantsFromHistory(missed);
                 }
             }
         }
     }
 
-    public void Remove(Watcher watcher)
+    public void Remove(V2Watcher watcher)
     {
         lock (_lock)
         {
-            if (watcher.Point is not { } point)
+            if (watcher.Owner is not { } watchers)
             {
-                return; // It came to its end by itself.
+                return; // Already finished and removed.
             }
 
-            point.Remove(watcher);
+            watchers.Remove(watcher);
             _count--;
-            if (point.IsEmpty)
+            if (watchers.IsEmpty)
             {
-                _points.Remove(point.Path);
+                _watchersByPath.Remove(watchers.Path);
             }
         }
     }
 
-    private IEnumerable<StoreEvent> OlderMatches(WatchRequest request) => request.SinceIndex >= _history.StartIndex
+    private IEnumerable<StoreEvent> ExtendedHistoryMatches(V2WatchRequest request) => request.SinceIndex >= _history.StartIndex
         ? []
-        : Older.All.Where(older =>
+        : ExtendedHistory.All.Where(older =>
             older.Index >= request.SinceIndex && EventHistory.IsMatch(older, request.Path, request.Recursive));
 
-    private void Add(Watcher watcher)
+    private void Add(V2Watcher watcher)
     {
         var path = watcher.Request.Path;
-        if (!_points.TryGetValue(path, out var point))
+        if (!_watchersByPath.TryGetValue(path, out var watchers))
         {
-            point = new WatchPoint(path);
-            _points.Add(path, point);
+            watchers = new WatcherList(path);
+            _watchersByPath.Add(path, watchers);
         }
 
-        point.Add(watcher);
+        watchers.Add(watcher);
         _count++;
     }
 
-    /// <summary>Watchers of the key itself and, unless the key is hidden from there, of the paths above it.</summary>
-    private void NotifyAlong(StoreEvent published)
+    /// <summary>Notifies the watchers of the key, and those of its ancestors unless the key is hidden from them.</summary>
+    private void NotifyKeyAndAncestors(StoreEvent published)
     {
-        var points = _points.GetAlternateLookup<PathPrefix>();
+        var lookup = _watchersByPath.GetAlternateLookup<PathPrefix>();
         var key = published.Node.Key.Span;
         var lastHidden = key.LastIndexOf("/_"u8);
-        if (lastHidden < 0 && points.TryGetValue(PathPrefix.Of("/"u8), out var root))
+        if (lastHidden < 0 && lookup.TryGetValue(PathPrefix.Of("/"u8), out var root))
         {
             Notify(root, published, recursiveOnly: true);
         }
@@ -170,36 +169,38 @@ internal sealed class WatcherHub(EventHistory initialHistory)
             length = segment < 0 ? key.Length : length + 1 + segment;
             prefix = prefix.ExtendedTo(key[..length]);
             var isKey = length == key.Length;
-            if ((isKey || lastHidden < length) && points.TryGetValue(prefix, out var point))
+            if ((isKey || lastHidden < length) && lookup.TryGetValue(prefix, out var watchers))
             {
-                Notify(point, published, recursiveOnly: !isKey);
+                Notify(watchers, published, recursiveOnly: !isKey);
             }
         }
     }
 
-    /// <summary>Watchers of nodes that went with a removed directory, hidden or not.</summary>
-    private void NotifyBelow(StoreEvent published, DirectoryNode removed)
+    /// <summary>Notifies the watchers of a deleted directory's descendants, including hidden ones.</summary>
+    private void NotifyDescendants(StoreEvent published, DirectoryNode removed)
     {
-        // Over the watched paths and not over the removed nodes, of which there may be a million.
+        // Iterate over the watched paths, not the deleted nodes, of which there may be a million.
         var key = published.Node.Key;
-        List<WatchPoint> below = [];
-        foreach (var (path, point) in _points)
+        List<WatcherList> below = [];
+        foreach (var (path, watchers) in _watchersByPath)
         {
             if (path != key && path.IsWithin(key)
-                && Descent.To(path.Span[key.Span.Length..], removed).Node is not null)
+                && PathLookup.Find(path.Span[key.Span.Length..], removed).Node is not null)
             {
-                below.Add(point);
+                below.Add(watchers);
             }
         }
 
-        foreach (var point in below)
+        foreach (var watchers in below)
         {
-            Notify(point, published, recursiveOnly: false);
+            Notify(watchers, published, recursiveOnly: false);
         }
     }
 
-    /// <summary>Tells watchers below a removed directory whose nodes are no longer known, as a watch from the past sees it.</summary>
-    private void NotifyBelowRemoved(StoreEvent published)
+    /// <summary>
+    /// Notifies all watchers below a deleted directory whose contents are no longer known, like a watch served from the history.
+    /// </summary>
+    private void NotifyDescendantsFromHistory(StoreEvent published)
     {
         if (published is not { Action: StoreAction.Delete or StoreAction.Expire, PrevNode.Directory: true })
         {
@@ -207,30 +208,30 @@ internal sealed class WatcherHub(EventHistory initialHistory)
         }
 
         var key = published.Node.Key;
-        foreach (var point in _points.Values.Where(point => point.Path != key && point.Path.IsWithin(key)).ToList())
+        foreach (var point in _watchersByPath.Values.Where(point => point.Path != key && point.Path.IsWithin(key)).ToList())
         {
             Notify(point, published, recursiveOnly: false);
         }
     }
 
-    private void EndThoseBefore(ulong firstIndex)
+    private void CloseWatchersBefore(ulong firstIndex)
     {
-        foreach (var point in _points.Values.ToList())
+        foreach (var watchers in _watchersByPath.Values.ToList())
         {
-            _count -= point.EndThoseBefore(firstIndex);
-            if (point.IsEmpty)
+            _count -= watchers.CloseWatchersBefore(firstIndex);
+            if (watchers.IsEmpty)
             {
-                _points.Remove(point.Path);
+                _watchersByPath.Remove(watchers.Path);
             }
         }
     }
 
-    private void Notify(WatchPoint point, StoreEvent published, bool recursiveOnly)
+    private void Notify(WatcherList watchers, StoreEvent published, bool recursiveOnly)
     {
-        _count -= point.Notify(published, recursiveOnly);
-        if (point.IsEmpty)
+        _count -= watchers.Notify(published, recursiveOnly);
+        if (watchers.IsEmpty)
         {
-            _points.Remove(point.Path);
+            _watchersByPath.Remove(watchers.Path);
         }
     }
 }

@@ -5,32 +5,32 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Reads the append stream; keeps the same place as the encoder at its other end.</summary>
+/// <summary>Decodes the append stream (etcd's msgappv2). Tracks the same log position as the sender's encoder.</summary>
 internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
 {
-    /// <summary>More entries than the smallest ones that fill an append; as many as in a whole message.</summary>
+    /// <summary>More than the number of minimal entries that fill an append. The same limit as for a full message.</summary>
     private const int EntriesMax = 256 * 1024;
 
     private EntryId _last;
 
-    public async ValueTask<Message?> ReadAsync(FrameInput input)
+    public async ValueTask<Message?> ReadAsync(FrameReader input)
     {
-        var frame = (AppendFrame)await input.ReadByteAsync();
+        var frame = (AppendFrameType)await input.ReadByteAsync();
         return frame switch
         {
-            AppendFrame.LinkHeartbeat => null,
-            AppendFrame.Entries => await ReadEntriesAsync(input),
-            AppendFrame.Whole => await ReadWholeAsync(input),
+            AppendFrameType.LinkHeartbeat => null,
+            AppendFrameType.Entries => await ReadEntriesAsync(input),
+            AppendFrameType.FullMessage => await ReadFullMessageAsync(input),
             _ => throw new FrameException($"failed to parse type {(byte)frame} in msgappv2 stream"),
         };
     }
 
-    private async ValueTask<Message> ReadEntriesAsync(FrameInput input)
+    private async ValueTask<Message> ReadEntriesAsync(FrameReader input)
     {
-        var count = await input.ReadNumberAsync();
+        var count = await input.ReadUInt64Async();
         if (count > EntriesMax)
         {
-            throw new FrameException($"an append of {count} entries is announced, the limit is {EntriesMax}");
+            throw new FrameException($"an append declares {count} entries, the limit is {EntriesMax}");
         }
 
         var entries = new List<Entry>();
@@ -39,9 +39,9 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
         {
             var block = await input.ReadBlockAsync();
             bytes += block.Length;
-            if (bytes > FrameInput.BlockBytesMax)
+            if (bytes > FrameReader.BlockBytesMax)
             {
-                throw new FrameException($"an append has more than {FrameInput.BlockBytesMax} bytes of entries");
+                throw new FrameException($"an append has more than {FrameReader.BlockBytesMax} bytes of entries");
             }
 
             entries.Add(EntryCodec.Decode(block.Span));
@@ -55,13 +55,13 @@ internal sealed class AppendDecoder(MemberId from, MemberId to) : IFrameDecoder
             Term = _last.Term,
             Previous = _last,
             Entries = entries,
-            Commit = await input.ReadNumberAsync(),
+            Commit = await input.ReadUInt64Async(),
         };
         _last = _last with { Index = _last.Index + count };
         return message;
     }
 
-    private async ValueTask<Message> ReadWholeAsync(FrameInput input)
+    private async ValueTask<Message> ReadFullMessageAsync(FrameReader input)
     {
         var message = MessageCodec.Decode((await input.ReadBlockAsync()).Span);
         var lastIndex = message.Entries.Count > 0 ? message.Entries[^1].Index : message.Previous.Index;

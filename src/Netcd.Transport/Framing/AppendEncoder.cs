@@ -6,7 +6,10 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Writes the append stream: an append that goes on where the last one ended is told by its entries only.</summary>
+/// <summary>
+/// Encodes the append stream (etcd's msgappv2). An append that continues from the previous one is sent as just its entries and commit
+/// index.
+/// </summary>
 internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
 {
     private readonly ArrayBufferWriter<byte> _message = new();
@@ -21,17 +24,17 @@ internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
         }
         else
         {
-            EncodeWhole(output, message);
+            EncodeFullMessage(output, message);
             var lastIndex = message.Entries.Count > 0 ? message.Entries[^1].Index : message.Previous.Index;
             _last = new EntryId(message.Term, lastIndex);
         }
     }
 
-    public void EncodeLinkHeartbeat(IBufferWriter<byte> output) => Write(output, AppendFrame.LinkHeartbeat);
+    public void EncodeLinkHeartbeat(IBufferWriter<byte> output) => Write(output, AppendFrameType.LinkHeartbeat);
 
     private static void EncodeEntries(IBufferWriter<byte> output, Message message)
     {
-        Write(output, AppendFrame.Entries);
+        Write(output, AppendFrameType.Entries);
         BigEndian.Write(output, (ulong)message.Entries.Count);
         foreach (var entry in message.Entries)
         {
@@ -42,16 +45,16 @@ internal sealed class AppendEncoder(Dialect dialect) : IFrameEncoder
         BigEndian.Write(output, message.Commit);
     }
 
-    private void EncodeWhole(IBufferWriter<byte> output, Message message)
+    private void EncodeFullMessage(IBufferWriter<byte> output, Message message)
     {
-        Write(output, AppendFrame.Whole);
+        Write(output, AppendFrameType.FullMessage);
         _message.ResetWrittenCount();
         MessageCodec.Encode(_message, message, dialect);
         BigEndian.Write(output, (ulong)_message.WrittenCount);
         output.Write(_message.WrittenSpan);
     }
 
-    private static void Write(IBufferWriter<byte> output, AppendFrame frame)
+    private static void Write(IBufferWriter<byte> output, AppendFrameType frame)
     {
         output.GetSpan(sizeof(byte))[0] = (byte)frame;
         output.Advance(sizeof(byte));

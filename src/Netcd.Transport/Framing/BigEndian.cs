@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Writes the numbers between the messages: 8 bytes, the highest first.</summary>
+/// <summary>Writes the lengths and indexes of the framing as 8-byte big-endian integers.</summary>
 internal static class BigEndian
 {
     public static void Write(IBufferWriter<byte> output, ulong number)

@@ -1,4 +1,4 @@
 namespace Netcd.Transport.Framing;
 
-/// <summary>What came from the other side is not the protocol; the connection has to end.</summary>
+/// <summary>The peer violated the protocol, and the connection must be closed.</summary>
 internal sealed class FrameException(string message) : IOException(message);

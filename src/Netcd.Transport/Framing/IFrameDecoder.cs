@@ -2,9 +2,9 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Reads the messages of one connection. One thread.</summary>
+/// <summary>Decodes the messages of one connection. Not thread-safe.</summary>
 internal interface IFrameDecoder
 {
-    /// <summary>The next message; null for a link heartbeat.</summary>
-    ValueTask<Message?> ReadAsync(FrameInput input);
+    /// <summary>Reads the next message. Returns null for a link heartbeat.</summary>
+    ValueTask<Message?> ReadAsync(FrameReader input);
 }

@@ -3,11 +3,11 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Writes the messages of one connection; what it wrote before may shorten what follows. One thread.</summary>
+/// <summary>Encodes the messages of one connection. May be stateful: earlier messages can shorten later ones. Not thread-safe.</summary>
 internal interface IFrameEncoder
 {
     void Encode(IBufferWriter<byte> output, Message message);
 
-    /// <summary>Writes what only shows that the connection lives.</summary>
+    /// <summary>Writes a link heartbeat, the stream's keep-alive.</summary>
     void EncodeLinkHeartbeat(IBufferWriter<byte> output);
 }

@@ -7,7 +7,7 @@ namespace Netcd.Transport.Framing;
 /// <summary>Reads the message stream.</summary>
 internal sealed class MessageDecoder : IFrameDecoder
 {
-    public async ValueTask<Message?> ReadAsync(FrameInput input)
+    public async ValueTask<Message?> ReadAsync(FrameReader input)
     {
         var message = MessageCodec.Decode((await input.ReadBlockAsync()).Span);
         return IsLinkHeartbeat(message) ? null : message;

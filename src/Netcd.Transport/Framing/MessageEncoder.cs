@@ -5,7 +5,7 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>Writes the message stream: each message with its length before it.</summary>
+/// <summary>Encodes the message stream: each message with a length prefix.</summary>
 internal sealed class MessageEncoder(Dialect dialect) : IFrameEncoder
 {
     private static readonly Message LinkHeartbeat = new() { Type = MessageType.Heartbeat };

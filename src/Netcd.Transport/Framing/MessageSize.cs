@@ -4,10 +4,10 @@ using Netcd.Wire;
 
 namespace Netcd.Transport.Framing;
 
-/// <summary>How long an append is on the wire, for the statistics.</summary>
+/// <summary>Computes the encoded size of an append, for statistics.</summary>
 internal static class MessageSize
 {
-    /// <summary>Tags, flags and the empty snapshot, in the 3.4 dialect; 2.3 has two bytes less.</summary>
+    /// <summary>Tags, flags and the empty snapshot in the 3.4 dialect. The 2.3 dialect has two bytes fewer.</summary>
     private const int FixedBytes = 24;
 
     public static long BytesOf(Message append)

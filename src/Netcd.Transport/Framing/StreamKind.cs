@@ -1,11 +1,11 @@
 namespace Netcd.Transport.Framing;
 
-/// <summary>What one long-lived connection carries.</summary>
+/// <summary>The kind of messages that a long-lived connection carries.</summary>
 internal enum StreamKind
 {
-    /// <summary>Everything but appends and snapshots.</summary>
+    /// <summary>Everything except appends and snapshots.</summary>
     Message,
 
-    /// <summary>Appends, so that a big one holds up no heartbeat.</summary>
+    /// <summary>Appends. They have their own stream, so that a large one does not delay heartbeats.</summary>
     Append,
 }

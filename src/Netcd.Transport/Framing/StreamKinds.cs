@@ -6,7 +6,7 @@ namespace Netcd.Transport.Framing;
 /// <summary>etcd's names for the kinds of streams, and their codecs.</summary>
 internal static class StreamKinds
 {
-    /// <summary>The part of the path below <c>/raft/stream/</c>.</summary>
+    /// <summary>The path segment after <c>/raft/stream/</c>.</summary>
     public static string PathOf(StreamKind kind) => kind switch
     {
         StreamKind.Message => "message",
@@ -22,17 +22,17 @@ internal static class StreamKinds
         _ => throw new UnreachableException($"{kind} has no name."),
     };
 
-    public static IFrameEncoder EncoderOf(StreamKind kind, Dialect dialect) => kind switch
+    public static IFrameEncoder CreateEncoder(StreamKind kind, Dialect dialect) => kind switch
     {
         StreamKind.Message => new MessageEncoder(dialect),
         StreamKind.Append => new AppendEncoder(dialect),
         _ => throw new UnreachableException($"{kind} has no encoder."),
     };
 
-    /// <param name="kind">What the stream carries.</param>
-    /// <param name="from">The member that writes it.</param>
+    /// <param name="kind">The kind of stream.</param>
+    /// <param name="from">The sending member.</param>
     /// <param name="to">This member.</param>
-    public static IFrameDecoder DecoderOf(StreamKind kind, MemberId from, MemberId to) => kind switch
+    public static IFrameDecoder CreateDecoder(StreamKind kind, MemberId from, MemberId to) => kind switch
     {
         StreamKind.Message => new MessageDecoder(),
         StreamKind.Append => new AppendDecoder(from, to),

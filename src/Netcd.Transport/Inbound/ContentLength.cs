@@ -3,10 +3,10 @@ using Netcd.Http;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>How long a request says that its body is.</summary>
+/// <summary>Parses the Content-Length header of a request.</summary>
 internal static class ContentLength
 {
-    /// <summary>Null if it does not say so.</summary>
+    /// <summary>Returns null if the header is missing or invalid.</summary>
     public static long? Of(HttpExchange exchange)
     {
         var text = exchange.Header("Content-Length"u8);

@@ -4,7 +4,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>A member's ID as it stands in paths and headers: hexadecimal.</summary>
+/// <summary>Parses a member ID in the hexadecimal form used in paths and headers.</summary>
 internal static class HexId
 {
     public static bool TryParse(ReadOnlySpan<byte> text, out MemberId member)

@@ -10,11 +10,11 @@ using Netcd.Wire;
 namespace Netcd.Transport.Inbound;
 
 /// <summary>Serves <c>POST /raft</c>: one message, which may be a snapshot.</summary>
-internal sealed class MessageEndpoint(LocalMember local, Admission admission, MessageIntake intake, PeerSet peers)
+internal sealed class MessageEndpoint(LocalMember local, PeerAdmission admission, MessageIntake intake, PeerSet peers)
 {
-    private const int PieceBytes = 64 * 1024;
+    private const int ChunkBytes = 64 * 1024;
 
-    /// <summary>An append of 1 MiB, or with one entry of up to 10 MB, as large as a client's form may be; and room.</summary>
+    /// <summary>Fits an append of 1 MiB, or one with a single entry of up to 10 MB (the limit of a client's form), with headroom.</summary>
     private const int BodyBytesMax = 32 * 1024 * 1024;
 
     public async ValueTask HandleAsync(HttpExchange exchange)
@@ -24,8 +24,8 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
             return;
         }
 
-        peers.AddRemoteOf(exchange);
-        using var input = BodyInput.Of(exchange, local.Time);
+        peers.AddSenderAsRemote(exchange);
+        using var input = PeerRequestBody.Open(exchange, local.Time);
         try
         {
             var start = await input.PeekAsync(seenBytes: 0);
@@ -41,7 +41,7 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
         catch (WireFormatException failure)
         {
             exchange.AbandonBody();
-            admission.Note(exchange, $"error unmarshaling raft message ({failure.Message})");
+            admission.LogRejection(exchange, $"error unmarshaling raft message ({failure.Message})");
             TextPage.Write(exchange, statusCode: 400, local.Options.Dialect == Dialect.Etcd23
                 ? "error unmarshaling raft message"u8
                 : "error unmarshalling raft message"u8);
@@ -49,7 +49,7 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
             exchange.AbandonBody();
-            admission.Note(exchange, $"error reading raft message ({failure.Message})");
+            admission.LogRejection(exchange, $"error reading raft message ({failure.Message})");
             TextPage.Write(exchange, statusCode: 400, "error reading raft message"u8);
         }
     }
@@ -57,18 +57,18 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
     private async Task ReceiveAsync(HttpExchange exchange, ReadOnlyMemory<byte> body)
     {
         var message = MessageCodec.Decode(body.Span);
-        local.Statistics.NoteReceived(message.From, body.Length);
-        if (intake.IsFromRemoved(message) || !intake.TryTake(message))
+        local.Statistics.RecordReceived(message.From, body.Length);
+        if (intake.IsFromRemoved(message) || !intake.TryDeliver(message))
         {
-            await RefuseAsync(exchange);
+            await RejectAsync(exchange);
             return;
         }
 
         exchange.StatusCode = 204;
     }
 
-    /// <summary>etcd 3.4 cuts the connection after these words.</summary>
-    private async Task RefuseAsync(HttpExchange exchange)
+    /// <summary>Writes the error. In the 3.4 dialect, then closes the connection as etcd 3.4 does.</summary>
+    private async Task RejectAsync(HttpExchange exchange)
     {
         TextPage.Write(exchange, statusCode: 500, "error processing raft message"u8);
         if (local.Options.Dialect == Dialect.Etcd34)
@@ -78,12 +78,12 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
         }
     }
 
-    /// <summary>The 2.3 dialect sends a snapshot like any message: the length of the body is that of the message.</summary>
-    private async Task ReceiveSnapshotAsync(HttpExchange exchange, FrameInput input)
+    /// <summary>Receives a snapshot in the 2.3 dialect, which posts it like any other message: the whole body is the message.</summary>
+    private async Task ReceiveSnapshotAsync(HttpExchange exchange, FrameReader input)
     {
         var lengthBytes = ContentLength.Of(exchange) ?? throw new IOException("a snapshot without a length");
         var snapshot = await SnapshotMessageReader.BeginAsync(input, lengthBytes);
-        var result = await SnapshotReception.RunAsync(snapshot, exchange, local);
+        var result = await SnapshotReceiveOperation.RunAsync(snapshot, exchange, local);
         if (result is null)
         {
             exchange.StatusCode = 204;
@@ -91,27 +91,27 @@ internal sealed class MessageEndpoint(LocalMember local, Admission admission, Me
         }
 
         exchange.AbandonBody();
-        await RefuseAsync(exchange);
+        await RejectAsync(exchange);
     }
 
-    private static async Task<ReadOnlyMemory<byte>> ReadAllAsync(HttpExchange exchange, FrameInput input)
+    private static async Task<ReadOnlyMemory<byte>> ReadAllAsync(HttpExchange exchange, FrameReader input)
     {
-        RefuseBeyondLimit(ContentLength.Of(exchange) ?? 0);
+        ThrowIfTooLarge(ContentLength.Of(exchange) ?? 0);
         var body = new ArrayBufferWriter<byte>();
         while (true)
         {
-            var read = await input.ReadPartAsync(body.GetMemory(PieceBytes));
+            var read = await input.ReadPartAsync(body.GetMemory(ChunkBytes));
             if (read == 0)
             {
                 return body.WrittenMemory;
             }
 
             body.Advance(read);
-            RefuseBeyondLimit(body.WrittenCount);
+            ThrowIfTooLarge(body.WrittenCount);
         }
     }
 
-    private static void RefuseBeyondLimit(long lengthBytes)
+    private static void ThrowIfTooLarge(long lengthBytes)
     {
         if (lengthBytes > BodyBytesMax)
         {

@@ -5,31 +5,32 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>Hands what other members sent to this one. Thread-safe; never waits.</summary>
+/// <summary>Passes messages from peers to the local member. Thread-safe and non-blocking.</summary>
 internal sealed class MessageIntake(IPeerReceiver receiver, Statistics.PeerStatistics statistics)
 {
-    /// <summary>False if the message was dropped.</summary>
-    public bool TryTake(Message message)
+    /// <summary>Returns false if the message was dropped.</summary>
+    public bool TryDeliver(Message message)
     {
         if (IsLocal(message.Type))
         {
-            return true; // etcd passes over these when they come from outside, too.
+            return true; // etcd also ignores local message types that arrive from the network.
         }
 
         if (message.Type == MessageType.Append)
         {
-            statistics.Received.Note(MessageSize.BytesOf(message));
+            statistics.Received.Record(MessageSize.BytesOf(message));
         }
 
         return receiver.TryReceive(message);
     }
 
-    /// <summary>Takes a message in, and logs it if there was no room.</summary>
-    public void TryTake(Message message, PeerContact from)
+    /// <summary>Delivers a message, and logs a warning if the queue is full.</summary>
+    public void TryDeliver(Message message, PeerContext from)
     {
-        if (!TryTake(message))
+        if (!TryDeliver(message))
         {
-            from.Say("receiving buffer", held => Log.ReceivingBufferFull(from.Local.Logger, from.Member, held));
+            from.LogThrottled(
+                "receiving buffer", suppressed => TransportLog.ReceivingBufferFull(from.Local.Logger, from.Member, suppressed));
         }
     }
 

@@ -3,7 +3,7 @@ using Netcd.Http.Routing;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>All that a member serves to the others below <c>/raft</c>. Thread-safe.</summary>
+/// <summary>The endpoints under <c>/raft</c> that a member serves to its peers. Thread-safe.</summary>
 public sealed class PeerEndpoints
 {
     private readonly MessageEndpoint _messages;
@@ -13,15 +13,15 @@ public sealed class PeerEndpoints
 
     internal PeerEndpoints(LocalMember local, PeerSet peers, MessageIntake intake)
     {
-        var admission = new Admission(local.Options, new RepeatedLines(local.Time), local.Logger);
+        var admission = new PeerAdmission(local.Options, new LogThrottle(local.Time), local.Logger);
         _messages = new MessageEndpoint(local, admission, intake, peers);
         _streams = new StreamEndpoint(local, admission, peers);
         _snapshots = new SnapshotEndpoint(local, admission, peers);
         _probing = new ProbingEndpoint(local.Time);
     }
 
-    /// <summary>Answers a request that is for one of these endpoints. A stream keeps its request for as long as it lives.</summary>
-    /// <returns>False if the path is none of theirs: nothing was written.</returns>
+    /// <summary>Handles a request for one of these endpoints. A stream request completes only when the stream closes.</summary>
+    /// <returns>False if the path matches no endpoint. Nothing was written in that case.</returns>
     public ValueTask<bool> TryHandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);

@@ -5,7 +5,7 @@ using Netcd.Http;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>Serves <c>/raft/probing</c>: that this member lives, and what its clock says. For anybody, as in etcd.</summary>
+/// <summary>Serves <c>/raft/probing</c>: liveness and the current time. Open to any caller, as in etcd.</summary>
 internal sealed class ProbingEndpoint(TimeProvider time)
 {
     public void Handle(HttpExchange exchange)

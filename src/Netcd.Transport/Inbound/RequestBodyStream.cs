@@ -2,7 +2,7 @@ using Netcd.Http;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>A request body as a stream, read forward only.</summary>
+/// <summary>A forward-only stream over a request body.</summary>
 internal sealed class RequestBodyStream(HttpExchange exchange) : Stream
 {
     public override bool CanRead => true;

@@ -2,13 +2,13 @@ using Netcd.Transport.Framing;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>The data of a snapshot that is being received, read forward only.</summary>
-/// <param name="input">Stands at the start of the data.</param>
-/// <param name="lengthBytes">How long the data is.</param>
-/// <param name="readRest">Reads what comes behind it, before the last of the data is handed out.</param>
-internal sealed class SnapshotDataStream(FrameInput input, long lengthBytes, Func<ValueTask> readRest) : Stream
+/// <summary>A forward-only stream over the data of an incoming snapshot.</summary>
+/// <param name="input">Positioned at the start of the data.</param>
+/// <param name="lengthBytes">The length of the data.</param>
+/// <param name="readRest">Reads the rest of the message. Called before the last data is returned.</param>
+internal sealed class SnapshotDataStream(FrameReader input, long lengthBytes, Func<ValueTask> readRest) : Stream
 {
-    private long _leftBytes = lengthBytes;
+    private long _remainingBytes = lengthBytes;
 
     public override bool CanRead => true;
 
@@ -20,16 +20,16 @@ internal sealed class SnapshotDataStream(FrameInput input, long lengthBytes, Fun
 
     public override long Position
     {
-        get => Length - _leftBytes;
+        get => Length - _remainingBytes;
         set => throw new NotSupportedException();
     }
 
-    /// <exception cref="EndOfStreamException">The sender broke off.</exception>
+    /// <exception cref="EndOfStreamException">The sender disconnected early.</exception>
     public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var wanted = buffer[..(int)Math.Min(buffer.Length, _leftBytes)];
+        var wanted = buffer[..(int)Math.Min(buffer.Length, _remainingBytes)];
         if (wanted.IsEmpty)
         {
             return 0;
@@ -41,8 +41,8 @@ internal sealed class SnapshotDataStream(FrameInput input, long lengthBytes, Fun
             throw new EndOfStreamException("unexpected EOF");
         }
 
-        _leftBytes -= read;
-        if (_leftBytes == 0)
+        _remainingBytes -= read;
+        if (_remainingBytes == 0)
         {
             await readRest();
         }
@@ -53,7 +53,7 @@ internal sealed class SnapshotDataStream(FrameInput input, long lengthBytes, Fun
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>For readers that know no waiting; blocks.</summary>
+    /// <summary>Blocks. For synchronous readers.</summary>
     public override int Read(byte[] buffer, int offset, int count) =>
         ReadAsync(buffer.AsMemory(offset, count), CancellationToken.None).AsTask().GetAwaiter().GetResult();
 

@@ -8,10 +8,10 @@ using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>Serves <c>POST /raft/snapshot</c>: a message with a snapshot and, behind it, the sender's <c>db</c>.</summary>
-internal sealed class SnapshotEndpoint(LocalMember local, Admission admission, PeerSet peers)
+/// <summary>Serves <c>POST /raft/snapshot</c>: a snapshot message followed by the sender's <c>db</c> file.</summary>
+internal sealed class SnapshotEndpoint(LocalMember local, PeerAdmission admission, PeerSet peers)
 {
-    private const int PieceBytes = 64 * 1024;
+    private const int ChunkBytes = 64 * 1024;
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
@@ -20,8 +20,8 @@ internal sealed class SnapshotEndpoint(LocalMember local, Admission admission, P
             return;
         }
 
-        peers.AddRemoteOf(exchange);
-        using var input = BodyInput.Of(exchange, local.Time);
+        peers.AddSenderAsRemote(exchange);
+        using var input = PeerRequestBody.Open(exchange, local.Time);
         try
         {
             await ReceiveAsync(exchange, input);
@@ -29,19 +29,19 @@ internal sealed class SnapshotEndpoint(LocalMember local, Admission admission, P
         catch (Exception failure) when (failure is IOException or TimeoutException or WireFormatException)
         {
             exchange.AbandonBody();
-            admission.Note(exchange, $"failed to decode raft message ({failure.Message})");
+            admission.LogRejection(exchange, $"failed to decode raft message ({failure.Message})");
             var text = $"failed to decode raft message ({failure.Message})";
             TextPage.Write(exchange, statusCode: 400, Encoding.UTF8.GetBytes(text));
         }
     }
 
-    private async Task ReceiveAsync(HttpExchange exchange, FrameInput input)
+    private async Task ReceiveAsync(HttpExchange exchange, FrameReader input)
     {
-        var messageBytes = await input.ReadNumberAsync();
+        var messageBytes = await input.ReadUInt64Async();
         var start = await input.PeekAsync(seenBytes: 0);
         if (MessageCodec.PeekType(start.Span) != MessageType.Snapshot)
         {
-            _ = MessageCodec.Decode((await input.ReadBlockAsync(messageBytes)).Span); // To see whether it is one at all.
+            _ = MessageCodec.Decode((await input.ReadBlockAsync(messageBytes)).Span); // Throws if it is not a valid message at all.
             exchange.AbandonBody();
             TextPage.Write(exchange, statusCode: 400, "wrong raft message type"u8);
             return;
@@ -53,7 +53,7 @@ internal sealed class SnapshotEndpoint(LocalMember local, Admission admission, P
         }
 
         var snapshot = await SnapshotMessageReader.BeginAsync(input, (long)messageBytes);
-        if (await SnapshotReception.RunAsync(snapshot, exchange, local) is { } problem)
+        if (await SnapshotReceiveOperation.RunAsync(snapshot, exchange, local) is { } problem)
         {
             exchange.AbandonBody();
             var text = $"failed to process raft message ({problem})";
@@ -61,17 +61,18 @@ internal sealed class SnapshotEndpoint(LocalMember local, Admission admission, P
             return;
         }
 
-        await DropRestAsync(input);
+        await DrainAsync(input);
         exchange.StatusCode = 204;
     }
 
     /// <summary>
-    /// The v3 store of the sender, where this member has no use for it. The answer comes behind it, since etcd writes all of it first.
+    /// Discards the sender's v3 store if this member did not read it. The response must come afterwards, because etcd first writes the
+    /// whole body.
     /// </summary>
-    private static async Task DropRestAsync(FrameInput input)
+    private static async Task DrainAsync(FrameReader input)
     {
-        var piece = new byte[PieceBytes];
-        while (await input.ReadPartAsync(piece) > 0)
+        var chunk = new byte[ChunkBytes];
+        while (await input.ReadPartAsync(chunk) > 0)
         {
         }
     }

@@ -5,26 +5,26 @@ using Netcd.Wire;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>A message with a snapshot while it comes in: its start is read, its data streams past.</summary>
+/// <summary>Reads an incoming snapshot message: parses the header and streams the data.</summary>
 internal sealed class SnapshotMessageReader
 {
-    private readonly FrameInput _input;
+    private readonly FrameReader _input;
     private readonly SnapshotMessageHead _head;
 
-    private SnapshotMessageReader(FrameInput input, SnapshotMessageHead head) => (_input, _head) = (input, head);
+    private SnapshotMessageReader(FrameReader input, SnapshotMessageHead head) => (_input, _head) = (input, head);
 
-    /// <summary>Null until all was received.</summary>
+    /// <summary>Null until the whole message has been received.</summary>
     public Message? Message { get; private set; }
 
-    /// <summary>How long the store in it is.</summary>
+    /// <summary>The length of the snapshot's store data.</summary>
     public long DataBytes => _head.DataBytes;
 
-    /// <summary>Reads up to the data.</summary>
-    /// <param name="input">Stands at the start of the message.</param>
-    /// <param name="messageBytes">How long the message is.</param>
-    /// <exception cref="WireFormatException">It is no such message.</exception>
+    /// <summary>Reads the message up to the start of the data.</summary>
+    /// <param name="input">Positioned at the start of the message.</param>
+    /// <param name="messageBytes">The length of the message.</param>
+    /// <exception cref="WireFormatException">It is not a snapshot message.</exception>
     /// <exception cref="EndOfStreamException">The input ends before the snapshot's data.</exception>
-    public static async Task<SnapshotMessageReader> BeginAsync(FrameInput input, long messageBytes)
+    public static async Task<SnapshotMessageReader> BeginAsync(FrameReader input, long messageBytes)
     {
         var seenBytes = 0;
         while (true)
@@ -45,7 +45,7 @@ internal sealed class SnapshotMessageReader
         }
     }
 
-    /// <summary>Gives data and message to this member and returns when it has both on disk.</summary>
+    /// <summary>Passes the data and the message to the receiver. Completes when both are on disk.</summary>
     public async Task DeliverAsync(IPeerReceiver receiver, CancellationToken cancellationToken)
     {
         if (_head.DataBytes == 0)

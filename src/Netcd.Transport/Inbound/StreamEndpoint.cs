@@ -6,8 +6,8 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Inbound;
 
-/// <summary>Serves <c>GET /raft/stream/...</c>: a member dials, and this one writes to it until the connection ends.</summary>
-internal sealed class StreamEndpoint(LocalMember local, Admission admission, PeerSet peers)
+/// <summary>Serves <c>GET /raft/stream/...</c>: a peer dials in, and this member writes to it until the connection closes.</summary>
+internal sealed class StreamEndpoint(LocalMember local, PeerAdmission admission, PeerSet peers)
 {
     private readonly byte[] _id = Encoding.ASCII.GetBytes(local.Options.Id.ToString());
 
@@ -18,7 +18,7 @@ internal sealed class StreamEndpoint(LocalMember local, Admission admission, Pee
             return;
         }
 
-        await exchange.FlushAsync(); // The dialer waits for the head.
+        await exchange.FlushAsync(); // The dialer waits for the response headers.
         await peer.Slot(kind).ServeAsync(exchange);
     }
 
@@ -37,19 +37,20 @@ internal sealed class StreamEndpoint(LocalMember local, Admission admission, Pee
         }
         else if (local.Receiver.IsRemoved(from))
         {
-            admission.Note(exchange, "rejected the stream since the member was removed");
+            admission.LogRejection(exchange, "rejected the stream since the member was removed");
             TextPage.Write(exchange, statusCode: 410, "removed member"u8);
         }
         else if (peers.Find(from) is not { } found)
         {
             peers.AddRemote(from, exchange);
-            admission.Note(exchange, "failed to find the member in the cluster; if it was added, this one has yet to learn it");
+            admission.LogRejection(
+                exchange, "failed to find the member in the cluster; if it was added, this member has not applied that change yet");
             TextPage.Write(exchange, statusCode: 404, "error sender not found"u8);
         }
         else if (!exchange.Header("X-Raft-To"u8).SequenceEqual(_id))
         {
-            var wanted = Admission.Shown(Encoding.ASCII.GetString(exchange.Header("X-Raft-To"u8)));
-            admission.Note(exchange, $"streaming request ignored (ID mismatch got {wanted} want {local.Options.Id})");
+            var wanted = PeerAdmission.Sanitize(Encoding.ASCII.GetString(exchange.Header("X-Raft-To"u8)));
+            admission.LogRejection(exchange, $"streaming request ignored (ID mismatch got {wanted} want {local.Options.Id})");
             TextPage.Write(exchange, statusCode: 412, "to field mismatch"u8);
         }
         else

@@ -10,52 +10,53 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Inquiry;
 
-/// <summary>Asks other members over HTTP. Thread-safe.</summary>
+/// <summary>Queries other members over HTTP. Thread-safe.</summary>
 public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IPeerTls? tls = null) : IClusterInquiry, IDisposable
 {
-    private const int AnswerBytesMax = 1024 * 1024;
+    private const int ResponseBytesMax = 1024 * 1024;
 
-    /// <summary>Such an answer may name all keys of a lease.</summary>
-    private const int LeaseAnswerBytesMax = 1024 * 1024 * 1024;
+    /// <summary>A lease response may list all keys of the lease.</summary>
+    private const int LeaseResponseBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>Lines about one question to one member that may pass every 30 s.</summary>
+    /// <summary>The number of log lines allowed per path and peer every 30 s.</summary>
     private const int LinesMax = 3;
 
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PeerHttp _http = new(DialTimeout, time, tls);
-    private readonly RepeatedLines _lines = new(time);
+    private readonly LogThrottle _throttle = new(time);
     private readonly ILogger _logger = loggers.CreateLogger<ClusterInquiry>();
 
     public Task<RemoteCluster?> GetMembersAsync(
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peerUrl, HttpMethod.Get, "/members", question: null, ReadMembers, timeout, cancellationToken);
+        QueryAsync(peerUrl, HttpMethod.Get, "/members", content: null, ReadMembers, timeout, cancellationToken);
 
     public Task<RemoteVersion?> GetVersionAsync(
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peerUrl, HttpMethod.Get, "/version", question: null, ReadVersion, timeout, cancellationToken);
+        QueryAsync(peerUrl, HttpMethod.Get, "/version", content: null, ReadVersion, timeout, cancellationToken);
 
     public Task<RemoteV3State?> GetV3StateAsync(
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peerUrl, HttpMethod.Get, "/members/hashkv", new StringContent("""{"revision":0}"""), ReadV3State, timeout, cancellationToken);
+        QueryAsync(
+            peerUrl, HttpMethod.Get, "/members/hashkv", new StringContent("""{"revision":0}"""), ReadV3State, timeout, cancellationToken);
 
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(
+        QueryAsync(
             peerUrl,
             HttpMethod.Get,
             "/netcd/members",
-            question: null,
+            content: null,
             static (response, body) => response.StatusCode == HttpStatusCode.OK ? body : null,
             timeout,
             cancellationToken);
 
-    public Task<byte[]?> AskAboutLeaseAsync(
-        string peerUrl, string path, ReadOnlyMemory<byte> question, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(
+    public Task<byte[]?> SendLeaseRequestAsync(
+        string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(
             peerUrl,
             HttpMethod.Post,
             path,
-            new ReadOnlyMemoryContent(question) { Headers = { ContentType = new MediaTypeHeaderValue("application/protobuf") } },
+            new ReadOnlyMemoryContent(request) { Headers = { ContentType = new MediaTypeHeaderValue("application/protobuf") } },
             static (response, body) => response.StatusCode switch
             {
                 HttpStatusCode.OK => body,
@@ -64,15 +65,15 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             },
             timeout,
             cancellationToken,
-            LeaseAnswerBytesMax);
+            LeaseResponseBytesMax);
 
     public async Task<bool> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(
+        await QueryAsync(
             peerUrl,
             HttpMethod.Post,
             string.Create(CultureInfo.InvariantCulture, $"/members/promote/{learner.Value}"),
-            question: null,
+            content: null,
             static (response, body) => response.StatusCode == HttpStatusCode.OK ? body : null,
             timeout,
             cancellationToken) is not null;
@@ -81,7 +82,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
     {
         if (!Uri.TryCreate(peerUrl, UriKind.Absolute, out var url))
         {
-            return [peerUrl]; // What somebody else has to judge.
+            return [peerUrl]; // Leave the validation to the caller.
         }
 
         if (UnixSocketUrl.From(url) is { } unix)
@@ -102,55 +103,55 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<T?> AskAsync<T>(
+    private async Task<T?> QueryAsync<T>(
         string peerUrl,
         HttpMethod method,
         string path,
-        HttpContent? question,
+        HttpContent? content,
         Func<HttpResponseMessage, byte[], T?> read,
         TimeSpan timeout,
         CancellationToken cancellationToken,
-        int answerBytesMax = AnswerBytesMax)
+        int responseBytesMax = ResponseBytesMax)
         where T : class
     {
         using var deadline = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
             var url = new Uri(peerUrl, UriKind.Absolute);
             try
             {
                 using var request = PeerHttp.CreateRequest(method, url, path);
-                request.Content = question;
-                using var response = await _http.SendAsync(request, either.Token);
-                await response.Content.LoadIntoBufferAsync(answerBytesMax, either.Token);
-                return read(response, await response.Content.ReadAsByteArrayAsync(either.Token));
+                request.Content = content;
+                using var response = await _http.SendAsync(request, linked.Token);
+                await response.Content.LoadIntoBufferAsync(responseBytesMax, linked.Token);
+                return read(response, await response.Content.ReadAsByteArrayAsync(linked.Token));
             }
-            catch (Exception failure) when (Failures.IsOfThePeer(failure))
+            catch (Exception failure) when (PeerFailures.IsPeerError(failure))
             {
-                Tell(path, peerUrl, Failures.Of(failure, url).ToString());
+                LogFailure(path, peerUrl, PeerFailures.Classify(failure, url).ToString());
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            Tell(path, peerUrl, $"no answer within {timeout.TotalSeconds} s");
+            LogFailure(path, peerUrl, $"no answer within {timeout.TotalSeconds} s");
         }
         catch (Exception failure)
             when (failure is UriFormatException or JsonException or KeyNotFoundException or InvalidOperationException
                 or FormatException)
         {
-            Tell(path, peerUrl, failure.Message);
+            LogFailure(path, peerUrl, failure.Message);
         }
 
         return null;
     }
 
-    /// <summary>A cluster that is away is asked again and again.</summary>
-    private void Tell(string path, string peerUrl, string reason)
+    /// <summary>Logs a failed query. Rate-limited, because an unreachable cluster is queried repeatedly.</summary>
+    private void LogFailure(string path, string peerUrl, string reason)
     {
-        if (_lines.MayPass(peerUrl + path, LinesMax, out var held))
+        if (_throttle.ShouldLog(peerUrl + path, LinesMax, out var suppressed))
         {
-            Log.InquiryFailed(_logger, path, peerUrl, reason, new HeldLines(held));
+            TransportLog.InquiryFailed(_logger, path, peerUrl, reason, new SuppressedLines(suppressed));
         }
     }
 
@@ -184,13 +185,13 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         IsLearner = json.TryGetProperty("isLearner", out var isLearner) && isLearner.GetBoolean(),
     };
 
-    /// <summary>etcd writes null for a list without members.</summary>
+    /// <summary>etcd writes null for an empty list.</summary>
     private static ImmutableArray<string> ReadUrls(JsonElement json, string name) =>
         json.TryGetProperty(name, out var urls) && urls.ValueKind == JsonValueKind.Array
             ? [.. urls.EnumerateArray().Select(url => url.GetString() ?? "")]
             : [];
 
-    /// <summary>The first release of etcd 2 has no such page.</summary>
+    /// <summary>The first release of etcd 2 has no such endpoint.</summary>
     private static RemoteVersion ReadVersion(HttpResponseMessage response, byte[] body)
     {
         if (response.StatusCode == HttpStatusCode.NotFound)

@@ -6,7 +6,7 @@ namespace Netcd.Transport.Inquiry;
 /// <summary>Compares lists of URLs that may name the same hosts in different ways.</summary>
 public static class PeerUrlSets
 {
-    /// <summary>Whether both are the same, in any order. Host names are resolved only if the texts differ.</summary>
+    /// <summary>Whether both lists contain the same URLs, in any order. Host names are resolved only if the strings differ.</summary>
     public static bool AreSame(IEnumerable<string> left, IEnumerable<string> right)
     {
         var lefts = left.Order(StringComparer.Ordinal).ToArray();
@@ -16,7 +16,7 @@ public static class PeerUrlSets
                 rights.Select(Resolve).Order(StringComparer.Ordinal)));
     }
 
-    /// <summary>The URL with an address for its host; as it is if the host is unknown.</summary>
+    /// <summary>Replaces the URL's host name with its address. Returns the URL unchanged if the name does not resolve.</summary>
     private static string Resolve(string url)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.HostNameType != UriHostNameType.Dns

@@ -3,17 +3,17 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Inquiry;
 
-/// <summary>A member of another member's list. Immutable.</summary>
+/// <summary>An entry in the member list reported by a peer. Immutable.</summary>
 public sealed record RemoteMember
 {
     public required MemberId Id { get; init; }
 
-    /// <summary>Empty until it has started.</summary>
+    /// <summary>Empty until the member has started.</summary>
     public string Name { get; init; } = "";
 
     public ImmutableArray<string> PeerUrls { get; init; } = [];
 
-    /// <summary>Empty until it has started.</summary>
+    /// <summary>Empty until the member has started.</summary>
     public ImmutableArray<string> ClientUrls { get; init; } = [];
 
     public bool IsLearner { get; init; }

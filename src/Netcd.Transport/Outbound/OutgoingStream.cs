@@ -6,99 +6,99 @@ using Netcd.Transport.Framing;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>One stream that a member has dialed: what is queued is written to it until either side ends it.</summary>
-/// <remarks>Any thread may queue and close; the connection's own thread runs it.</remarks>
-#pragma warning disable CA1001 // Without its wait handle the semaphore holds nothing, and a sender may come after the end.
-internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
+/// <summary>Writes queued messages to a stream that a peer has dialed, until either side closes it.</summary>
+/// <remarks>Any thread may enqueue and close. The connection's own thread runs the write loop.</remarks>
+#pragma warning disable CA1001 // The wait handle of the semaphore is never used, and a sender may arrive after the close.
+internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
 #pragma warning restore CA1001
 {
     private const int QueueMessagesMax = 4096;
 
-    /// <summary>So much is put together before it is sent, unless nothing more waits.</summary>
+    /// <summary>The batch size at which data is sent. A smaller batch is sent when the queue is empty.</summary>
     private const int BatchBytesMax = 64 * 1024;
 
-    /// <summary>A buffer that a big message has left bigger than this is given back.</summary>
-    private const int KeptBufferBytesMax = 1024 * 1024;
+    /// <summary>A buffer that grew beyond this size for a large message is released.</summary>
+    private const int MaxRetainedBufferBytes = 1024 * 1024;
 
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(5) / 3;
-    private static readonly TimeSpan WriteTimeMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _source = StreamKinds.NameOf(kind);
-    private readonly IFrameEncoder _encoder = StreamKinds.EncoderOf(kind, contact.Local.Options.Dialect);
+    private readonly IFrameEncoder _encoder = StreamKinds.CreateEncoder(kind, contact.Local.Options.Dialect);
 
-    /// <summary>Null stands for a link heartbeat: one queue, so that the writer has one thing to wait for.</summary>
+    /// <summary>Null represents a link heartbeat, so that the writer waits on a single queue.</summary>
     private readonly Channel<Message?> _queue = Channel.CreateBounded<Message?>(
         new BoundedChannelOptions(QueueMessagesMax) { SingleReader = true });
 
     /// <summary>Held while a thread encodes and writes.</summary>
-    private readonly SemaphoreSlim _turn = new(initialCount: 0, maxCount: 1);
+    private readonly SemaphoreSlim _writeLock = new(initialCount: 0, maxCount: 1);
 
     private HttpExchange? _exchange;
-    private ITimer? _stall;
+    private ITimer? _writeTimeoutTimer;
     private ArrayBufferWriter<byte> _batch = new();
     private int _appendsInBatch;
-    private long _batchBeganAt;
+    private long _batchStartedAt;
     private volatile bool _isClosed;
 
-    /// <summary>Nothing can be queued any more.</summary>
+    /// <summary>Whether the stream is closed and accepts no more messages.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>False if it is full or closed.</summary>
+    /// <summary>Enqueues a message. Returns false if the queue is full or closed.</summary>
     /// <remarks>
-    /// A small message for which nothing has to wait is sent at once, by the caller: that takes less than to wake another
-    /// thread for it.
+    /// Fast path: if the stream is idle, the caller's thread sends a message without entries directly, which is cheaper than waking the
+    /// writer.
     /// </remarks>
     public bool TryQueue(Message message) =>
         (message.Entries.Count == 0 && TrySend(message)) || _queue.Writer.TryWrite(message);
 
-    /// <summary>Ends <see cref="RunAsync"/> soon; what is queued still is lost.</summary>
+    /// <summary>Makes <see cref="RunAsync"/> complete soon. Queued messages are lost.</summary>
     public void Close()
     {
         _isClosed = true;
         _queue.Writer.TryComplete();
     }
 
-    /// <summary>Writes until the stream is closed or the member is gone.</summary>
+    /// <summary>Writes until the stream is closed or the peer disconnects.</summary>
     public async Task RunAsync(HttpExchange exchange)
     {
         var time = contact.Local.Time;
-        await using var gone = exchange.Aborted.UnsafeRegister(
+        await using var onAbort = exchange.Aborted.UnsafeRegister(
             static state => ((OutgoingStream)state!).Close(), this);
         await using var heartbeat = time.CreateTimer(
             static state => ((OutgoingStream)state!)._queue.Writer.TryWrite(item: null),
             this, HeartbeatPeriod, HeartbeatPeriod);
-        await using var stall = time.CreateTimer(
+        await using var writeTimeout = time.CreateTimer(
             static state => ((HttpExchange)state!).Disconnect(),
             exchange, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        (_exchange, _stall) = (exchange, stall);
-        _turn.Release();
+        (_exchange, _writeTimeoutTimer) = (exchange, writeTimeout);
+        _writeLock.Release();
         while (await _queue.Reader.WaitToReadAsync() && !_isClosed)
         {
-            await _turn.WaitAsync();
+            await _writeLock.WaitAsync();
             while (!_isClosed && _batch.WrittenCount < BatchBytesMax && _queue.Reader.TryRead(out var message))
             {
                 Encode(message);
             }
 
             await SendAsync();
-            _turn.Release();
+            _writeLock.Release();
         }
 
-        await _turn.WaitAsync(); // For good: nobody may write any more.
+        await _writeLock.WaitAsync(); // Never released: no further writes are allowed.
         Close();
         ReportLost();
     }
 
     private bool TrySend(Message message)
     {
-        if (!_turn.Wait(TimeSpan.Zero))
+        if (!_writeLock.Wait(TimeSpan.Zero))
         {
             return false;
         }
 
         if (_isClosed || _queue.Reader.Count > 0)
         {
-            _turn.Release();
+            _writeLock.Release();
             return false;
         }
 
@@ -115,7 +115,7 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
         }
         finally
         {
-            _turn.Release();
+            _writeLock.Release();
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
     {
         if (_batch.WrittenCount == 0)
         {
-            _batchBeganAt = contact.Local.Time.GetTimestamp();
+            _batchStartedAt = contact.Local.Time.GetTimestamp();
         }
 
         if (message is null)
@@ -142,18 +142,18 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
         var flush = _exchange.FlushAsync();
         if (!flush.IsCompleted)
         {
-            _stall!.Change(WriteTimeMax, Timeout.InfiniteTimeSpan);
+            _writeTimeoutTimer!.Change(WriteTimeout, Timeout.InfiniteTimeSpan);
             await flush;
-            _stall.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _writeTimeoutTimer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
         else
         {
             await flush;
         }
 
-        contact.Traffic.Sent(_batch.WrittenCount);
-        NoteAppends();
-        if (_batch.Capacity > KeptBufferBytesMax)
+        contact.Traffic.AddSent(_batch.WrittenCount);
+        RecordAppendLatency();
+        if (_batch.Capacity > MaxRetainedBufferBytes)
         {
             _batch = new ArrayBufferWriter<byte>();
         }
@@ -163,12 +163,12 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
         }
     }
 
-    /// <summary>As in etcd, the time of an append is that of writing it.</summary>
-    private void NoteAppends()
+    /// <summary>Records append latencies. As in etcd, the latency is the time taken to write the append.</summary>
+    private void RecordAppendLatency()
     {
         if (_appendsInBatch > 0)
         {
-            var latency = contact.Local.Time.GetElapsedTime(_batchBeganAt);
+            var latency = contact.Local.Time.GetElapsedTime(_batchStartedAt);
             var follower = contact.Local.Statistics.Follower(contact.Member);
             for (; _appendsInBatch > 0; _appendsInBatch--)
             {
@@ -185,7 +185,7 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
             if (message is not null)
             {
                 isLost = true;
-                contact.Traffic.Failed();
+                contact.Traffic.CountFailure();
             }
         }
 
@@ -194,7 +194,7 @@ internal sealed class OutgoingStream(PeerContact contact, StreamKind kind)
             contact.Local.Receiver.ReportUnreachable(contact.Member);
         }
 
-        contact.SayChange($"lost {kind} writer", held => Log.Lost(
-            contact.Local.Logger, contact.Member, _source, "writer", held));
+        contact.LogStateChange($"lost {kind} writer", suppressed => TransportLog.Lost(
+            contact.Local.Logger, contact.Member, _source, "writer", suppressed));
     }
 }

@@ -5,18 +5,18 @@ using Netcd.Transport.Probing;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Another member of the cluster with all the ways to and from it. Thread-safe.</summary>
+/// <summary>A remote member with all connections to and from it. Thread-safe.</summary>
 internal sealed class Peer : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
-    private readonly PeerContact _contact;
+    private readonly PeerContext _contact;
     private readonly StreamSlot _messages;
     private readonly StreamSlot _appends;
     private readonly Pipeline _pipeline;
     private readonly SnapshotSender _snapshots;
     private readonly Task _running;
 
-    public Peer(PeerContact contact, MessageIntake intake)
+    public Peer(PeerContext contact, MessageIntake intake)
     {
         _contact = contact;
         _messages = new StreamSlot(contact, StreamKind.Message);
@@ -24,33 +24,33 @@ internal sealed class Peer : IAsyncDisposable
         _pipeline = new Pipeline(contact);
         _snapshots = new SnapshotSender(contact, _stop.Token);
         _running = Task.WhenAll(
-            Run("reading messages", new StreamReader(contact, StreamKind.Message, intake).RunAsync),
-            Run("reading appends", new StreamReader(contact, StreamKind.Append, intake).RunAsync),
+            Run("reading messages", new PeerStreamReader(contact, StreamKind.Message, intake).RunAsync),
+            Run("reading appends", new PeerStreamReader(contact, StreamKind.Append, intake).RunAsync),
             Run("posting", _pipeline.RunAsync),
             Run("probing", new Prober(contact).RunAsync));
     }
 
     public DateTimeOffset? ActiveSince => _contact.ActiveSince;
 
-    /// <summary>The stream that the member dialed, to be written to.</summary>
+    /// <summary>Returns the slot of the stream that the peer dials and this member writes to.</summary>
     public StreamSlot Slot(StreamKind kind) => kind == StreamKind.Append ? _appends : _messages;
 
     public void Update(IReadOnlyList<string> peerUrls) => _contact.Urls.Replace(peerUrls);
 
-    /// <summary>Sends the message on the best way that is open; drops it if too much waits there.</summary>
+    /// <summary>Sends the message on the best available route. Drops it if that route's queue is full.</summary>
     public void Send(Message message)
     {
         var slot = message.Type == MessageType.Append && _appends.IsAttached ? _appends : _messages;
         var isQueued = slot.IsAttached ? slot.TryQueue(message) : _pipeline.TryQueue(message);
         if (!isQueued)
         {
-            _contact.Dropped(slot.IsAttached ? slot.Source : Pipeline.Source);
+            _contact.ReportDropped(slot.IsAttached ? slot.Source : Pipeline.Source);
         }
     }
 
     public void SendSnapshot(Message message, ISnapshotContent content) => _snapshots.Send(message, content);
 
-    /// <summary>Ends everything with this member; what waits is lost.</summary>
+    /// <summary>Closes all connections to this peer. Queued messages are lost.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

@@ -1,9 +1,9 @@
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Why a member could not be reached or did not take what it was sent. Immutable.</summary>
-/// <param name="Cause">Names the kind: failures of one kind are logged once and then seldom.</param>
-/// <param name="Reason">What happened, in etcd's words.</param>
-/// <param name="Advice">What to do about it; null if nothing has to be done.</param>
+/// <summary>Why a peer was unreachable or rejected a request. Immutable.</summary>
+/// <param name="Cause">The kind of failure. Logging is rate-limited per kind.</param>
+/// <param name="Reason">etcd's text for the failure.</param>
+/// <param name="Advice">What the operator can do; null if no action is needed.</param>
 internal sealed record PeerFailure(string Cause, string Reason, string? Advice)
 {
     public override string ToString() => Advice is null ? Reason : $"{Reason}; {Advice}";

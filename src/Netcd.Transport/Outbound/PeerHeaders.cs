@@ -2,7 +2,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>The headers by which members know each other.</summary>
+/// <summary>The HTTP headers with which peers identify themselves.</summary>
 internal static class PeerHeaders
 {
     public const string ClusterId = "X-Etcd-Cluster-Id";

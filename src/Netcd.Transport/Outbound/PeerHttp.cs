@@ -7,40 +7,40 @@ using System.Text;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Sends HTTP/1.1 requests to members. Thread-safe.</summary>
-/// <remarks>The one place that knows how connections to members are made, so that all of them are made alike.</remarks>
+/// <summary>Sends HTTP/1.1 requests to peers. Thread-safe.</summary>
+/// <remarks>All peer connections are created here, so that they are configured the same way.</remarks>
 public sealed class PeerHttp : IDisposable
 {
     private const int KeepAliveSeconds = 30;
 
-    /// <summary>etcd closes a peer connection that was idle for 5 s; one that is about to be closed must not be used.</summary>
-    private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(4);
+    /// <summary>etcd closes a peer connection after 5 s of idleness, so stop reusing a connection before that.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(4);
 
-    private static readonly TimeSpan HandshakeTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TimeSpan _dialTimeout;
     private readonly TimeProvider _time;
     private readonly IPeerTls? _tls;
 
-    /// <summary>Made for the first request: a member that is alone has none, and starts sooner without.</summary>
+    /// <summary>Created on first use: a single-member cluster sends no requests and starts faster without it.</summary>
     private readonly Lazy<HttpMessageInvoker> _client;
 
-    /// <param name="dialTimeout">How long a connection may take to come about; infinite for no limit.</param>
-    /// <param name="time">The clock for that.</param>
-    /// <param name="tls">How members are dialed whose URL says https.</param>
-    /// <remarks>Without <paramref name="tls"/>, members whose URL says https are checked as the system checks servers.</remarks>
+    /// <param name="dialTimeout">The connect timeout; infinite for no limit.</param>
+    /// <param name="time">The clock for timeouts.</param>
+    /// <param name="tls">The TLS settings for https peer URLs.</param>
+    /// <remarks>Without <paramref name="tls"/>, https peers are validated against the system's trust store.</remarks>
     public PeerHttp(TimeSpan dialTimeout, TimeProvider time, IPeerTls? tls)
     {
         (_dialTimeout, _time, _tls) = (dialTimeout, time, tls);
-        _client = new(NewClient);
+        _client = new(CreateClient);
     }
 
     /// <summary>
-    /// Whether a request failed for a reason outside this process, which is then told in etcd's words; anything else is a bug.
+    /// Whether a request failed for a reason outside this process. If so, returns etcd's text for it. Anything else is a bug.
     /// </summary>
-    public static bool IsFailureOfMember(Exception exception, Uri url, [NotNullWhen(true)] out string? reason)
+    public static bool IsPeerError(Exception exception, Uri url, [NotNullWhen(true)] out string? reason)
     {
-        reason = Failures.IsOfThePeer(exception) ? Failures.Of(exception, url).Reason : null;
+        reason = PeerFailures.IsPeerError(exception) ? PeerFailures.Classify(exception, url).Reason : null;
         return reason is not null;
     }
 
@@ -48,8 +48,8 @@ public sealed class PeerHttp : IDisposable
     internal static HttpRequestMessage CreateRequest(HttpMethod method, Uri peerUrl, string path) =>
         UnixSocketUrl.From(peerUrl)?.CreateRequest(method, path) ?? new HttpRequestMessage(method, new Uri(peerUrl, path));
 
-    /// <summary>Sends the request and reads the head of the response.</summary>
-    /// <exception cref="HttpRequestException">No response came.</exception>
+    /// <summary>Sends the request and reads the response headers.</summary>
+    /// <exception cref="HttpRequestException">No response was received.</exception>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         request.Version = HttpVersion.Version11;
@@ -57,9 +57,9 @@ public sealed class PeerHttp : IDisposable
         return _client.Value.SendAsync(request, cancellationToken);
     }
 
-    public void Dispose() => _client.Value.Dispose(); // Also one without requests, so that none begins after this.
+    public void Dispose() => _client.Value.Dispose(); // Creates the client if necessary, so that no request can start after this.
 
-    private HttpMessageInvoker NewClient() => new(
+    private HttpMessageInvoker CreateClient() => new(
         new SocketsHttpHandler
         {
             UseProxy = false,
@@ -67,34 +67,37 @@ public sealed class PeerHttp : IDisposable
             AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.None,
             ActivityHeadersPropagator = null,
-            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1, // Byte by byte, for what is passed on.
-            PooledConnectionIdleTimeout = IdleMax,
-            ConnectTimeout = Timeout.InfiniteTimeSpan, // ConnectAsync has its own, by this member's clock.
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1, // Preserves the bytes of forwarded headers.
+            PooledConnectionIdleTimeout = IdleTimeout,
+            ConnectTimeout = Timeout.InfiniteTimeSpan, // ConnectAsync applies its own timeout, on this member's clock.
             ConnectCallback = ConnectAsync,
         },
         disposeHandler: true);
 
-    /// <summary>A stream that is TLS already is taken as it is: that is how each handshake has the certificates of its time.</summary>
+    /// <summary>
+    /// Dials and performs the TLS handshake here, so that each handshake uses the current certificates. The handler uses an SslStream
+    /// as is.
+    /// </summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
         var stream = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
         var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
         return context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
-            ? await SecureAsync(stream, server, _tls, cancellationToken)
+            ? await HandshakeAsync(stream, server, _tls, cancellationToken)
             : stream;
     }
 
-    private async ValueTask<Stream> SecureAsync(
-        Stream stream, DnsEndPoint place, IPeerTls tls, CancellationToken cancellationToken)
+    private async ValueTask<Stream> HandshakeAsync(
+        Stream stream, DnsEndPoint endPoint, IPeerTls tls, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(HandshakeTimeMax, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        var handshake = tls.Begin(place.Host);
+        using var deadline = new CancellationTokenSource(HandshakeTimeout, _time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        var handshake = tls.Begin(endPoint.Host);
         var secure = new SslStream(stream, leaveInnerStreamOpen: false);
         try
         {
-            await secure.AuthenticateAsClientAsync(handshake.Options, either.Token);
+            await secure.AuthenticateAsClientAsync(handshake.Options, linked.Token);
             return secure;
         }
         catch (Exception failure)
@@ -105,7 +108,7 @@ public sealed class PeerHttp : IDisposable
                 OperationCanceledException when deadline.IsCancellationRequested =>
                     new TimeoutException("tls: handshake timeout"),
                 AuthenticationException or IOException => new PeerTlsException(
-                    PeerTlsFailures.Of(failure, handshake.Refusal(), $"{place.Host}:{place.Port}"), failure),
+                    PeerTlsFailures.Of(failure, handshake.RejectionReason(), $"{endPoint.Host}:{endPoint.Port}"), failure),
                 _ => failure,
             };
         }
@@ -135,15 +138,15 @@ public sealed class PeerHttp : IDisposable
     private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(_dialTimeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
-            await socket.ConnectAsync(context.DnsEndPoint, either.Token);
-            SelfConnection.Refuse(socket);
+            await socket.ConnectAsync(context.DnsEndPoint, linked.Token);
+            SelfConnection.ThrowIfSelfConnected(socket);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)

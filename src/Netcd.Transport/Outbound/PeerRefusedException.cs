@@ -1,6 +1,6 @@
 namespace Netcd.Transport.Outbound;
 
-/// <summary>A member answered, but not with what was asked for.</summary>
+/// <summary>A peer returned an error or an unexpected response.</summary>
 internal sealed class PeerRefusedException(PeerFailure failure) : IOException(failure.Reason)
 {
     public PeerFailure Failure => failure;

@@ -1,13 +1,13 @@
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Runs what goes on with a member in the background, and lets nothing that fails there go unseen.</summary>
+/// <summary>Runs a peer's background task and logs any unexpected exception.</summary>
 internal static class PeerTask
 {
-    /// <summary>Ends when <paramref name="work"/> does; never fails.</summary>
+    /// <summary>Completes when <paramref name="work"/> does. Never throws.</summary>
     public static async Task RunAsync(
-        string name, PeerContact contact, Func<CancellationToken, Task> work, CancellationToken stopped)
+        string name, PeerContext contact, Func<CancellationToken, Task> work, CancellationToken stopped)
     {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // Not on the caller's thread.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // Leave the caller's thread.
         try
         {
             await work(stopped);
@@ -17,7 +17,7 @@ internal static class PeerTask
         }
         catch (Exception failure)
         {
-            Log.TaskFailed(contact.Local.Logger, name, contact.Member, failure);
+            TransportLog.TaskFailed(contact.Local.Logger, name, contact.Member, failure);
         }
     }
 }

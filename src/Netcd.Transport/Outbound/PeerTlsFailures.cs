@@ -2,31 +2,33 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Says why no TLS could be spoken with a member, and what an operator can do.</summary>
+/// <summary>Describes TLS failures with a peer, with advice for the operator.</summary>
 internal static class PeerTlsFailures
 {
-    /// <summary>With <paramref name="refusal"/>, this member did not accept the other's certificate.</summary>
-    public static PeerFailure Of(Exception exception, string? refusal, string place) => refusal is null
-        ? Of(TlsFailures.Of(exception), place)
+    /// <summary>
+    /// Describes a failed handshake. A non-null <paramref name="refusal"/> means that this member rejected the peer's certificate.
+    /// </summary>
+    public static PeerFailure Of(Exception exception, string? refusal, string address) => refusal is null
+        ? Of(TlsFailures.Describe(exception), address)
         : new PeerFailure(
-            $"certificate {refusal}", refusal, $"correct the certificate of the member at {place}, or "
+            $"certificate {refusal}", refusal, $"correct the certificate of the member at {address}, or "
                 + "--peer-trusted-ca-file and --peer-cert-allowed-* here");
 
     /// <summary>
-    /// What the other member says to end a connection that this one reads from; null if it is something else that failed. In
-    /// TLS 1.3 this member's handshake is over before its certificate is looked at: a refusal comes with the first read.
+    /// Describes a TLS alert received from the peer, or returns null for any other failure. In TLS 1.3 the client's handshake completes
+    /// before its certificate is checked, so a rejection arrives with the first read.
     /// </summary>
-    public static PeerFailure? OfAlert(IOException exception, string place)
+    public static PeerFailure? FromAlert(IOException exception, string address)
     {
-        var reason = TlsFailures.Of(exception);
-        return IsAlert(reason) ? Of(reason, place) : null;
+        var reason = TlsFailures.Describe(exception);
+        return IsAlert(reason) ? Of(reason, address) : null;
     }
 
-    private static PeerFailure Of(string reason, string place) => new($"tls {reason}", reason, reason switch
+    private static PeerFailure Of(string reason, string address) => new($"tls {reason}", reason, reason switch
     {
-        TlsFailures.NotTls => $"the peer URL says https and what listens at {place} speaks something else",
-        "EOF" => $"the member at {place} ended the handshake: its log says why",
-        _ when IsAlert(reason) => $"the member at {place} does not accept this one's --peer-cert-file: its log says why",
+        TlsFailures.NotTls => $"the peer URL says https and what listens at {address} speaks something else",
+        "EOF" => $"the member at {address} ended the handshake: its log says why",
+        _ when IsAlert(reason) => $"the member at {address} does not accept this one's --peer-cert-file: its log says why",
         _ => null,
     });
 

@@ -7,16 +7,18 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Sends messages one by one as POST /raft: the way while no stream is up. Thread-safe.</summary>
-internal sealed class Pipeline(PeerContact contact)
+/// <summary>Sends each message as a POST /raft request. The fallback while no stream is connected. Thread-safe.</summary>
+internal sealed class Pipeline(PeerContext contact)
 {
     public const string Source = "pipeline";
 
     private const int QueueMessagesMax = 64;
-    private const int WorkersCount = 4;
+    private const int WorkerCount = 4;
 
-    /// <summary>etcd waits for ever; a host that vanished under a POST would then hold its worker for a quarter hour.</summary>
-    private static readonly TimeSpan PostTimeMax = TimeSpan.FromSeconds(60);
+    /// <summary>
+    /// etcd has no timeout here. Without one, a host that disappears during a POST would block its worker for 15 minutes.
+    /// </summary>
+    private static readonly TimeSpan PostTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly MediaTypeHeaderValue Protobuf = new("application/protobuf");
 
@@ -24,11 +26,11 @@ internal sealed class Pipeline(PeerContact contact)
 
     private LocalMember Local => contact.Local;
 
-    /// <summary>False if it is full.</summary>
+    /// <summary>Returns false if the queue is full.</summary>
     public bool TryQueue(Message message) => _queue.Writer.TryWrite(message);
 
     public Task RunAsync(CancellationToken stopped) =>
-        Task.WhenAll(Enumerable.Range(0, WorkersCount).Select(_ => WorkAsync(stopped)));
+        Task.WhenAll(Enumerable.Range(0, WorkerCount).Select(_ => WorkAsync(stopped)));
 
     private async Task WorkAsync(CancellationToken stopped)
     {
@@ -41,22 +43,22 @@ internal sealed class Pipeline(PeerContact contact)
     private async Task TryPostAsync(Message message, CancellationToken stopped)
     {
         var isAppend = message.Type == MessageType.Append;
-        var beganAt = Local.Time.GetTimestamp();
-        var url = contact.Urls.Picked;
+        var startedAt = Local.Time.GetTimestamp();
+        var url = contact.Urls.Current;
         try
         {
             await PostAsync(message, url, stopped);
-            contact.Worked();
+            contact.MarkActive();
             if (isAppend)
             {
-                Local.Statistics.Follower(contact.Member).Succeeded(Local.Time.GetElapsedTime(beganAt));
+                Local.Statistics.Follower(contact.Member).Succeeded(Local.Time.GetElapsedTime(startedAt));
             }
         }
-        catch (Exception failure) when (Failures.IsOfThePeer(failure))
+        catch (Exception failure) when (PeerFailures.IsPeerError(failure))
         {
-            contact.Urls.Failed(url);
-            contact.Failed("post", Source, Failures.Of(failure, url));
-            contact.Traffic.Failed();
+            contact.Urls.MarkUnreachable(url);
+            contact.MarkInactive("post", Source, PeerFailures.Classify(failure, url));
+            contact.Traffic.CountFailure();
             if (isAppend)
             {
                 Local.Statistics.Follower(contact.Member).Failed();
@@ -70,21 +72,21 @@ internal sealed class Pipeline(PeerContact contact)
     {
         var encoded = new ArrayBufferWriter<byte>();
         MessageCodec.Encode(encoded, message, Local.Options.Dialect);
-        using var deadline = new CancellationTokenSource(PostTimeMax, Local.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
+        using var deadline = new CancellationTokenSource(PostTimeout, Local.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, "/raft");
         PeerHeaders.Add(request, Local.Options);
         request.Content = new ReadOnlyMemoryContent(encoded.WrittenMemory);
         request.Content.Headers.ContentType = Protobuf;
         try
         {
-            using var response = await Local.Http.SendAsync(request, either.Token);
+            using var response = await Local.Http.SendAsync(request, linked.Token);
             if (response.StatusCode != HttpStatusCode.NoContent)
             {
-                await Refusals.ThrowAsync(response, url, contact.Member, Local, either.Token);
+                await PeerErrorResponses.ThrowAsync(response, url, contact.Member, Local, linked.Token);
             }
 
-            contact.Traffic.Sent(encoded.WrittenCount);
+            contact.Traffic.AddSent(encoded.WrittenCount);
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {

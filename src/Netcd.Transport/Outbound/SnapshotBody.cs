@@ -7,7 +7,7 @@ using Netcd.Transport.Framing;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>The body of the request that carries a snapshot; written straight to the connection.</summary>
+/// <summary>The body of a snapshot request, streamed directly to the connection.</summary>
 internal sealed class SnapshotBody : HttpContent
 {
     private readonly ISnapshotContent _content;
@@ -25,10 +25,10 @@ internal sealed class SnapshotBody : HttpContent
             dialect == Dialect.Etcd23 ? "application/protobuf" : "application/octet-stream");
     }
 
-    /// <summary>How much of the sender's state was written.</summary>
+    /// <summary>The number of state bytes written: the v2 store and the backend.</summary>
     public long StateBytes { get; private set; }
 
-    /// <summary>As in etcd: in 2.3 the body is a message like any other, in 3.4 a stream of unknown length.</summary>
+    /// <summary>As in etcd, a 2.3 body is an ordinary message of known length, and a 3.4 body is a stream of unknown length.</summary>
     protected override bool TryComputeLength(out long length)
     {
         length = _dialect == Dialect.Etcd23 ? _messageBytes : 0;
@@ -38,7 +38,7 @@ internal sealed class SnapshotBody : HttpContent
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
         SerializeToStreamAsync(stream, context, CancellationToken.None);
 
-    /// <summary>Writes on a thread of its own, since the store writes its JSON without awaiting.</summary>
+    /// <summary>Writes on a dedicated thread, because the store writes its JSON synchronously.</summary>
     protected override Task SerializeToStreamAsync(
         Stream stream, TransportContext? context, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
@@ -47,7 +47,7 @@ internal sealed class SnapshotBody : HttpContent
 
     private void Write(Stream stream, CancellationToken cancellationToken)
     {
-        var output = new StreamWriterBuffer(stream, cancellationToken);
+        var output = new StreamBufferWriter(stream, cancellationToken);
         if (_dialect == Dialect.Etcd34)
         {
             BigEndian.Write(output, (ulong)_messageBytes);
@@ -56,13 +56,13 @@ internal sealed class SnapshotBody : HttpContent
         output.WriteAll(_head.Span);
         _content.Write(output);
         output.WriteAll(_tail.Span);
-        var start = output.Bytes;
+        var start = output.TotalBytes;
         if (_dialect == Dialect.Etcd34)
         {
             _content.WriteBackend(output);
         }
 
         output.Flush();
-        StateBytes = _content.LengthBytes + output.Bytes - start;
+        StateBytes = _content.LengthBytes + output.TotalBytes - start;
     }
 }

@@ -4,15 +4,15 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Sends snapshots to one member, one at a time, on connections of their own. Thread-safe.</summary>
-internal sealed class SnapshotSender(PeerContact contact, CancellationToken stopped)
+/// <summary>Sends snapshots to one peer, one at a time, each on its own connection. Thread-safe.</summary>
+internal sealed class SnapshotSender(PeerContext contact, CancellationToken stopped)
 {
     private readonly Lock _gate = new();
     private Task _sending = Task.CompletedTask;
 
     private LocalMember Local => contact.Local;
 
-    /// <summary>Ends when no snapshot is under way.</summary>
+    /// <summary>Completes when no snapshot is in flight.</summary>
     public Task Sending
     {
         get
@@ -24,7 +24,7 @@ internal sealed class SnapshotSender(PeerContact contact, CancellationToken stop
         }
     }
 
-    /// <summary>Begins to send; one that comes while another is under way has failed.</summary>
+    /// <summary>Starts sending a snapshot. Reports it as failed if another one is in flight.</summary>
     public void Send(Message message, ISnapshotContent content)
     {
         lock (_gate)
@@ -36,49 +36,49 @@ internal sealed class SnapshotSender(PeerContact contact, CancellationToken stop
             }
         }
 
-        Fail(message, "another one is under way");
+        Fail(message, "another snapshot is being sent");
     }
 
     private async Task SendAsync(Message message, ISnapshotContent content)
     {
         var index = message.Snapshot?.Id.Index ?? 0;
-        Log.SnapshotSending(Local.Logger, index, contact.Member);
-        var url = contact.Urls.Picked;
+        TransportLog.SnapshotSending(Local.Logger, index, contact.Member);
+        var url = contact.Urls.Current;
         try
         {
             var stateBytes = await PostAsync(message, content, url);
-            contact.Worked();
-            contact.Traffic.Sent(stateBytes);
+            contact.MarkActive();
+            contact.Traffic.AddSent(stateBytes);
             Local.Receiver.ReportSnapshot(contact.Member, isReceived: true);
-            Log.SnapshotSent(Local.Logger, index, contact.Member);
+            TransportLog.SnapshotSent(Local.Logger, index, contact.Member);
         }
-        catch (Exception failure) when (Failures.IsOfThePeer(failure))
+        catch (Exception failure) when (PeerFailures.IsPeerError(failure))
         {
-            contact.Urls.Failed(url);
-            var reason = Failures.Of(failure, url);
-            contact.Failed("post", "sendMsgSnap", reason);
+            contact.Urls.MarkUnreachable(url);
+            var reason = PeerFailures.Classify(failure, url);
+            contact.MarkInactive("post", "sendMsgSnap", reason);
             Fail(message, reason.ToString());
         }
         catch (OperationCanceledException) when (stopped.IsCancellationRequested)
         {
-            Fail(message, "the member was removed or this one stops");
+            Fail(message, "the peer was removed or this member is stopping");
         }
         catch (Exception failure)
         {
-            Log.TaskFailed(Local.Logger, "sending a snapshot", contact.Member, failure);
+            TransportLog.TaskFailed(Local.Logger, "sending a snapshot", contact.Member, failure);
             Fail(message, failure.Message);
         }
     }
 
     private void Fail(Message message, string reason)
     {
-        contact.Traffic.Failed();
-        Log.SnapshotFailed(Local.Logger, message.Snapshot?.Id.Index ?? 0, contact.Member, reason);
+        contact.Traffic.CountFailure();
+        TransportLog.SnapshotFailed(Local.Logger, message.Snapshot?.Id.Index ?? 0, contact.Member, reason);
         Local.Receiver.ReportUnreachable(contact.Member);
         Local.Receiver.ReportSnapshot(contact.Member, isReceived: false);
     }
 
-    /// <returns>How much was sent of this member's state.</returns>
+    /// <returns>The number of state bytes sent.</returns>
     private async Task<long> PostAsync(Message message, ISnapshotContent content, Uri url)
     {
         var dialect = Local.Options.Dialect;
@@ -90,7 +90,7 @@ internal sealed class SnapshotSender(PeerContact contact, CancellationToken stop
         using var response = await Local.Http.SendAsync(request, stopped);
         if (response.StatusCode != HttpStatusCode.NoContent)
         {
-            await Refusals.ThrowAsync(response, url, contact.Member, Local, stopped);
+            await PeerErrorResponses.ThrowAsync(response, url, contact.Member, Local, stopped);
         }
 
         return body.StateBytes;

@@ -4,8 +4,8 @@ using Netcd.Transport.Framing;
 
 namespace Netcd.Transport.Outbound;
 
-/// <summary>Holds the stream of one kind that a member has dialed, if there is one. Thread-safe.</summary>
-internal sealed class StreamSlot(PeerContact contact, StreamKind kind)
+/// <summary>Holds the current stream of one kind that a peer has dialed, if any. Thread-safe.</summary>
+internal sealed class StreamSlot(PeerContext contact, StreamKind kind)
 {
     private readonly Lock _gate = new();
     private OutgoingStream? _stream;
@@ -16,16 +16,16 @@ internal sealed class StreamSlot(PeerContact contact, StreamKind kind)
 
     public bool IsAttached => _stream is { IsClosed: false };
 
-    /// <summary>Whether the message was queued; false while there is no stream or it is full.</summary>
+    /// <summary>Enqueues a message. Returns false if there is no stream or its queue is full.</summary>
     public bool TryQueue(Message message) => _stream is { } stream && stream.TryQueue(message);
 
-    /// <summary>Takes a new stream in the place of the old one, and writes to it until it ends.</summary>
+    /// <summary>Replaces the current stream with a new one and writes to it until it closes.</summary>
     public async Task ServeAsync(HttpExchange exchange)
     {
         var stream = new OutgoingStream(contact, kind);
         Attach(stream);
-        contact.SayChange($"established {kind} writer", held => Log.Established(
-            contact.Local.Logger, contact.Member, Source, "writer", held));
+        contact.LogStateChange($"established {kind} writer", suppressed => TransportLog.Established(
+            contact.Local.Logger, contact.Member, Source, "writer", suppressed));
         try
         {
             await stream.RunAsync(exchange);
@@ -37,7 +37,7 @@ internal sealed class StreamSlot(PeerContact contact, StreamKind kind)
         }
     }
 
-    /// <summary>Ends the stream that there is; none will follow.</summary>
+    /// <summary>Closes the current stream and any that attaches later.</summary>
     public void Stop()
     {
         lock (_gate)
@@ -59,12 +59,12 @@ internal sealed class StreamSlot(PeerContact contact, StreamKind kind)
             }
         }
 
-        contact.Worked();
+        contact.MarkActive();
         if (old is { IsClosed: false })
         {
             old.Close();
-            contact.SayChange($"replaced {kind}", held => Log.Replaced(
-                contact.Local.Logger, contact.Member, Source, held));
+            contact.LogStateChange($"replaced {kind}", suppressed => TransportLog.Replaced(
+                contact.Local.Logger, contact.Member, Source, suppressed));
         }
     }
 }

@@ -1,9 +1,9 @@
 namespace Netcd.Transport.Probing;
 
-/// <summary>What the probes of one member have shown so far. Thread-safe.</summary>
+/// <summary>The results of probing one peer. Thread-safe.</summary>
 internal sealed class ProbeState
 {
-    /// <summary>The weight of the latest round trip in the smoothed one.</summary>
+    /// <summary>The weight of the latest sample in the smoothed round-trip time.</summary>
     private const double Weight = 0.125;
 
     private readonly Lock _gate = new();
@@ -11,7 +11,7 @@ internal sealed class ProbeState
     private double _smoothedSeconds;
     private double _differenceSeconds;
 
-    /// <summary>Why the latest probe failed; null if it did not.</summary>
+    /// <summary>Why the latest probe failed; null if it succeeded.</summary>
     public string? Problem
     {
         get
@@ -23,7 +23,7 @@ internal sealed class ProbeState
         }
     }
 
-    /// <summary>How far this clock is ahead of the member's; negative if it is behind.</summary>
+    /// <summary>How far the local clock is ahead of the peer's; negative if it is behind.</summary>
     public double ClockDifferenceSeconds
     {
         get

@@ -2,13 +2,13 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Probing;
 
-/// <summary>Asks a member every 4 s whether it lives and what its clock says, and warns now and then if it is amiss.</summary>
-internal sealed class Prober(PeerContact contact)
+/// <summary>Probes a peer's health and clock every 4 s, and periodically warns about problems.</summary>
+internal sealed class Prober(PeerContext contact)
 {
     private const double ClockDifferenceMaxSeconds = 1;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromSeconds(30);
 
     private readonly ProbeState _state = new();
@@ -22,32 +22,32 @@ internal sealed class Prober(PeerContact contact)
         using var timer = new PeriodicTimer(Period, Local.Time);
         while (await timer.WaitForNextTickAsync(stopped))
         {
-            var url = contact.Urls.Picked;
-            var beganAt = Local.Time.GetTimestamp();
+            var url = contact.Urls.Current;
+            var startedAt = Local.Time.GetTimestamp();
             try
             {
-                var theirNow = await AskAsync(url, stopped);
-                var roundTrip = Local.Time.GetElapsedTime(beganAt);
-                Local.Options.ProbeAnswered?.Invoke(contact.Member, roundTrip);
+                var theirNow = await SendProbeAsync(url, stopped);
+                var roundTrip = Local.Time.GetElapsedTime(startedAt);
+                Local.Options.ProbeSucceeded?.Invoke(contact.Member, roundTrip);
                 _state.Succeeded(roundTrip, theirNow, Local.Time.GetUtcNow());
             }
-            catch (Exception failure) when (Failures.IsOfThePeer(failure))
+            catch (Exception failure) when (PeerFailures.IsPeerError(failure))
             {
-                _state.Failed(Failures.Of(failure, url).Reason);
+                _state.Failed(PeerFailures.Classify(failure, url).Reason);
             }
         }
     }
 
-    private async Task<DateTimeOffset> AskAsync(Uri url, CancellationToken stopped)
+    private async Task<DateTimeOffset> SendProbeAsync(Uri url, CancellationToken stopped)
     {
-        using var deadline = new CancellationTokenSource(AnswerTimeMax, Local.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
+        using var deadline = new CancellationTokenSource(ProbeTimeout, Local.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, "/raft/probing");
         try
         {
-            using var response = await Local.Http.SendAsync(request, either.Token);
-            await using var body = await response.Content.ReadAsStreamAsync(either.Token);
-            return await ProbeAnswer.ReadAsync(body, either.Token);
+            using var response = await Local.Http.SendAsync(request, linked.Token);
+            await using var body = await response.Content.ReadAsStreamAsync(linked.Token);
+            return await ProbeResponse.ReadAsync(body, linked.Token);
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {
@@ -62,11 +62,11 @@ internal sealed class Prober(PeerContact contact)
         {
             if (_state.Problem is { } problem)
             {
-                Log.Unhealthy(Local.Logger, contact.Member, problem);
+                TransportLog.Unhealthy(Local.Logger, contact.Member, problem);
             }
             else if (_state.ClockDifferenceSeconds > ClockDifferenceMaxSeconds)
             {
-                Log.ClockDiffers(Local.Logger, contact.Member, Math.Round(_state.ClockDifferenceSeconds, digits: 3));
+                TransportLog.ClockDiffers(Local.Logger, contact.Member, Math.Round(_state.ClockDifferenceSeconds, digits: 3));
             }
         }
     }

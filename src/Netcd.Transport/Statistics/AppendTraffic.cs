@@ -1,12 +1,12 @@
 namespace Netcd.Transport.Statistics;
 
-/// <summary>The append messages of one direction: how many since the start, and how fast lately. Thread-safe.</summary>
+/// <summary>The total count and recent rate of append messages in one direction. Thread-safe.</summary>
 public sealed class AppendTraffic(TimeProvider time)
 {
-    /// <summary>The rates are those of so many messages at most.</summary>
+    /// <summary>The rates are computed over at most this many messages.</summary>
     private const int SampleCountMax = 200;
 
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly Queue<(long At, long Bytes)> _samples = new(SampleCountMax);
@@ -25,12 +25,12 @@ public sealed class AppendTraffic(TimeProvider time)
         }
     }
 
-    /// <summary>Messages and bytes per second; both 0 after a second of silence and while there is one message only.</summary>
+    /// <summary>Returns messages and bytes per second. Both are 0 after one idle second, or with fewer than two messages.</summary>
     public (double Messages, double Bytes) PerSecond()
     {
         lock (_gate)
         {
-            if (_samples.Count < 2 || time.GetElapsedTime(_newestAt) > SilenceMax)
+            if (_samples.Count < 2 || time.GetElapsedTime(_newestAt) > IdleTimeout)
             {
                 return default;
             }
@@ -40,7 +40,7 @@ public sealed class AppendTraffic(TimeProvider time)
         }
     }
 
-    internal void Note(long bytes)
+    internal void Record(long bytes)
     {
         lock (_gate)
         {

@@ -2,7 +2,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Statistics;
 
-/// <summary>Sums up the appends to one member. Thread-safe.</summary>
+/// <summary>Accumulates the latencies of appends to one follower. Thread-safe.</summary>
 internal sealed class FollowerLatency
 {
     private readonly Lock _gate = new();
@@ -11,7 +11,7 @@ internal sealed class FollowerLatency
     private double _currentMs;
     private double _sumMs;
     private double _sumOfSquares;
-    private double _minimumMs = 9223372036854775808; // What etcd begins with.
+    private double _minimumMs = 9223372036854775808; // etcd's initial value.
     private double _maximumMs;
 
     public void Succeeded(TimeSpan latency)

@@ -2,7 +2,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Statistics;
 
-/// <summary>How long it took to hand appends to one member since this one began to talk to it.</summary>
+/// <summary>Counts and latencies of the appends sent to one peer since it was added.</summary>
 public sealed record FollowerStatistics
 {
     public required MemberId Member { get; init; }
@@ -11,7 +11,7 @@ public sealed record FollowerStatistics
 
     public required ulong FailCount { get; init; }
 
-    /// <summary>The latest latency, like all that follow in milliseconds; 0 before the first success.</summary>
+    /// <summary>The latest latency; 0 before the first success.</summary>
     public required double CurrentMs { get; init; }
 
     public required double AverageMs { get; init; }

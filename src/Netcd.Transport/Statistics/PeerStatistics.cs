@@ -3,7 +3,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Statistics;
 
-/// <summary>How many appends went in and out, and how each follower takes them. Thread-safe.</summary>
+/// <summary>Counts the appends sent and received, with latencies per follower. Thread-safe.</summary>
 public sealed class PeerStatistics(TimeProvider time)
 {
     private readonly ConcurrentDictionary<MemberId, FollowerLatency> _followers = new();
@@ -13,11 +13,11 @@ public sealed class PeerStatistics(TimeProvider time)
 
     public AppendTraffic Received { get; } = new(time);
 
-    /// <summary>The members that are talked to, by ID.</summary>
+    /// <summary>Returns the statistics of each peer, sorted by ID.</summary>
     public IReadOnlyList<FollowerStatistics> Followers() =>
         [.. _followers.OrderBy(pair => pair.Key).Select(pair => pair.Value.Read(pair.Key))];
 
-    /// <summary>The traffic with each member, and with strangers that were answered, by ID.</summary>
+    /// <summary>Returns the traffic of each peer and remote, sorted by ID.</summary>
     public IReadOnlyList<PeerTraffic> Traffic() => [.. _traffic.Values.OrderBy(traffic => traffic.Member)];
 
     internal FollowerLatency Follower(MemberId member) =>
@@ -26,10 +26,10 @@ public sealed class PeerStatistics(TimeProvider time)
     internal PeerTraffic TrafficWith(MemberId member) =>
         _traffic.GetOrAdd(member, static id => new PeerTraffic(id));
 
-    /// <summary>Notes what came on a request; nothing happens if the sender is none of those that are talked to.</summary>
-    internal void NoteReceived(MemberId from, long bytes) => _traffic.GetValueOrDefault(from)?.Received(bytes);
+    /// <summary>Counts the bytes of a received request. Does nothing if the sender is unknown.</summary>
+    internal void RecordReceived(MemberId from, long bytes) => _traffic.GetValueOrDefault(from)?.AddReceived(bytes);
 
-    internal void Forget(MemberId member)
+    internal void Remove(MemberId member)
     {
         _followers.TryRemove(member, out _);
         _traffic.TryRemove(member, out _);

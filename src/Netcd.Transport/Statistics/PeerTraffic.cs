@@ -2,7 +2,7 @@ using Netcd.Raft;
 
 namespace Netcd.Transport.Statistics;
 
-/// <summary>What went to one other member and came from it since this one began to talk to it. Thread-safe.</summary>
+/// <summary>The traffic to and from one peer since it was added. Thread-safe.</summary>
 public sealed class PeerTraffic(MemberId member)
 {
     private long _sentBytes;
@@ -11,18 +11,18 @@ public sealed class PeerTraffic(MemberId member)
 
     public MemberId Member => member;
 
-    /// <summary>Messages and snapshots, without the heads of requests.</summary>
+    /// <summary>Bytes of messages and snapshots sent, excluding HTTP headers.</summary>
     public long SentBytes => Interlocked.Read(ref _sentBytes);
 
-    /// <summary>Messages and snapshots, without the heads of requests.</summary>
+    /// <summary>Bytes of messages and snapshots received, excluding HTTP headers.</summary>
     public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
 
-    /// <summary>Messages that were dropped or did not get there, as far as it is known.</summary>
+    /// <summary>The number of messages known to have been dropped or lost.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
-    internal void Sent(long bytes) => Interlocked.Add(ref _sentBytes, bytes);
+    internal void AddSent(long bytes) => Interlocked.Add(ref _sentBytes, bytes);
 
-    internal void Received(long bytes) => Interlocked.Add(ref _receivedBytes, bytes);
+    internal void AddReceived(long bytes) => Interlocked.Add(ref _receivedBytes, bytes);
 
-    internal void Failed() => Interlocked.Increment(ref _failures);
+    internal void CountFailure() => Interlocked.Increment(ref _failures);
 }

@@ -17,7 +17,7 @@ internal static class AccessFlags
     public static IEnumerable<string> DroppedBy(FlagValues file, string path, FlagValues others) =>
         from flag in All
         where IsChanged(flag, others) && !IsChanged(flag, file) && !IsCoveredBy(file, flag)
-        select $"{others.NameOf(flag)} restricts access, but would be ignored, since the settings come from {StrayText.Shown(path)} "
+        select $"{others.NameOf(flag)} restricts access, but would be ignored, since the settings come from {StrayText.Sanitize(path)} "
             + $"(write {ConfigFileKey.TextFor(flag)} there, or remove it)";
 
     /// <summary>Warns where netcd serves more than etcd would.</summary>
@@ -41,5 +41,5 @@ internal static class AccessFlags
 
     private static bool IsChanged(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
         ? flags.Get(isOn) != isOn.Read(isOn.DefaultText)
-        : OtherEtcdFlags.AsksForSomething(flag, flags);
+        : UnsupportedEtcdFlags.IsNonDefault(flag, flags);
 }

@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Configuration;
 
-/// <summary>Which web pages may read answers (CORS): a comma list of origins; "*" or nothing means all.</summary>
+/// <summary>The CORS allow list: comma-separated origins. "*" or an empty list allows all.</summary>
 internal sealed class AllowedOrigins
 {
     private AllowedOrigins(string[] origins) => Origins = origins;
 
-    /// <summary>Each is "*" or "http(s)://host[:port]"; a list of just "*" stands for all.</summary>
+    /// <summary>Each is "*" or "http(s)://host[:port]". A list of just "*" allows all.</summary>
     public IReadOnlyList<string> Origins { get; }
 
     /// <summary>A <see cref="Flags.FlagReader{T}"/>.</summary>

@@ -5,38 +5,38 @@ using Netcd.Rejoining;
 
 namespace Netcd.Configuration;
 
-/// <summary>What the arguments and the environment of the process ask for.</summary>
+/// <summary>The action requested by the process's arguments and environment.</summary>
 internal abstract record CommandLine
 {
     private CommandLine()
     {
     }
 
-    /// <summary>Print the help text and leave with exit code 0.</summary>
+    /// <summary>Print the help text and exit with code 0.</summary>
     public sealed record ShowHelp : CommandLine;
 
-    /// <summary>Print the version and leave with exit code 0.</summary>
+    /// <summary>Print the version and exit with code 0.</summary>
     public sealed record ShowVersion : CommandLine;
 
-    /// <summary>Leave with an exit code: 2 if flags cannot be read, else 1, as etcd does.</summary>
-    /// <param name="Syntax">Lines in Go's words about flags that cannot be read.</param>
-    /// <param name="Problems">Everything else that is wrong.</param>
-    public sealed record Refused(IReadOnlyList<string> Syntax, IReadOnlyList<string> Problems) : CommandLine
+    /// <summary>Exit with an error. As in etcd, the code is 2 if the flags cannot be parsed, otherwise 1.</summary>
+    /// <param name="Syntax">Flag parse errors, in Go's wording.</param>
+    /// <param name="Problems">All other errors.</param>
+    public sealed record Invalid(IReadOnlyList<string> Syntax, IReadOnlyList<string> Problems) : CommandLine
     {
         public int ExitCode => Syntax.Count > 0 ? 2 : 1;
     }
 
-    /// <summary>Print the settings of a server and what it would say to them.</summary>
-    /// <param name="Text">The settings, each with where it comes from.</param>
-    /// <param name="Outcome">What the same words would do without the command.</param>
+    /// <summary>Print the server's settings with its warnings and errors about them.</summary>
+    /// <param name="Text">The settings, each with its source.</param>
+    /// <param name="Outcome">The result of the same arguments without the <c>config</c> command.</param>
     public sealed record ShowSettings(string Text, CommandLine Outcome) : CommandLine;
 
     /// <summary>Run a server.</summary>
     public sealed record RunServer(NetcdSettings Settings, IReadOnlyList<StartupNote> Notes) : CommandLine;
 
-    /// <param name="arguments">The arguments of the process.</param>
-    /// <param name="variables">Its environment.</param>
-    /// <param name="memberExists">Whether the data directory of these settings holds a member already.</param>
+    /// <param name="arguments">The process's arguments.</param>
+    /// <param name="variables">Its environment variables.</param>
+    /// <param name="memberExists">Whether the data directory of the given settings already holds a member.</param>
     public static CommandLine Read(
         IReadOnlyList<string> arguments,
         IReadOnlyDictionary<string, string> variables,
@@ -44,7 +44,7 @@ internal abstract record CommandLine
     {
         var showsSettings = arguments is ["config", ..];
         var parsed = new FlagSet(EtcdFlags.All).Parse(showsSettings ? [.. arguments.Skip(1)] : arguments);
-        if (parsed.HelpIsWanted)
+        if (parsed.HelpRequested)
         {
             return new ShowHelp();
         }
@@ -55,48 +55,51 @@ internal abstract record CommandLine
             return new ShowVersion();
         }
 
-        var given = GivenFlags.Of(parsed, environment);
+        var given = ResolvedFlags.Resolve(parsed, environment);
         var settings = NetcdSettings.From(given.Flags);
         var exists = memberExists(settings);
-        if (!exists && ClusterFile.Decides(settings.DataDir, settings.Proxy.IsWanted))
+        if (!exists && ProxyClusterFile.ShouldRunAsProxy(settings.DataDir, settings.Proxy.IsRequested))
         {
             settings = settings.AsProxy();
         }
 
         var outcome = Check(parsed, given, settings, exists);
-        return showsSettings ? new ShowSettings(SettingsText.Of(given.Flags, settings), outcome) : outcome;
+        return showsSettings ? new ShowSettings(SettingsText.Format(given.Flags, settings), outcome) : outcome;
     }
 
-    private static CommandLine Check(ParsedArguments parsed, GivenFlags given, NetcdSettings settings, bool memberExists)
+    private static CommandLine Check(ParsedArguments parsed, ResolvedFlags given, NetcdSettings settings, bool memberExists)
     {
         var flags = given.Flags;
         string[] problems =
         [
-            .. PositionalProblem(parsed), .. given.Problems, .. SettingsCheck.FlagProblems(flags, settings),
-            .. TextCheck.Problems(flags, memberExists),
-            .. TlsCheck.Problems(settings, TimeProvider.System.GetUtcNow()),
-            .. parsed.Positional.Count == 0 && given.AreWhole ? RelationProblems(flags, settings, memberExists) : [],
+            .. PositionalProblem(parsed), .. given.Problems, .. SettingsValidator.FlagProblems(flags, settings),
+            .. StrayCharacterCheck.Problems(flags, memberExists),
+            .. TlsSettingsValidator.Problems(settings, TimeProvider.System.GetUtcNow()),
+            .. parsed.Positional.Count == 0 && given.IsComplete ? CombinationProblems(flags, settings, memberExists) : [],
         ];
         return parsed.Problems.Count + problems.Length > 0
-            ? new Refused(parsed.Problems, [.. problems, .. given.Oddities])
+            ? new Invalid(parsed.Problems, [.. problems, .. given.Warnings])
             : new RunServer(settings, [
-                .. given.Notes, .. given.Oddities.Select(oddity => new StartupNote(LogLevel.Warning, oddity)),
-                .. IgnoredFlags(flags), .. TextCheck.Notes(flags, memberExists),
-                .. ClusterNotes.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings), .. TlsCheck.Notes(settings),
+                .. given.Notes, .. given.Warnings.Select(oddity => new StartupNote(LogLevel.Warning, oddity)),
+                .. IgnoredFlags(flags), .. StrayCharacterCheck.Notes(flags, memberExists),
+                .. ClusterFlagWarnings.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings),
+                .. TlsSettingsValidator.Notes(settings),
                 .. AccessFlags.Notes(flags, settings),
                 .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile)]);
     }
 
-    /// <summary>A stray word ends the flags: what those after it would have said is not known, so these are left out.</summary>
-    private static IEnumerable<string> RelationProblems(
+    /// <summary>
+    /// Checks combinations of flags. Skipped after a positional argument, which stops parsing and leaves later flags unknown.
+    /// </summary>
+    private static IEnumerable<string> CombinationProblems(
         FlagValues flags, NetcdSettings settings, bool memberExists)
     {
-        var startsCluster = EtcdFlags.DecidingNewCluster.All(flags.IsReadable) && !memberExists;
+        var startsCluster = EtcdFlags.BootstrapFlags.All(flags.IsValid) && !memberExists;
         return
         [
-            .. SettingsCheck.RelationProblems(flags, settings),
+            .. SettingsValidator.CombinationProblems(flags, settings),
             .. settings.RunsAsProxy ? ProxyFlags.Problems(flags, settings)
-                : startsCluster ? SettingsCheck.NewClusterProblems(settings) : [],
+                : startsCluster ? SettingsValidator.NewClusterProblems(settings) : [],
         ];
     }
 
@@ -114,10 +117,10 @@ internal abstract record CommandLine
 
     private static IEnumerable<StartupNote> IgnoredFlags(FlagValues flags) =>
     [
-        .. OtherEtcdFlags.NoLongerSupported.Where(flags.IsSet).Select(flag => new StartupNote(
+        .. UnsupportedEtcdFlags.NoLongerSupported.Where(flags.IsSet).Select(flag => new StartupNote(
             LogLevel.Warning, $"flag \"-{flag.Name}\" is no longer supported - ignoring.")),
-        .. WithoutEffect(OtherEtcdFlags.Missing, LogLevel.Warning, flags),
-        .. WithoutEffect(OtherEtcdFlags.WithoutEffect, LogLevel.Information, flags),
+        .. WithoutEffect(UnsupportedEtcdFlags.IgnoredWithWarning, LogLevel.Warning, flags),
+        .. WithoutEffect(UnsupportedEtcdFlags.WithoutEffect, LogLevel.Information, flags),
         .. ShortHistory(flags),
         .. V3Flags.Warnings(flags).Select(static warning => new StartupNote(LogLevel.Warning, warning)),
         .. WithoutEffect(V3Flags.WithoutEffect(flags), LogLevel.Information, flags),
@@ -125,18 +128,19 @@ internal abstract record CommandLine
 
     private static IEnumerable<StartupNote> ShortHistory(FlagValues flags)
     {
-        const int EventsMin = 1000; // Snapshots hold as many.
+        const int EventsMin = 1000; // Snapshots hold this many.
         if (flags.Get(EtcdFlags.WatchHistory) < EventsMin)
         {
             yield return new(
-                LogLevel.Warning, $"{flags.NameOf(EtcdFlags.WatchHistory)} is too low to have an effect: {EventsMin} events are always remembered");
+                LogLevel.Warning,
+                $"{flags.NameOf(EtcdFlags.WatchHistory)} is too low to have an effect: {EventsMin} events are always kept");
         }
     }
 
     private static IEnumerable<StartupNote> WithoutEffect(
         IReadOnlyDictionary<Flag, string> reasons, LogLevel level, FlagValues flags) =>
         from flag in reasons.Keys
-        where OtherEtcdFlags.AsksForSomething(flag, flags)
+        where UnsupportedEtcdFlags.IsNonDefault(flag, flags)
         select new StartupNote(
             level, $"flag \"{flags.NameOf(flag)}\" has no effect in netcd - ignoring ({reasons[flag]}).");
 }

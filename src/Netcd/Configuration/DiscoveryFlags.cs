@@ -2,7 +2,7 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags by which a new member finds the others without <c>--initial-cluster</c>.</summary>
+/// <summary>The flags with which a new member discovers the others without <c>--initial-cluster</c>.</summary>
 internal static class DiscoveryFlags
 {
     public static readonly Flag<string> Url = Text(
@@ -24,14 +24,14 @@ internal static class DiscoveryFlags
         "discovery-service", "false", FlagReaders.Boolean,
         "Be a discovery service: GET /new?size=3 gives the URL of a directory for a new cluster of three.");
 
-    /// <summary>The flags for discovery that etcd has.</summary>
+    /// <summary>The discovery flags that etcd also has.</summary>
     public static IReadOnlyList<Flag> All { get; } = [Url, Proxy, Fallback, Domain, ServiceName];
 
-    /// <summary>What is wrong with them together.</summary>
+    /// <summary>Validates the discovery flags.</summary>
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        Flag[] ways = [EtcdFlags.InitialCluster, Url, Domain];
-        if (ways.Where(flag => flags.TextOf(flag).Length > 0 && flags.IsSet(flag)).Take(2).ToArray() is [var one, var other])
+        Flag[] methods = [EtcdFlags.InitialCluster, Url, Domain];
+        if (methods.Where(flag => flags.TextOf(flag).Length > 0 && flags.IsSet(flag)).Take(2).ToArray() is [var one, var other])
         {
             yield return "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery\" or " +
                 $"\"discovery-srv\" (remove {flags.NameOf(one)} or {flags.NameOf(other)})";
@@ -40,21 +40,22 @@ internal static class DiscoveryFlags
         var url = flags.Get(Url);
         if (url.Length > 0 && !HasDirectory(url))
         {
-            yield return $"{flags.NameOf(Url)}: {url} is no URL of a discovery service " +
+            yield return $"{flags.NameOf(Url)}: {url} is not a discovery service URL " +
                 "(it looks like http://10.0.0.1:2379/v2/keys/_etcd/registry/TOKEN)";
         }
 
-        if (flags.Get(Proxy) is { Length: > 0 } proxy && ProxyOf(proxy) is null)
+        if (flags.Get(Proxy) is { Length: > 0 } proxy && ParseProxyUrl(proxy) is null)
         {
-            yield return $"{flags.NameOf(Proxy)}: {StrayText.Shown(proxy)} is no URL of an HTTP proxy (it looks like http://10.0.0.1:3128)";
+            yield return $"{flags.NameOf(Proxy)}: "
+                + $"{StrayText.Sanitize(proxy)} is not an HTTP proxy URL (it looks like http://10.0.0.1:3128)";
         }
     }
 
     private static bool HasDirectory(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed)
         && parsed is { Scheme: "http" or "https", AbsolutePath.Length: > 1 };
 
-    /// <summary>The URL of <see cref="Proxy"/>, in which http:// may be left out; null if it is none.</summary>
-    public static Uri? ProxyOf(string text) =>
+    /// <summary>Parses the value of <see cref="Proxy"/>, in which http:// is optional. Returns null if it is not a URL.</summary>
+    public static Uri? ParseProxyUrl(string text) =>
         Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out var url) ? url : null;
 
     private static Flag<string> Text(string name, string help) => new(name, "", FlagReaders.Text, help);

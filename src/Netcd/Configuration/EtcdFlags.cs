@@ -2,7 +2,7 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags that netcd acts on, with the names and defaults of etcd 3.4, by section of the help text.</summary>
+/// <summary>The flags that netcd implements, with the names and defaults of etcd 3.4, grouped as in the help text.</summary>
 internal static class EtcdFlags
 {
     private const string LocalClientUrl = "http://localhost:2379";
@@ -120,7 +120,7 @@ internal static class EtcdFlags
         "log-outputs", "default", FlagReaders.Text,
         "Where to log, separated by commas: stderr, stdout, systemd/journal, files. Default: stderr, or the journal under systemd.")
     {
-        Former = LogOutput,
+        DeprecatedAlias = LogOutput,
     };
 
     public static readonly Flag<string> LogLevel = new(
@@ -176,16 +176,16 @@ internal static class EtcdFlags
         new("Information", [Version]),
     ];
 
-    /// <summary>What a new cluster is made from, and what tells whether there is one already.</summary>
-    public static IReadOnlyList<Flag> DecidingNewCluster { get; } =
+    /// <summary>The flags that define a new cluster or determine whether a member already exists.</summary>
+    public static IReadOnlyList<Flag> BootstrapFlags { get; } =
         [Name, DataDir, WalDir, InitialCluster, InitialClusterState, InitialAdvertisePeerUrls];
 
     private static IEnumerable<Flag> Listed => Sections.SelectMany(section => section.Flags);
 
-    /// <summary>Every name that a command line may use, with those of <see cref="OtherEtcdFlags"/>.</summary>
+    /// <summary>Every flag that the command line accepts, including those of <see cref="UnsupportedEtcdFlags"/>.</summary>
     public static IReadOnlyList<Flag> All { get; } =
-        [.. Listed.Union(Listed.Select(flag => flag.Former).OfType<Flag>()), .. OtherEtcdFlags.All];
+        [.. Listed.Union(Listed.Select(flag => flag.DeprecatedAlias).OfType<Flag>()), .. UnsupportedEtcdFlags.All];
 }
 
-/// <summary>Flags that the help text shows under one title.</summary>
+/// <summary>A titled group of flags in the help text.</summary>
 internal sealed record FlagSection(string Title, IReadOnlyList<Flag> Flags);

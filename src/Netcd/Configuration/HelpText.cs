@@ -34,19 +34,20 @@ internal static class HelpText
 
         """;
 
-    private const string Ending = """
+    private const string Epilogue = """
         Signals:
           SIGTERM and SIGINT end the server after the log is on disk; a second one ends it at once.
 
         Exit codes:
-          0 after --help, --version and the removal of the member from its cluster, 1 if the server cannot start or has to stop, 2 if a flag cannot be read.
+          0 after --help, --version and the removal of the member from its cluster, 1 if the server cannot start or has to stop,
+          2 if a flag cannot be read.
 
         Flags of etcd for what this version does not have are refused by name unless they
         have their default; flags of its v3 API are accepted without effect.
 
         """;
 
-    /// <summary>The whole help, made from the flags themselves so that it cannot fall behind them.</summary>
+    /// <summary>Generates the full help from the flag definitions, so that it cannot get out of date.</summary>
     public static string Full()
     {
         var text = new StringBuilder().Append(Introduction).Append('\n').Append(Usage).Append('\n');
@@ -62,6 +63,6 @@ internal static class HelpText
             text.Append('\n');
         }
 
-        return text.Append(Ending).ToString();
+        return text.Append(Epilogue).ToString();
     }
 }

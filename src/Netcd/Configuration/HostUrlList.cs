@@ -3,7 +3,9 @@ using Netcd.Host.Ports;
 
 namespace Netcd.Configuration;
 
-/// <summary>A comma list of <see cref="HostUrl"/>, never empty, kept in the order of its text as etcd keeps it.</summary>
+/// <summary>
+/// A comma-separated list of <see cref="HostUrl"/>, sorted by text as in etcd. Empty only if read by <see cref="ReadOptional"/>.
+/// </summary>
 internal sealed class HostUrlList
 {
     private readonly HostUrl[] _urls;
@@ -36,7 +38,7 @@ internal sealed class HostUrlList
         return true;
     }
 
-    /// <summary>As <see cref="Read"/>, but the list may be empty.</summary>
+    /// <summary>Like <see cref="Read"/>, but allows an empty list.</summary>
     public static bool ReadOptional(
         string text, [NotNullWhen(true)] out HostUrlList? value, [NotNullWhen(false)] out string? problem)
     {

@@ -3,7 +3,7 @@ using Netcd.Host.Ports;
 
 namespace Netcd.Configuration;
 
-/// <summary>The members of a cluster that starts or is joined: "name=url" pairs, where a name may repeat.</summary>
+/// <summary>The members of a cluster being bootstrapped or joined, as "name=url" pairs. A name may repeat.</summary>
 internal sealed class InitialCluster
 {
     private readonly SortedList<string, List<string>> _urls = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class InitialCluster
 
     public IList<string> Names => _urls.Keys;
 
-    /// <summary>Reads the value of --initial-cluster.</summary>
+    /// <summary>Parses the value of --initial-cluster.</summary>
     public static bool TryParse(
         string text, [NotNullWhen(true)] out InitialCluster? cluster, [NotNullWhen(false)] out string? problem)
     {

@@ -5,45 +5,45 @@ using Netcd.Logging;
 
 namespace Netcd.Configuration;
 
-/// <summary>Everything a user can decide about a server, read from flags and variables but not yet checked together.</summary>
+/// <summary>All server settings, read from flags and variables but not yet validated against each other.</summary>
 internal sealed record NetcdSettings
 {
     public required string Name { get; init; }
 
-    /// <summary>Never empty: without --data-dir it is the name and ".etcd", in the working directory.</summary>
+    /// <summary>Never empty: defaults to the name plus ".etcd", in the working directory.</summary>
     public required string DataDir { get; init; }
 
-    /// <summary>Whether <see cref="DataDir"/> is the default that nobody asked for.</summary>
+    /// <summary>Whether <see cref="DataDir"/> is the default because the user set none.</summary>
     public required bool DataDirIsDefault { get; init; }
 
-    /// <summary>Null when the log lies inside <see cref="DataDir"/>.</summary>
+    /// <summary>Null if the WAL is inside <see cref="DataDir"/>.</summary>
     public required string? WalDir { get; init; }
 
     public required IReadOnlyList<HostUrl> ListenClientUrls { get; init; }
 
     public required IReadOnlyList<HostUrl> ListenClientHttpUrls { get; init; }
 
-    /// <summary>Every URL that clients are answered on.</summary>
+    /// <summary>All URLs that serve clients.</summary>
     public IReadOnlyList<HostUrl> ClientUrls => [.. ListenClientUrls, .. ListenClientHttpUrls];
 
     public required IReadOnlyList<HostUrl> ListenPeerUrls { get; init; }
 
     public required IReadOnlyList<HostUrl> ListenMetricsUrls { get; init; }
 
-    /// <summary>The ports of the web console's own; empty for none.</summary>
+    /// <summary>The web console's dedicated URLs; empty for none.</summary>
     public required IReadOnlyList<HostUrl> ConsoleUrls { get; init; }
 
     /// <summary>Whether the client ports serve the web console, too.</summary>
     public required bool EnableConsole { get; init; }
 
-    /// <summary>Every URL that shows the certificates of clients.</summary>
+    /// <summary>All URLs that use the client TLS settings.</summary>
     public IReadOnlyList<HostUrl> UrlsWithClientTls => [.. ClientUrls, .. ListenMetricsUrls, .. ConsoleUrls];
 
     public required IReadOnlyList<string> AdvertiseClientUrls { get; init; }
 
     public required IReadOnlyList<string> InitialAdvertisePeerUrls { get; init; }
 
-    /// <summary>The text of --initial-cluster; without it this member alone, at <see cref="InitialAdvertisePeerUrls"/>.</summary>
+    /// <summary>The value of --initial-cluster. Defaults to this member alone, at <see cref="InitialAdvertisePeerUrls"/>.</summary>
     public required string InitialCluster { get; init; }
 
     public required bool InitialClusterIsNew { get; init; }
@@ -60,7 +60,7 @@ internal sealed record NetcdSettings
 
     public required bool ForceDespiteQuorum { get; init; }
 
-    /// <summary>A client URL of the cluster to come back to; empty unless that is asked for.</summary>
+    /// <summary>A client URL of the cluster to rejoin; empty without --rejoin.</summary>
     public required IReadOnlyList<HostUrl> Rejoin { get; init; }
 
     /// <summary>Empty for none.</summary>
@@ -68,16 +68,16 @@ internal sealed record NetcdSettings
 
     public required ProxySettings Proxy { get; init; }
 
-    /// <summary>Whether this server keeps no data and passes requests on: see <see cref="AsProxy"/>.</summary>
+    /// <summary>Whether this server runs as a proxy, which stores no data. See <see cref="AsProxy"/>.</summary>
     public bool RunsAsProxy { get; private init; }
 
-    /// <summary>Applied entries from one snapshot to the next; never 0.</summary>
+    /// <summary>The number of applied entries between snapshots; never 0.</summary>
     public required ulong SnapshotCount { get; init; }
 
-    /// <summary>Files to keep; 0 keeps all.</summary>
+    /// <summary>The number of snapshot files to keep; 0 keeps all.</summary>
     public required int MaxSnapshots { get; init; }
 
-    /// <summary>Files to keep; 0 keeps all.</summary>
+    /// <summary>The number of WAL files to keep; 0 keeps all.</summary>
     public required int MaxWals { get; init; }
 
     public required int HeartbeatIntervalMs { get; init; }
@@ -90,29 +90,29 @@ internal sealed record NetcdSettings
 
     public required IReadOnlyList<string> AllowedOrigins { get; init; }
 
-    /// <summary>Hosts that a request over http may name; "*" stands for all.</summary>
+    /// <summary>The allowed Host header values for plain HTTP requests; "*" allows all.</summary>
     public required IReadOnlyList<string> HostWhitelist { get; init; }
 
-    /// <summary>"3.4", "2.3", or null to go by what the data directory is.</summary>
+    /// <summary>"3.4", "2.3", or null to use the data directory's dialect.</summary>
     public required string? Dialect { get; init; }
 
     public required bool ServesV2 { get; init; }
 
     public required bool AllowV3Keys { get; init; }
 
-    /// <summary>How the v3 API is served; null if it is not.</summary>
+    /// <summary>The v3 API's settings; null if it is disabled.</summary>
     public required V3Settings? V3 { get; init; }
 
     public required DiscoverySettings Discovery { get; init; }
 
-    /// <summary>Whether <c>/new</c> makes directories in which new clusters find their members.</summary>
+    /// <summary>Whether this server is a discovery service, where <c>/new</c> creates a directory for a new cluster.</summary>
     public required bool IsDiscoveryService { get; init; }
 
     public required int WatchHistory { get; init; }
 
     public required bool Debug { get; init; }
 
-    /// <summary>The text of --log-outputs.</summary>
+    /// <summary>The value of --log-outputs.</summary>
     public required string LogOutputs { get; init; }
 
     /// <summary>Whether log lines are JSON, as with --logger=zap.</summary>
@@ -120,15 +120,15 @@ internal sealed record NetcdSettings
 
     public required EtcdLevel LogLevel { get; init; }
 
-    /// <summary>The text of --log-package-levels.</summary>
+    /// <summary>The value of --log-package-levels.</summary>
     public required string LogPackageLevels { get; init; }
 
-    /// <summary>The file of the audit log; null if none is kept.</summary>
+    /// <summary>The audit log's path; null if it is disabled.</summary>
     public required string? AuditLog { get; init; }
 
     public required TelemetrySettings Telemetry { get; init; }
 
-    /// <summary>A flag as the user set it: by its own name, or by that of its variable.</summary>
+    /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
     public required Func<Flag, string> NameOf { get; init; }
 
     public static NetcdSettings From(FlagValues flags)
@@ -195,12 +195,14 @@ internal sealed record NetcdSettings
         };
     }
 
-    /// <summary>The settings of a proxy: nobody connects to it as to a member, and it carries nothing out that could be audited.</summary>
+    /// <summary>
+    /// Returns the settings for proxy mode, which has no peer listeners and no audit log, because a proxy executes no requests itself.
+    /// </summary>
     public NetcdSettings AsProxy() => this with { RunsAsProxy = true, ListenPeerUrls = [], AuditLog = null };
 
     /// <summary>Returns the domain that peer certificates must be valid for; null if only their hosts count.</summary>
     public DiscoveryDomain? PeerDomain(bool hostsAreKnown) =>
-        Discovery.Domain.Length > 0 && !PeerTls.AuthorityFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
+        Discovery.Domain.Length > 0 && !PeerTls.CaFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
 
     private static EtcdLevel LevelOf(string flagText) => flagText switch
     {

@@ -4,7 +4,7 @@ using Netcd.Proxying;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags of a proxy: a server without data that passes what clients ask for on to a cluster.</summary>
+/// <summary>The flags of proxy mode, in which the server stores no data and forwards client requests to a cluster.</summary>
 internal static class ProxyFlags
 {
     public static readonly Flag<string> Proxy = new(
@@ -30,8 +30,8 @@ internal static class ProxyFlags
     public static IReadOnlyList<Flag> All { get; } =
         [Proxy, FailureWait, RefreshInterval, DialTimeout, WriteTimeout, ReadTimeout];
 
-    /// <summary>What a proxy takes from the flags that say how a member works.</summary>
-    private static readonly Flag[] OfMembersToo =
+    /// <summary>The member flags that also apply to a proxy.</summary>
+    private static readonly Flag[] SharedWithMembers =
     [
         EtcdFlags.Name, EtcdFlags.DataDir, EtcdFlags.ListenClientUrls, EtcdFlags.ListenClientHttpUrls,
         EtcdFlags.ListenMetricsUrls, EtcdFlags.ConsoleUrls, EtcdFlags.EnableConsole, EtcdFlags.Cors, EtcdFlags.HostWhitelist,
@@ -39,26 +39,26 @@ internal static class ProxyFlags
         DiscoveryFlags.Url, DiscoveryFlags.Proxy, DiscoveryFlags.Domain, DiscoveryFlags.ServiceName,
     ];
 
-    private static readonly string[] SectionsOfMembers = ["Member", "Clustering", "Discovery", "Disaster recovery", "Data directory"];
+    private static readonly string[] MemberSections = ["Member", "Clustering", "Discovery", "Disaster recovery", "Data directory"];
 
-    /// <summary>Everything that is wrong with what only a proxy looks at.</summary>
+    /// <summary>Validates the settings that only a proxy uses.</summary>
     public static IEnumerable<string> Problems(FlagValues flags, NetcdSettings settings)
     {
-        if (flags.IsReadable(RefreshInterval) && settings.Proxy.RefreshInterval <= TimeSpan.Zero)
+        if (flags.IsValid(RefreshInterval) && settings.Proxy.RefreshInterval <= TimeSpan.Zero)
         {
             yield return $"{flags.NameOf(RefreshInterval)} must be >0 (set to 0ms)";
         }
 
-        if (ClusterFile.IsIn(settings.DataDir) || settings.Discovery.FindsMembers)
+        if (ProxyClusterFile.ExistsIn(settings.DataDir) || settings.Discovery.IsEnabled)
         {
-            yield break; // It knows where its cluster is, or finds it.
+            yield break; // The cluster is already known or will be discovered.
         }
 
         var cluster = settings.NameOf(EtcdFlags.InitialCluster);
         if (!InitialCluster.TryParse(settings.InitialCluster, out var members, out var problem))
         {
             yield return $"error setting up initial cluster: {problem} (correct {cluster}: name=http://host:port, one pair for "
-                + "each peer URL of the cluster that the proxy stands before)";
+                + "each peer URL of the cluster behind the proxy)";
         }
         else if (members.Names.Count == 0)
         {
@@ -66,22 +66,22 @@ internal static class ProxyFlags
         }
     }
 
-    /// <summary>Flags that were given and say nothing to a proxy, and --proxy where it says nothing to a member.</summary>
+    /// <summary>Reports member flags that a proxy ignores, and --proxy if a member ignores it.</summary>
     public static IEnumerable<StartupNote> Notes(FlagValues flags, NetcdSettings settings)
     {
         var ignored = settings.RunsAsProxy
-            ? EtcdFlags.Sections.Where(section => SectionsOfMembers.Contains(section.Title)).SelectMany(section => section.Flags)
-                .Except(OfMembersToo).Append(EtcdFlags.AuditLog).Where(flags.IsSet).Select(flags.NameOf).ToArray()
+            ? EtcdFlags.Sections.Where(section => MemberSections.Contains(section.Title)).SelectMany(section => section.Flags)
+                .Except(SharedWithMembers).Append(EtcdFlags.AuditLog).Where(flags.IsSet).Select(flags.NameOf).ToArray()
             : [];
         if (ignored.Length > 0)
         {
             yield return new(LogLevel.Information, $"{string.Join(", ", ignored)}: no effect on a proxy - ignoring.");
         }
 
-        if (settings is { RunsAsProxy: false, Proxy.IsWanted: true })
+        if (settings is { RunsAsProxy: false, Proxy.IsRequested: true })
         {
             yield return new(
-                LogLevel.Warning, $"{flags.NameOf(Proxy)} has no effect: {settings.DataDir} holds a member, which goes on (give a "
+                LogLevel.Warning, $"{flags.NameOf(Proxy)} has no effect: {settings.DataDir} holds a member, which keeps running (give a "
                     + $"proxy a {EtcdFlags.DataDir} of its own)");
         }
     }

@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Netcd.Configuration;
 
-/// <summary>Tells which file or directory a path leads to: two paths may mean one.</summary>
+/// <summary>Resolves paths to their canonical form, so that two paths to the same file compare equal.</summary>
 internal static partial class RealPath
 {
     private const int BytesMax = 4096; // PATH_MAX of Linux.
 
-    /// <summary>The path from the root, without links; what is not there yet keeps its name.</summary>
+    /// <summary>Returns the absolute path with symbolic links resolved. Components that do not exist yet are kept as they are.</summary>
     public static string Of(string path)
     {
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

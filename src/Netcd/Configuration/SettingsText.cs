@@ -6,22 +6,22 @@ using Netcd.Host.Ports;
 
 namespace Netcd.Configuration;
 
-/// <summary>The settings in effect, with where each comes from, in the form of a configuration file that says the same.</summary>
+/// <summary>Formats the effective settings as an equivalent configuration file, with the source of each value.</summary>
 internal static class SettingsText
 {
     private const int CommentColumn = 60;
 
-    /// <summary>Etcd takes a list for these, and text for all others.</summary>
-    private static readonly Flag[] Lists = [EtcdFlags.LogOutputs, TlsFlags.CipherSuites];
+    /// <summary>etcd expects a list for these flags, and a scalar for all others.</summary>
+    private static readonly Flag[] ListFlags = [EtcdFlags.LogOutputs, TlsFlags.CipherSuites];
 
-    /// <summary>What they say is shown under the later names.</summary>
-    private static readonly Flag?[] Former = [.. EtcdFlags.All.Select(flag => flag.Former)];
+    /// <summary>Deprecated aliases. Their values are shown under the current names.</summary>
+    private static readonly Flag?[] DeprecatedAliases = [.. EtcdFlags.All.Select(flag => flag.DeprecatedAlias)];
 
-    public static string Of(FlagValues flags, NetcdSettings settings)
+    public static string Format(FlagValues flags, NetcdSettings settings)
     {
         var text = new StringBuilder();
         var section = "";
-        foreach (var key in ConfigFileKey.All.Where(key => key.Flag.Help.Length > 0 && !Former.Contains(key.Flag)))
+        foreach (var key in ConfigFileKey.All.Where(key => key.Flag.Help.Length > 0 && !DeprecatedAliases.Contains(key.Flag)))
         {
             if (key.Section != section)
             {
@@ -30,8 +30,8 @@ internal static class SettingsText
             }
 
             var indentation = section.Length > 0 ? "  " : "";
-            text.Append($"{indentation}{key.Name}: {Written(key.Flag, ValueOf(key.Flag, flags, settings))}".PadRight(CommentColumn))
-                .Append(" # ").Append(flags.PlaceOf(key.Flag) ?? "default").Append('\n');
+            text.Append($"{indentation}{key.Name}: {ToYaml(key.Flag, ValueOf(key.Flag, flags, settings))}".PadRight(CommentColumn))
+                .Append(" # ").Append(flags.OriginOf(key.Flag) ?? "default").Append('\n');
         }
 
         return text.ToString();
@@ -39,22 +39,22 @@ internal static class SettingsText
 
     private static string ValueOf(Flag flag, FlagValues flags, NetcdSettings settings) =>
         flag == EtcdFlags.DataDir ? settings.DataDir
-        : flag == EtcdFlags.InitialCluster && !settings.Discovery.FindsMembers ? settings.InitialCluster
-        : flag == V3Flags.Enable ? V3Flags.AreOn(flags) ? "true" : "false"
+        : flag == EtcdFlags.InitialCluster && !settings.Discovery.IsEnabled ? settings.InitialCluster
+        : flag == V3Flags.Enable ? V3Flags.IsEnabled(flags) ? "true" : "false"
         : flag == EtcdFlags.SnapshotCount ? settings.SnapshotCount.ToString(CultureInfo.InvariantCulture)
         : flags.TextOf(flag);
 
-    private static string Written(Flag flag, string value) =>
+    private static string ToYaml(Flag flag, string value) =>
         flag is Flag<bool> or Flag<int> or Flag<ulong> ? value
-        : Lists.Contains(flag) ? $"[{string.Join(", ", value.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Quoted))}]"
+        : ListFlags.Contains(flag) ? $"[{string.Join(", ", value.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Quoted))}]"
         : Quoted(value);
 
     private static string Quoted(string value)
     {
-        var open = UrlPassword.Mask(value);
-        return StrayText.Shown(open) == open
-            ? $"'{open.Replace("'", "''", StringComparison.Ordinal)}'"
-            : $"\"{StrayText.Shown(
-                open.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
+        var redacted = UrlPassword.Mask(value);
+        return StrayText.Sanitize(redacted) == redacted
+            ? $"'{redacted.Replace("'", "''", StringComparison.Ordinal)}'"
+            : $"\"{StrayText.Sanitize(
+                redacted.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
     }
 }

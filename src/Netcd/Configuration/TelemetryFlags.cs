@@ -4,7 +4,7 @@ using Netcd.Flags;
 namespace Netcd.Configuration;
 
 /// <summary>
-/// The flags for what is sent to an OpenTelemetry collector. Those for traces are etcd's; before etcd 3.6 their names began with
+/// The flags for exporting to an OpenTelemetry collector. The tracing flags are etcd's; before etcd 3.6 their names started with
 /// "experimental-".
 /// </summary>
 internal static class TelemetryFlags
@@ -14,39 +14,39 @@ internal static class TelemetryFlags
     public static readonly Flag<bool> SendMetrics = new(
         "enable-metrics-export", "false", FlagReaders.Boolean, "Send what /metrics shows to an OpenTelemetry collector.");
 
-    public static readonly Flag<bool> SendTraces = OfEtcd<bool>(
+    public static readonly Flag<bool> SendTraces = EtcdFlag<bool>(
         "enable-distributed-tracing", "false", FlagReaders.Boolean, "Send traces of requests to an OpenTelemetry collector.");
 
-    public static readonly Flag<Uri> Collector = OfEtcd<Uri>(
-        "distributed-tracing-address", "localhost:4317", Address,
+    public static readonly Flag<Uri> Collector = EtcdFlag<Uri>(
+        "distributed-tracing-address", "localhost:4317", ParseAddress,
         "The collector, which is spoken to with gRPC. If this is not given, the OTEL_EXPORTER_OTLP_* variables count.");
 
-    public static readonly Flag<string> ServiceName = OfEtcd<string>(
+    public static readonly Flag<string> ServiceName = EtcdFlag<string>(
         "distributed-tracing-service-name", "etcd", FlagReaders.Text, "Name of the service there; the same for all members.");
 
-    public static readonly Flag<string> InstanceId = OfEtcd<string>(
+    public static readonly Flag<string> InstanceId = EtcdFlag<string>(
         "distributed-tracing-instance-id", "", FlagReaders.Text, "What tells this server from others there. Default: --name.");
 
-    public static readonly Flag<int> SamplingRate = OfEtcd<int>(
-        "distributed-tracing-sampling-rate", "0", Rate,
+    public static readonly Flag<int> SamplingRate = EtcdFlag<int>(
+        "distributed-tracing-sampling-rate", "0", ParseRate,
         "How many of a million requests are traced, beside those whose client asks for it.");
 
     public static IReadOnlyList<Flag> All { get; } = [SendMetrics, SendTraces, Collector, ServiceName, InstanceId, SamplingRate];
 
-    /// <summary>The address of a collector, with or without a scheme.</summary>
-    public static bool Address(string text, [NotNullWhen(true)] out Uri? value, [NotNullWhen(false)] out string? problem)
+    /// <summary>Parses a collector address, with or without a scheme.</summary>
+    public static bool ParseAddress(string text, [NotNullWhen(true)] out Uri? value, [NotNullWhen(false)] out string? problem)
     {
         var isUrl = text.Contains("://", StringComparison.Ordinal);
-        var isRead = Uri.TryCreate(isUrl ? text : $"http://{text}", UriKind.Absolute, out value) && value.Scheme is "http" or "https";
-        problem = isRead ? null : "no address (give host:port, or a URL with https for TLS)";
-        return isRead;
+        var isValid = Uri.TryCreate(isUrl ? text : $"http://{text}", UriKind.Absolute, out value) && value.Scheme is "http" or "https";
+        problem = isValid ? null : "no address (give host:port, or a URL with https for TLS)";
+        return isValid;
     }
 
-    private static Flag<T> OfEtcd<T>(string name, string defaultText, FlagReader<T> reader, string help)
+    private static Flag<T> EtcdFlag<T>(string name, string defaultText, FlagReader<T> reader, string help)
         where T : notnull =>
-        new(name, defaultText, reader, help) { Former = new Flag<T>($"experimental-{name}", defaultText, reader, help: "") };
+        new(name, defaultText, reader, help) { DeprecatedAlias = new Flag<T>($"experimental-{name}", defaultText, reader, help: "") };
 
-    private static bool Rate(string text, out int value, [NotNullWhen(false)] out string? problem)
+    private static bool ParseRate(string text, out int value, [NotNullWhen(false)] out string? problem)
     {
         if (FlagReaders.Count(text, out value, out problem) && value > RateMax)
         {

@@ -2,15 +2,15 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>What an OpenTelemetry collector gets. Where a value is null, the OTEL_* variables decide. Immutable.</summary>
-/// <param name="SendsMetrics">Whether it gets what /metrics shows.</param>
-/// <param name="SendsTraces">Whether it gets traces.</param>
-/// <param name="SampledShare">The share of requests that are traced although their client does not ask for it, from 0 to 1.</param>
-/// <param name="Collector">The address of the collector.</param>
-/// <param name="ServiceName">The name of the service there.</param>
-/// <param name="InstanceId">What tells this server from others there.</param>
+/// <summary>The OpenTelemetry export settings. For null values the OTEL_* variables apply. Immutable.</summary>
+/// <param name="SendsMetrics">Whether to export the metrics of /metrics.</param>
+/// <param name="SendsTraces">Whether to export traces.</param>
+/// <param name="SamplingRatio">The fraction of requests, from 0 to 1, that are traced without the client requesting it.</param>
+/// <param name="Collector">The collector's address.</param>
+/// <param name="ServiceName">The service name.</param>
+/// <param name="InstanceId">The service instance ID, which identifies this server.</param>
 internal sealed record TelemetrySettings(
-    bool SendsMetrics, bool SendsTraces, double SampledShare, Uri? Collector, string? ServiceName, string? InstanceId)
+    bool SendsMetrics, bool SendsTraces, double SamplingRatio, Uri? Collector, string? ServiceName, string? InstanceId)
 {
     private const double Million = 1_000_000;
 
@@ -18,11 +18,13 @@ internal sealed record TelemetrySettings(
         flags.Get(TelemetryFlags.SendMetrics),
         flags.Get(TelemetryFlags.SendTraces),
         flags.Get(TelemetryFlags.SamplingRate) / Million,
-        GivenOf(TelemetryFlags.Collector, flags),
-        GivenOf(TelemetryFlags.ServiceName, flags),
-        GivenOf(TelemetryFlags.InstanceId, flags));
+        NonDefaultValue(TelemetryFlags.Collector, flags),
+        NonDefaultValue(TelemetryFlags.ServiceName, flags),
+        NonDefaultValue(TelemetryFlags.InstanceId, flags));
 
-    /// <summary>A default that is spelled out, as in what netcd config prints, is none that was asked for.</summary>
-    private static T? GivenOf<T>(Flag<T> flag, FlagValues flags)
-        where T : class => OtherEtcdFlags.AsksForSomething(flag, flags) ? flags.Get(flag) : null;
+    /// <summary>
+    /// Returns the flag's value, or null if it is the default. An explicit default, as printed by netcd config, counts as unset.
+    /// </summary>
+    private static T? NonDefaultValue<T>(Flag<T> flag, FlagValues flags)
+        where T : class => UnsupportedEtcdFlags.IsNonDefault(flag, flags) ? flags.Get(flag) : null;
 }

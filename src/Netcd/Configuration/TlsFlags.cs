@@ -2,7 +2,7 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags of one kind of listener: those for clients, or those for the other members.</summary>
+/// <summary>The TLS flags of one side: clients or peers.</summary>
 internal sealed class TlsFlags
 {
     private TlsFlags(string prefix, string others, string side)

@@ -5,7 +5,7 @@ using Netcd.Tls;
 
 namespace Netcd.Configuration;
 
-/// <summary>What a user has decided about TLS for clients, or for the other members. File names are empty if not given.</summary>
+/// <summary>The TLS settings for clients or for peers. File names are empty if unset.</summary>
 internal sealed record TlsSettings
 {
     public required TlsFlags Flags { get; init; }
@@ -28,7 +28,7 @@ internal sealed record TlsSettings
 
     public required string AllowedCommonName { get; init; }
 
-    public required bool ChecksAddress { get; init; }
+    public required bool VerifiesPeerAddress { get; init; }
 
     public required string CipherSuites { get; init; }
 
@@ -36,28 +36,28 @@ internal sealed record TlsSettings
 
     public required bool AllowsTls13 { get; init; }
 
-    /// <summary>Whether --auto-tls is set; a certificate that is given wins.</summary>
-    public required bool WantsAuto { get; init; }
+    /// <summary>Whether --auto-tls is set. An explicit certificate takes precedence.</summary>
+    public required bool AutoTlsRequested { get; init; }
 
-    /// <summary>Where a certificate lies that this member makes for itself.</summary>
-    public required string AutoDirectory { get; init; }
+    /// <summary>The directory of the auto-generated certificate.</summary>
+    public required string AutoTlsDirectory { get; init; }
 
-    /// <summary>A flag as the user set it: by its own name, or by that of its variable.</summary>
+    /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
     public required Func<Flag, string> NameOf { get; init; }
 
     public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0;
 
-    public bool IsAuto => WantsAuto && !HasCertificate;
+    public bool UsesAutoTls => AutoTlsRequested && !HasCertificate;
 
-    /// <summary>Whether there is a file to read, or to make.</summary>
-    public bool HasFiles => IsAuto || HasCertificate || AuthorityFiles.Any() || CrlFile.Length > 0;
+    /// <summary>Whether there is any TLS file to read or generate.</summary>
+    public bool HasFiles => UsesAutoTls || HasCertificate || CaFiles.Any() || CrlFile.Length > 0;
 
-    /// <summary>As in etcd 3.4, authorities for certificates make these obligatory.</summary>
+    /// <summary>As in etcd 3.4, setting a CA file makes client certificates mandatory.</summary>
     public bool RequiresClientCertificate =>
-        !IsAuto && (ClientCertAuth || TrustedCaFile.Length > 0 || CaFile.Length > 0);
+        !UsesAutoTls && (ClientCertAuth || TrustedCaFile.Length > 0 || CaFile.Length > 0);
 
-    /// <summary>The files of certificate authorities.</summary>
-    public IEnumerable<string> AuthorityFiles => new[] { TrustedCaFile, CaFile }.Where(file => file.Length > 0);
+    /// <summary>The CA files.</summary>
+    public IEnumerable<string> CaFiles => new[] { TrustedCaFile, CaFile }.Where(file => file.Length > 0);
 
     public static TlsSettings From(FlagValues flags, TlsFlags side, string dataDir)
     {
@@ -74,17 +74,17 @@ internal sealed record TlsSettings
             ClientCertAuth = flags.Get(side.ClientCertAuth),
             AllowedHostname = flags.Get(side.AllowedHostname),
             AllowedCommonName = flags.Get(side.AllowedCommonName),
-            ChecksAddress = isForPeers && !flags.Get(TlsFlags.PeerSkipsAddressCheck),
+            VerifiesPeerAddress = isForPeers && !flags.Get(TlsFlags.PeerSkipsAddressCheck),
             CipherSuites = flags.Get(TlsFlags.CipherSuites),
             AllowsTls12 = flags.Get(TlsFlags.MinVersion) != "TLS1.3",
             AllowsTls13 = flags.Get(TlsFlags.MaxVersion) != "TLS1.2",
-            WantsAuto = flags.Get(side.AutoTls),
-            AutoDirectory = Path.Combine(dataDir, "fixtures", isForPeers ? "peer" : "client"),
+            AutoTlsRequested = flags.Get(side.AutoTls),
+            AutoTlsDirectory = Path.Combine(dataDir, "fixtures", isForPeers ? "peer" : "client"),
             NameOf = flags.NameOf,
         };
     }
 
-    /// <summary>Returns the rules for handshakes. The settings must have passed <see cref="TlsCheck"/>.</summary>
+    /// <summary>Returns the rules for handshakes. The settings must have passed <see cref="TlsSettingsValidator"/>.</summary>
     public TlsPolicy ToPolicy() => new()
     {
 #pragma warning disable CA5398 // The user chooses the versions.
@@ -92,17 +92,17 @@ internal sealed record TlsSettings
 #pragma warning restore CA5398
         CipherSuites = CipherSuiteNames.PolicyOf(CipherSuites),
         RequiresClientCertificate = RequiresClientCertificate,
-        SkipsVerification = IsAuto, // No CA vouches for self-signed certificates; etcd skips the check, too.
-        VerifiesClientAddress = ChecksAddress,
+        SkipsVerification = UsesAutoTls, // No CA vouches for self-signed certificates; etcd skips the check, too.
+        VerifiesClientAddress = VerifiesPeerAddress,
         AllowedCommonNames = SplitNames(AllowedCommonName),
         AllowedHostnames = SplitNames(AllowedHostname),
     };
 
-    /// <summary>As etcd logs them.</summary>
+    /// <summary>Formats the settings as etcd logs them.</summary>
     public override string ToString() =>
-        $"{(IsForPeers ? "peerTLS" : "ClientTLS")}: cert = {(IsAuto ? Path.Combine(AutoDirectory, "cert.pem") : CertFile)}, "
-        + $"key = {(IsAuto ? Path.Combine(AutoDirectory, "key.pem") : KeyFile)}, "
-        + $"trusted-ca = {string.Join(", ", AuthorityFiles)}, "
+        $"{(IsForPeers ? "peerTLS" : "ClientTLS")}: cert = {(UsesAutoTls ? Path.Combine(AutoTlsDirectory, "cert.pem") : CertFile)}, "
+        + $"key = {(UsesAutoTls ? Path.Combine(AutoTlsDirectory, "key.pem") : KeyFile)}, "
+        + $"trusted-ca = {string.Join(", ", CaFiles)}, "
         + $"client-cert-auth = {(RequiresClientCertificate ? "true" : "false")}, crl-file = {CrlFile}";
 
     /// <summary>Keeps empty entries, which match nothing: a list of commas must not allow everyone.</summary>

@@ -5,7 +5,7 @@ using Netcd.Server.Compaction;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags of the v3 API. etcd's flags are looked at only while the API is on.</summary>
+/// <summary>The flags of the v3 API. Those inherited from etcd are read only while the API is enabled.</summary>
 internal static class V3Flags
 {
     public static readonly Flag<bool> Enable = new(
@@ -23,7 +23,8 @@ internal static class V3Flags
         "auto-compaction-mode", "periodic", "Whether the next flag is a time (periodic) or a number of revisions (revision).");
 
     public static readonly Flag<string> CompactionRetention = Text(
-        "auto-compaction-retention", "0", "Which old revisions of the v3 API are kept, such as 8h or 1000; a bare number of periodic is in hours, 0 keeps all.");
+        "auto-compaction-retention", "0",
+        "Which old revisions of the v3 API are kept, such as 8h or 1000; a bare number of periodic is in hours, 0 keeps all.");
 
     public static readonly Flag<string> TxnOpsMax = Text(
         "max-txn-ops", "128", "How many requests each list of a transaction of the v3 API may have.");
@@ -44,9 +45,10 @@ internal static class V3Flags
         "grpc-keepalive-timeout", "20s", "How long they may take to answer that.");
 
     public static readonly Flag<string> ProgressInterval = new(
-        "watch-progress-notify-interval", "10m", FlagReaders.Text, "How often watches of the v3 API that ask for it hear that nothing happened.")
+        "watch-progress-notify-interval", "10m", FlagReaders.Text,
+        "How often watches of the v3 API that ask for it hear that nothing happened.")
     {
-        Former = new Flag<string>("experimental-watch-progress-notify-interval", "10m", FlagReaders.Text, help: ""),
+        DeprecatedAlias = new Flag<string>("experimental-watch-progress-notify-interval", "10m", FlagReaders.Text, help: ""),
     };
 
     public static readonly Flag<int> TokenTtl = new(
@@ -54,88 +56,96 @@ internal static class V3Flags
 
     public static IReadOnlyList<Flag> All { get; } =
     [
-        Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin, PingInterval,
+        Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin,
+        PingInterval,
         PingTimeout, ProgressInterval, TokenTtl,
     ];
 
     /// <summary>
-    /// Whether the v3 API is to be served. <c>--allow-v3-keys</c> leaves the v3 keys of an etcd untouched, so it turns the API off
-    /// unless <c>--enable-v3</c> is given, too.
+    /// Whether the v3 API is enabled. <c>--allow-v3-keys</c> leaves an etcd's v3 keys untouched, so it disables the API unless
+    /// <c>--enable-v3</c> is also given.
     /// </summary>
-    public static bool AreOn(FlagValues flags) => flags.Get(Enable) && (flags.IsSet(Enable) || !flags.Get(EtcdFlags.AllowV3Keys));
+    public static bool IsEnabled(FlagValues flags) => flags.Get(Enable) && (flags.IsSet(Enable) || !flags.Get(EtcdFlags.AllowV3Keys));
 
-    /// <summary>Why the flags have no effect, while the v3 API is off.</summary>
+    /// <summary>Returns the flags that have no effect because the v3 API is disabled, each with the reason.</summary>
     public static IReadOnlyDictionary<Flag, string> WithoutEffect(FlagValues flags)
     {
         var reason = $"the v3 API is off, see {(flags.Get(Enable) ? EtcdFlags.AllowV3Keys : Enable)}";
-        return All.Where(flag => flag is not Flag<bool> && !AreOn(flags)).ToDictionary(static flag => flag, _ => reason);
+        return All.Where(flag => flag is not Flag<bool> && !IsEnabled(flags)).ToDictionary(static flag => flag, _ => reason);
     }
 
-    /// <summary>What is wrong with the flags, while the v3 API is on.</summary>
+    /// <summary>Validates the flags if the v3 API is enabled.</summary>
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        if (!AreOn(flags))
+        if (!IsEnabled(flags))
         {
             yield break;
         }
 
-        if (QuotaOf(flags) is null)
+        if (ParseQuota(flags) is null)
         {
-            yield return $"{flags.NameOf(Quota)}: invalid value {StrayText.Shown(flags.Get(Quota))} (give a number of bytes)";
+            yield return $"{flags.NameOf(Quota)}: invalid value {StrayText.Sanitize(flags.Get(Quota))} (give a number of bytes)";
         }
 
         if (flags.Get(CompactionMode) is not ("periodic" or "revision"))
         {
-            yield return $"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Shown(flags.Get(CompactionMode))} (give periodic or revision)";
+            yield return $"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Sanitize(flags.Get(CompactionMode))} (give periodic "
+                + $"or revision)";
         }
-        else if (CompactionOf(flags) is null)
+        else if (ParseCompactionRule(flags) is null)
         {
-            yield return $"{flags.NameOf(CompactionRetention)}: invalid value {StrayText.Shown(flags.Get(CompactionRetention))} "
+            yield return $"{flags.NameOf(CompactionRetention)}: invalid value {StrayText.Sanitize(flags.Get(CompactionRetention))} "
                 + "(give a time such as 8h or, with --auto-compaction-mode=revision, a number of revisions)";
         }
 
         if (!uint.TryParse(flags.Get(StreamsMax), NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
-            yield return $"{flags.NameOf(StreamsMax)}: invalid value {StrayText.Shown(flags.Get(StreamsMax))} (give a whole number up to {uint.MaxValue})";
+            yield return $"{flags.NameOf(StreamsMax)}: invalid value {StrayText.Sanitize(flags.Get(StreamsMax))} (give a whole number "
+                + $"up to {uint.MaxValue})";
         }
 
         foreach (var flag in (Flag<string>[])[ClientPingIntervalMin, PingInterval, PingTimeout, ProgressInterval])
         {
-            if (!TryReadTime(flags.Get(flag), out _))
+            if (!TryParseDuration(flags.Get(flag), out _))
             {
-                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Shown(flags.Get(flag))} (give a time such as {flag.DefaultText})";
+                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Sanitize(flags.Get(flag))} (give a time such as "
+                    + $"{flag.DefaultText})";
             }
         }
 
         foreach (var flag in (Flag<string>[])[TxnOpsMax, RequestBytesMax])
         {
-            if (CountOf(flags, flag) is null)
+            if (ParseLimit(flags, flag) is null)
             {
-                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Shown(flags.Get(flag))} (give a whole number from 1 to {int.MaxValue / 4})";
+                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Sanitize(flags.Get(flag))} (give a whole number from 1 "
+                    + $"to {int.MaxValue / 4})";
             }
         }
     }
 
-    /// <summary>Values that etcd takes, too, and that are hardly meant.</summary>
+    /// <summary>Warns about values that etcd also accepts but that are probably a mistake.</summary>
     public static IEnumerable<string> Warnings(FlagValues flags)
     {
-        if (AreOn(flags) && CompactionOf(flags) is { Revisions: > 0 and var revisions } && char.IsLetter(flags.Get(CompactionRetention)[^1]))
+        if (IsEnabled(flags) && ParseCompactionRule(flags) is { Revisions: > 0 and var revisions }
+            && char.IsLetter(flags.Get(CompactionRetention)[^1]))
         {
-            yield return $"{flags.NameOf(CompactionRetention)} is a time, which the mode revision takes for {revisions} revisions to keep, as in etcd; "
+            yield return $"{flags.NameOf(CompactionRetention)} is a time, which the mode revision takes for {revisions} revisions to "
+                + $"keep, as in etcd; "
                 + "to have old revisions compacted, give a number or the mode periodic";
         }
     }
 
     /// <summary>The quota in bytes: 0 for the default, -1 for none, null if the value is invalid.</summary>
-    public static long? QuotaOf(FlagValues flags) =>
-        // Tools that make such files write large numbers as 8.589934592e+09.
-        decimal.TryParse(flags.Get(Quota), NumberStyles.Float, CultureInfo.InvariantCulture, out var bytes) && bytes == decimal.Truncate(bytes)
+    public static long? ParseQuota(FlagValues flags) =>
+        // Configuration generators write large numbers as 8.589934592e+09.
+        decimal.TryParse(flags.Get(Quota), NumberStyles.Float, CultureInfo.InvariantCulture, out var bytes)
+        && bytes == decimal.Truncate(bytes)
             && bytes <= long.MaxValue
                 ? (long)Math.Max(bytes, -1)
                 : null;
 
-    /// <summary>The rule for automatic compaction; null if the value is invalid.</summary>
-    public static CompactionRule? CompactionOf(FlagValues flags)
+    /// <summary>Returns the auto-compaction rule, or null if the value is invalid.</summary>
+    public static CompactionRule? ParseCompactionRule(FlagValues flags)
     {
         var isByRevisions = flags.Get(CompactionMode) == "revision";
         var text = flags.Get(CompactionRetention);
@@ -156,20 +166,24 @@ internal static class V3Flags
             : new CompactionRule(period, Revisions: 0);
     }
 
-    /// <summary>A limit; null if the value is invalid.</summary>
-    public static int? CountOf(FlagValues flags, Flag<string> flag) =>
-        int.TryParse(flags.Get(flag), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is > 0 and <= int.MaxValue / 4
+    /// <summary>Returns a positive limit, or null if the value is invalid.</summary>
+    public static int? ParseLimit(FlagValues flags, Flag<string> flag) =>
+        int.TryParse(flags.Get(flag), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && count is > 0 and <= int.MaxValue / 4
             ? count
             : null;
 
-    /// <summary>A time from <paramref name="min"/> up to the 49 days that a timer can wait; null for the default, which etcd takes for 0, too.</summary>
-    public static TimeSpan? TimeOf(FlagValues flags, Flag<string> flag, TimeSpan min) =>
-        TryReadTime(flags.Get(flag), out var time) && time > TimeSpan.Zero
+    /// <summary>
+    /// Returns a duration, clamped between <paramref name="min"/> and the timer maximum of 49 days. Null means the default, which etcd
+    /// also uses for 0.
+    /// </summary>
+    public static TimeSpan? ParseDuration(FlagValues flags, Flag<string> flag, TimeSpan min) =>
+        TryParseDuration(flags.Get(flag), out var time) && time > TimeSpan.Zero
             ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, min.Ticks, 49 * TimeSpan.TicksPerDay))
             : null;
 
-    /// <summary>In files for etcd, a bare number is in nanoseconds.</summary>
-    private static bool TryReadTime(string text, out TimeSpan time)
+    /// <summary>Parses a Go duration. As in etcd's configuration files, a bare number is in nanoseconds.</summary>
+    private static bool TryParseDuration(string text, out TimeSpan time)
     {
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ns))
         {

@@ -11,37 +11,39 @@ namespace Netcd.Configuration;
 /// <param name="CompactionRule">Which old revisions are given up.</param>
 internal sealed record V3Settings(V3Options Options, bool HasGateway, long QuotaBytes, CompactionRule CompactionRule)
 {
-    private static readonly TimeSpan PingTimeMin = TimeSpan.FromSeconds(1); // As gRPC in Go, and as Kestrel.
-    private static readonly TimeSpan ProgressIntervalMin = TimeSpan.FromMilliseconds(100); // As etcd.
+    private static readonly TimeSpan PingTimeMin = TimeSpan.FromSeconds(1); // As in grpc-go and Kestrel.
+    private static readonly TimeSpan ProgressIntervalMin = TimeSpan.FromMilliseconds(100); // As in etcd.
 
-    /// <summary>What a gRPC server in Go grants, and so etcd, if it is given no time.</summary>
-    private static readonly TimeSpan ClientPingIntervalOfGo = TimeSpan.FromMinutes(5);
+    /// <summary>The minimum client ping interval of grpc-go, and therefore of etcd, if none is set.</summary>
+    private static readonly TimeSpan GrpcGoMinPingInterval = TimeSpan.FromMinutes(5);
 
-    /// <summary>Null if it is not served. What is said wrong has its default, and <see cref="V3Flags.Problems"/> tells of it.</summary>
+    /// <summary>
+    /// Returns null if v3 is disabled. Invalid values get their default and are reported by <see cref="V3Flags.Problems"/>.
+    /// </summary>
     public static V3Settings? From(FlagValues flags)
     {
-        if (!V3Flags.AreOn(flags))
+        if (!V3Flags.IsEnabled(flags))
         {
             return null;
         }
 
-        var usual = new V3Options();
+        var defaults = new V3Options();
         return new V3Settings(
-            usual with
+            defaults with
             {
-                TxnRequestsMax = V3Flags.CountOf(flags, V3Flags.TxnOpsMax) ?? usual.TxnRequestsMax,
-                RequestBytesMax = V3Flags.CountOf(flags, V3Flags.RequestBytesMax) ?? usual.RequestBytesMax,
+                TxnOpsMax = V3Flags.ParseLimit(flags, V3Flags.TxnOpsMax) ?? defaults.TxnOpsMax,
+                RequestBytesMax = V3Flags.ParseLimit(flags, V3Flags.RequestBytesMax) ?? defaults.RequestBytesMax,
                 StreamsPerConnectionMax = uint.TryParse(flags.Get(V3Flags.StreamsMax), out var streams) && streams is > 0 and < int.MaxValue
                     ? (int)streams
-                    : usual.StreamsPerConnectionMax,
-                ClientPingIntervalMin = V3Flags.TimeOf(flags, V3Flags.ClientPingIntervalMin, min: default) ?? ClientPingIntervalOfGo,
-                PingInterval = V3Flags.TimeOf(flags, V3Flags.PingInterval, PingTimeMin) ?? usual.PingInterval,
-                PingTimeout = V3Flags.TimeOf(flags, V3Flags.PingTimeout, PingTimeMin) ?? usual.PingTimeout,
-                ProgressInterval = V3Flags.TimeOf(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? usual.ProgressInterval,
-                TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : usual.TokenTtl,
+                    : defaults.StreamsPerConnectionMax,
+                ClientPingIntervalMin = V3Flags.ParseDuration(flags, V3Flags.ClientPingIntervalMin, min: default) ?? GrpcGoMinPingInterval,
+                PingInterval = V3Flags.ParseDuration(flags, V3Flags.PingInterval, PingTimeMin) ?? defaults.PingInterval,
+                PingTimeout = V3Flags.ParseDuration(flags, V3Flags.PingTimeout, PingTimeMin) ?? defaults.PingTimeout,
+                ProgressInterval = V3Flags.ParseDuration(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? defaults.ProgressInterval,
+                TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : defaults.TokenTtl,
             },
             flags.Get(V3Flags.Gateway),
-            V3Flags.QuotaOf(flags) ?? 0,
-            V3Flags.CompactionOf(flags) ?? CompactionRule.KeepAll);
+            V3Flags.ParseQuota(flags) ?? 0,
+            V3Flags.ParseCompactionRule(flags) ?? CompactionRule.KeepAll);
     }
 }

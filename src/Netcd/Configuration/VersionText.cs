@@ -4,10 +4,10 @@ using Netcd.Server;
 
 namespace Netcd.Configuration;
 
-/// <summary>Which netcd this is and which etcd it stands in for.</summary>
+/// <summary>The version of netcd, and the etcd version that it is compatible with.</summary>
 internal static class VersionText
 {
-    /// <summary>The release of etcd whose answers and files netcd gives in its 3.4 dialect.</summary>
+    /// <summary>The etcd release whose responses and files netcd reproduces in the 3.4 dialect.</summary>
     public static string EtcdVersion { get; } = AnnouncedVersion.Etcd3.Server.ToString();
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
@@ -15,7 +15,7 @@ internal static class VersionText
     /// <summary>The version of netcd, such as "0.1.0".</summary>
     public static string Version => Build.Version;
 
-    /// <summary>The commit that was built, if the build knew it.</summary>
+    /// <summary>The source commit, if it was known at build time.</summary>
     public static string Commit => Build.Commit;
 
     public static IReadOnlyList<string> Lines { get; } =
@@ -27,6 +27,6 @@ internal static class VersionText
             $"{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
     ];
 
-    /// <summary>What --version prints.</summary>
+    /// <summary>The output of --version.</summary>
     public static string All => string.Concat(Lines.Select(line => line + "\n"));
 }

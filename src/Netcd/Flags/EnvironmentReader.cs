@@ -2,17 +2,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Flags;
 
-/// <summary>Fills in, from ETCD_* variables, the flags that the command line leaves open.</summary>
+/// <summary>Reads ETCD_* environment variables for the flags that the command line does not set.</summary>
 internal static class EnvironmentReader
 {
     private const string Prefix = "ETCD_";
 
-    /// <summary>Images of containers have variables of their own, such as ETCD_ROOT_PASSWORD.</summary>
-    private static readonly string[] WordsOfSecrets = ["PASS", "SECRET", "TOKEN"];
+    /// <summary>
+    /// Variables whose names contain these words are masked in the log. Container images define their own, such as ETCD_ROOT_PASSWORD.
+    /// </summary>
+    private static readonly string[] SecretKeywords = ["PASS", "SECRET", "TOKEN"];
 
-    /// <summary>Reads the variables of <paramref name="flags"/>; an empty one counts as unset.</summary>
+    /// <summary>Reads the variables of <paramref name="flags"/>. An empty variable counts as unset.</summary>
     /// <param name="flags">All flags that have a variable.</param>
-    /// <param name="arguments">The command line, which wins over a variable.</param>
+    /// <param name="arguments">The command line, which takes precedence.</param>
     /// <param name="variables">The whole environment.</param>
     public static ParsedEnvironment Read(
         IEnumerable<Flag> flags, ParsedArguments arguments, IReadOnlyDictionary<string, string> variables)
@@ -29,8 +31,8 @@ internal static class EnvironmentReader
             }
         }
 
-        var strange = variables.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && !known.ContainsKey(name));
-        foreach (var name in strange.Order(StringComparer.Ordinal))
+        var unknown = variables.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && !known.ContainsKey(name));
+        foreach (var name in unknown.Order(StringComparer.Ordinal))
         {
             parsed.Notes.Add(new(LogLevel.Warning, Unrecognized(name, variables[name], known.Values)));
         }
@@ -40,8 +42,8 @@ internal static class EnvironmentReader
 
     private static string Unrecognized(string name, string text, IEnumerable<Flag> flags)
     {
-        var shown = WordsOfSecrets.Any(word => name.Contains(word, StringComparison.Ordinal)) ? "***" : StrayText.Shown(text);
-        var nearest = NearestName.Of(
+        var shown = SecretKeywords.Any(word => name.Contains(word, StringComparison.Ordinal)) ? "***" : StrayText.Sanitize(text);
+        var nearest = NearestName.Find(
             name[Prefix.Length..].Replace('_', '-'), flags.Where(flag => flag.Help.Length > 0).Select(flag => flag.Name));
         var hint = nearest is null ? "" : $" (did you mean {flags.First(flag => flag.Name == nearest).VariableName}?)";
         return $"unrecognized environment variable {name}={shown}{hint}";
@@ -49,22 +51,22 @@ internal static class EnvironmentReader
 
     private static void ReadVariable(Flag flag, string text, ParsedArguments arguments, ParsedEnvironment parsed)
     {
-        if (arguments.Values.ContainsKey(flag) || arguments.Unreadable.Contains(flag))
+        if (arguments.Values.ContainsKey(flag) || arguments.InvalidFlags.Contains(flag))
         {
             parsed.Notes.Add(new(
                 LogLevel.Information,
                 $"recognized environment variable {flag.VariableName}, but unused: shadowed by corresponding flag "));
         }
-        else if (flag.ProblemWith(text) is { } problem)
+        else if (flag.Validate(text) is { } problem)
         {
-            parsed.Problems.Add($"invalid value \"{StrayText.Shown(text)}\" for {flag.VariableName}: {problem}");
-            parsed.Unreadable.Add(flag);
+            parsed.Problems.Add($"invalid value \"{StrayText.Sanitize(text)}\" for {flag.VariableName}: {problem}");
+            parsed.InvalidFlags.Add(flag);
         }
         else
         {
             parsed.Values[flag] = text;
             parsed.Notes.Add(new(
-                LogLevel.Information, $"recognized and used environment variable {flag.VariableName}={StrayText.Shown(text)}"));
+                LogLevel.Information, $"recognized and used environment variable {flag.VariableName}={StrayText.Sanitize(text)}"));
         }
     }
 }

@@ -2,48 +2,48 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Flags;
 
-/// <summary>One flag of the command line and the environment variable of the same name.</summary>
+/// <summary>A command-line flag and its environment variable.</summary>
 internal abstract class Flag(string name, string defaultText, bool isBoolean, string help)
 {
     public string Name => name;
 
-    /// <summary>What the flag holds when nobody sets it, as a user would type it.</summary>
+    /// <summary>The default value, as a user would type it.</summary>
     public string DefaultText => defaultText;
 
     /// <summary>A boolean flag takes no separate value: it is set by presence or with "=true" and "=false".</summary>
     public bool IsBoolean => isBoolean;
 
-    /// <summary>What earlier versions call it; that counts where this one is not given. Null for most.</summary>
-    public Flag? Former { get; init; }
+    /// <summary>The flag's name in earlier versions, used if this flag is not set. Usually null.</summary>
+    public Flag? DeprecatedAlias { get; init; }
 
     /// <summary>One sentence for the help text; empty for flags that the help does not list.</summary>
     public string Help => help;
 
-    /// <summary>The variable that sets this flag: "ETCD_" and the name in capitals, with "_" for "-".</summary>
+    /// <summary>The flag's environment variable: "ETCD_" plus the name in upper case, with "_" for "-".</summary>
     public string VariableName { get; } = "ETCD_" + name.ToUpperInvariant().Replace('-', '_');
 
-    /// <summary>Why <paramref name="text"/> is no value of this flag; null when it is one.</summary>
-    public abstract string? ProblemWith(string text);
+    /// <summary>Returns why <paramref name="text"/> is not a valid value, or null if it is valid.</summary>
+    public abstract string? Validate(string text);
 
     public override string ToString() => "--" + name;
 }
 
-/// <summary>A flag whose text is read as <typeparamref name="T"/>.</summary>
+/// <summary>A flag whose value is parsed as <typeparamref name="T"/>.</summary>
 internal sealed class Flag<T>(string name, string defaultText, FlagReader<T> reader, string help)
     : Flag(name, defaultText, typeof(T) == typeof(bool), help)
     where T : notnull
 {
-    public override string? ProblemWith(string text) =>
-        reader(text, out _, out var problem) ? null : StrayText.In(text)?.ToString() ?? problem;
+    public override string? Validate(string text) =>
+        reader(text, out _, out var problem) ? null : StrayText.Detect(text)?.ToString() ?? problem;
 
-    /// <summary>The value of a text that <see cref="ProblemWith"/> has found nothing wrong with.</summary>
+    /// <summary>Parses a value that has passed <see cref="Validate"/>.</summary>
     public T Read(string text) =>
         reader(text, out var value, out var problem)
             ? value
             : throw new ArgumentException($"--{Name}: {problem}", nameof(text));
 }
 
-/// <summary>Reads the text of a flag; false and the problem, in etcd's words, if it is no such value.</summary>
+/// <summary>Parses a flag's value. Returns false and an error in etcd's wording if it is invalid.</summary>
 internal delegate bool FlagReader<T>(
     string text, [NotNullWhen(true)] out T? value, [NotNullWhen(false)] out string? problem)
     where T : notnull;

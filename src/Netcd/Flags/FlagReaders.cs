@@ -4,7 +4,7 @@ using Netcd.GoText;
 
 namespace Netcd.Flags;
 
-/// <summary>The kinds of flag values that need no type of their own, with Go's grammar and words for errors, and what to give instead.</summary>
+/// <summary>Parsers for basic flag types. They follow Go's grammar and error texts, and add advice.</summary>
 internal static class FlagReaders
 {
     public static bool Text(string text, [NotNullWhen(true)] out string? value, [NotNullWhen(false)] out string? problem)
@@ -13,7 +13,7 @@ internal static class FlagReaders
         return true;
     }
 
-    /// <summary>Exactly the twelve spellings that Go's strconv.ParseBool takes.</summary>
+    /// <summary>Accepts exactly the twelve spellings of Go's strconv.ParseBool.</summary>
     public static bool Boolean(string text, out bool value, [NotNullWhen(false)] out string? problem)
     {
         bool? read = text switch
@@ -27,17 +27,17 @@ internal static class FlagReaders
     }
 
     public static bool Unsigned(string text, out ulong value, [NotNullWhen(false)] out string? problem) =>
-        WholeNumber(text, ulong.MaxValue, out value, out problem);
+        ParseUnsigned(text, ulong.MaxValue, out value, out problem);
 
-    /// <summary>A count or a number of milliseconds that a signed 32-bit number can hold.</summary>
+    /// <summary>Parses a count or a number of milliseconds that fits in a signed 32-bit integer.</summary>
     public static bool Count(string text, out int value, [NotNullWhen(false)] out string? problem)
     {
-        var isRead = WholeNumber(text, int.MaxValue, out var wide, out problem);
+        var isValid = ParseUnsigned(text, int.MaxValue, out var wide, out problem);
         value = (int)wide;
-        return isRead;
+        return isValid;
     }
 
-    /// <summary>A reader that takes only the given words.</summary>
+    /// <summary>Creates a parser that accepts only the given words.</summary>
     public static FlagReader<string> OneOf(params string[] words) =>
         (string text, [NotNullWhen(true)] out string? value, [NotNullWhen(false)] out string? problem) =>
         {
@@ -49,16 +49,16 @@ internal static class FlagReaders
 
     private static string Alternatives(string[] words) => $"{string.Join(", ", words[..^1])} or {words[^1]}";
 
-    private static bool WholeNumber(string text, ulong max, out ulong value, [NotNullWhen(false)] out string? problem)
+    private static bool ParseUnsigned(string text, ulong max, out ulong value, [NotNullWhen(false)] out string? problem)
     {
         var outcome = GoUnsigned.Parse(text, out value);
-        if (outcome == GoUnsigned.Outcome.Read && value <= max)
+        if (outcome == GoUnsigned.ParseStatus.Ok && value <= max)
         {
             problem = null;
             return true;
         }
 
-        var reason = outcome == GoUnsigned.Outcome.Malformed ? "parse error" : "value out of range";
+        var reason = outcome == GoUnsigned.ParseStatus.Malformed ? "parse error" : "value out of range";
         problem = string.Create(CultureInfo.InvariantCulture, $"{reason} (give a whole number from 0 to {max})");
         value = 0;
         return false;

@@ -1,10 +1,10 @@
 namespace Netcd.Flags;
 
 /// <summary>
-/// Reads a command line with the grammar of Go's flag package, which etcd's users know: "-name x", "--name x",
-/// "--name=x"; a boolean never takes the next argument; "--" or the first plain word ends the flags.
+/// Parses a command line with the grammar of Go's flag package, as etcd does: "-name x", "--name x" or "--name=x". A boolean never
+/// consumes the next argument. "--" or the first positional argument ends the flags.
 /// </summary>
-/// <remarks>Go stops at the first mistake. This one goes on, so that a user sees all mistakes at once.</remarks>
+/// <remarks>Go stops at the first error. This parser continues, so that the user sees all errors at once.</remarks>
 internal sealed class FlagSet(IEnumerable<Flag> flags)
 {
     private readonly Dictionary<string, Flag> _flags = flags.ToDictionary(flag => flag.Name, StringComparer.Ordinal);
@@ -22,7 +22,7 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
             }
 
             ReadFlag(argument, arguments, ref next, parsed);
-            if (parsed.HelpIsWanted)
+            if (parsed.HelpRequested)
             {
                 return parsed;
             }
@@ -41,8 +41,8 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
         {
             parsed.Problems.Add(
                 $"bad flag syntax: {argument} (write a flag as -name value, --name value or --name=value)");
-            var (meant, given) = Split(text.TrimStart('-'));
-            LeaveUnread(_flags.GetValueOrDefault(meant), given, arguments, ref next, parsed);
+            var (intended, given) = Split(text.TrimStart('-'));
+            SkipInvalidFlag(_flags.GetValueOrDefault(intended), given, arguments, ref next, parsed);
             return;
         }
 
@@ -65,14 +65,14 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
         if (value is null)
         {
             parsed.Problems.Add($"flag needs an argument: -{name} (write -{name} value or -{name}=value)");
-            parsed.Unreadable.Add(flag);
+            parsed.InvalidFlags.Add(flag);
         }
-        else if (flag.ProblemWith(value) is { } problem)
+        else if (flag.Validate(value) is { } problem)
         {
             parsed.Problems.Add(flag.IsBoolean
-                ? $"invalid boolean value \"{StrayText.Shown(value)}\" for -{name}: {problem}"
-                : $"invalid value \"{StrayText.Shown(value)}\" for flag -{name}: {problem}");
-            parsed.Unreadable.Add(flag);
+                ? $"invalid boolean value \"{StrayText.Sanitize(value)}\" for -{name}: {problem}"
+                : $"invalid value \"{StrayText.Sanitize(value)}\" for flag -{name}: {problem}");
+            parsed.InvalidFlags.Add(flag);
         }
         else
         {
@@ -91,34 +91,34 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
     {
         if (name is "h" or "help")
         {
-            parsed.HelpIsWanted = parsed.Problems.Count == 0;
+            parsed.HelpRequested = parsed.Problems.Count == 0;
             return;
         }
 
         var listed = _flags.Values.Where(flag => flag.Help.Length > 0).Select(flag => flag.Name);
-        var nearest = NearestName.Of(name, listed);
+        var nearest = NearestName.Find(name, listed);
         parsed.Problems.Add($"flag provided but not defined: -{name} (" +
             (nearest is null ? "" : $"did you mean -{nearest}? ") + "see netcd --help)");
-        LeaveUnread(nearest is null ? null : _flags[nearest], value, arguments, ref next, parsed);
+        SkipInvalidFlag(nearest is null ? null : _flags[nearest], value, arguments, ref next, parsed);
     }
 
-    /// <summary>Steps over a flag that cannot be read, so that it causes no second error.</summary>
-    /// <param name="meant">What the user most likely meant; nobody must then complain that it is missing.</param>
+    /// <summary>Skips an invalid flag, so that it causes no follow-up error.</summary>
+    /// <param name="intended">The flag that the user probably meant, which must not be reported as missing.</param>
     /// <param name="value">The value after "=", or null.</param>
     /// <param name="arguments">The whole command line.</param>
-    /// <param name="next">The argument after the flag.</param>
-    /// <param name="parsed">Where to note it.</param>
-    private static void LeaveUnread(
-        Flag? meant, string? value, IReadOnlyList<string> arguments, ref int next, ParsedArguments parsed)
+    /// <param name="next">The index of the argument after the flag.</param>
+    /// <param name="parsed">The result to update.</param>
+    private static void SkipInvalidFlag(
+        Flag? intended, string? value, IReadOnlyList<string> arguments, ref int next, ParsedArguments parsed)
     {
-        if (meant is not null)
+        if (intended is not null)
         {
-            parsed.Unreadable.Add(meant);
+            parsed.InvalidFlags.Add(intended);
         }
 
         if (value is null && next < arguments.Count && !IsFlag(arguments[next]))
         {
-            next++; // Most likely its value: read as a plain word it would hide the mistakes after it.
+            next++; // Probably its value. As a positional argument it would hide the errors after it.
         }
     }
 }

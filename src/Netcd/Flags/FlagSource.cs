@@ -1,16 +1,16 @@
 namespace Netcd.Flags;
 
-/// <summary>What one place says about flags: the command line, the environment or a file.</summary>
+/// <summary>The flag values from one source: the command line, the environment or a file.</summary>
 internal abstract class FlagSource
 {
     public Dictionary<Flag, string> Values { get; } = [];
 
-    /// <summary>Flags that were given, as far as one can tell, but without a value that can be read.</summary>
-    public List<Flag> Unreadable { get; } = [];
+    /// <summary>Flags that appear to be set but have no valid value.</summary>
+    public List<Flag> InvalidFlags { get; } = [];
 
-    /// <summary>A flag as a user writes it here, such as "--data-dir" or "ETCD_DATA_DIR".</summary>
+    /// <summary>Returns the flag's name in this source, such as "--data-dir" or "ETCD_DATA_DIR".</summary>
     public abstract string NameOf(Flag flag);
 
-    /// <summary>Where a value stands, such as "variable ETCD_DATA_DIR".</summary>
-    public abstract string PlaceOf(Flag flag);
+    /// <summary>Describes where the value was set, such as "variable ETCD_DATA_DIR".</summary>
+    public abstract string OriginOf(Flag flag);
 }

@@ -1,31 +1,34 @@
 namespace Netcd.Flags;
 
-/// <summary>The values of all flags: those of the first source first, such as the command line, and then the defaults.</summary>
+/// <summary>The effective flag values. Earlier sources, such as the command line, take precedence, and defaults come last.</summary>
 internal sealed class FlagValues(params IReadOnlyList<FlagSource> sources)
 {
     /// <summary>Whether the user gave the flag any value.</summary>
-    public bool IsSet(Flag flag) => IsMentioned(AsGiven(flag));
+    public bool IsSet(Flag flag) => IsMentioned(ResolveAlias(flag));
 
-    /// <summary>False if the user gave a value that cannot be read; the default then stands in.</summary>
-    public bool IsReadable(Flag flag) => !sources.Any(source => source.Unreadable.Contains(AsGiven(flag)));
+    /// <summary>False if the user gave an invalid value. The default is used in that case.</summary>
+    public bool IsValid(Flag flag) => !sources.Any(source => source.InvalidFlags.Contains(ResolveAlias(flag)));
 
-    /// <summary>Where the value stands, such as "variable ETCD_DATA_DIR"; null if it is the default.</summary>
-    public string? PlaceOf(Flag flag) => SourceOf(AsGiven(flag))?.PlaceOf(AsGiven(flag));
+    /// <summary>Describes where the value was set, such as "variable ETCD_DATA_DIR"; null for the default.</summary>
+    public string? OriginOf(Flag flag) => SourceOf(ResolveAlias(flag))?.OriginOf(ResolveAlias(flag));
 
-    /// <summary>The flag as the user set it, or else would: "--data-dir", or "ETCD_DATA_DIR" if a variable did.</summary>
-    public string NameOf(Flag flag) => (SourceOf(AsGiven(flag)) ?? sources[0]).NameOf(AsGiven(flag));
+    /// <summary>
+    /// Returns the name under which the flag was set, such as "--data-dir" or "ETCD_DATA_DIR". For an unset flag, uses the first
+    /// source's name.
+    /// </summary>
+    public string NameOf(Flag flag) => (SourceOf(ResolveAlias(flag)) ?? sources[0]).NameOf(ResolveAlias(flag));
 
-    public string TextOf(Flag flag) => SourceOf(AsGiven(flag))?.Values[AsGiven(flag)] ?? flag.DefaultText;
+    public string TextOf(Flag flag) => SourceOf(ResolveAlias(flag))?.Values[ResolveAlias(flag)] ?? flag.DefaultText;
 
     public T Get<T>(Flag<T> flag)
         where T : notnull => flag.Read(TextOf(flag));
 
-    /// <summary>The flag, or the one of an earlier version that was given in its place.</summary>
-    private Flag AsGiven(Flag flag) =>
-        flag.Former is { } former && !IsMentioned(flag) && IsMentioned(former) ? former : flag;
+    /// <summary>Returns the flag's deprecated alias if only that was set, otherwise the flag.</summary>
+    private Flag ResolveAlias(Flag flag) =>
+        flag.DeprecatedAlias is { } former && !IsMentioned(flag) && IsMentioned(former) ? former : flag;
 
     private bool IsMentioned(Flag flag) =>
-        SourceOf(flag) is not null || sources.Any(source => source.Unreadable.Contains(flag));
+        SourceOf(flag) is not null || sources.Any(source => source.InvalidFlags.Contains(flag));
 
     private FlagSource? SourceOf(Flag flag) => sources.FirstOrDefault(source => source.Values.ContainsKey(flag));
 }

@@ -1,25 +1,25 @@
 namespace Netcd.Flags;
 
-/// <summary>Finds the name that a mistyped one was most likely meant to be.</summary>
+/// <summary>Suggests the closest name for a typo.</summary>
 internal static class NearestName
 {
     private const int EditsMax = 2;
-    private const int LettersPerEditMin = 3; // Else a short word is near to everything.
+    private const int LettersPerEditMin = 3; // Otherwise a short word would match everything.
 
-    /// <summary>The name that takes the fewest edits, without regard to case; null if none is near.</summary>
-    public static string? Of(string typed, IEnumerable<string> names)
+    /// <summary>Returns the name with the smallest case-insensitive edit distance, or null if none is close.</summary>
+    public static string? Find(string typed, IEnumerable<string> names)
     {
         var text = typed.ToLowerInvariant();
         var limit = Math.Min(EditsMax, text.Length / LettersPerEditMin);
-        return names.Select(name => (Name: name, Edits: Edits(text, name)))
+        return names.Select(name => (Name: name, Edits: EditDistance(text, name)))
             .Where(candidate => candidate.Edits <= limit)
             .OrderBy(candidate => candidate.Edits)
             .Select(candidate => candidate.Name)
             .FirstOrDefault();
     }
 
-    /// <summary>Characters to add, drop, change or swap with the next to make one text the other (Levenshtein and Damerau).</summary>
-    private static int Edits(string from, string to)
+    /// <summary>Computes the Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent transpositions.</summary>
+    private static int EditDistance(string from, string to)
     {
         int[] beforeLast = [];
         int[] last = [.. Enumerable.Range(0, to.Length + 1)];

@@ -1,17 +1,17 @@
 namespace Netcd.Flags;
 
-/// <summary>What a command line said: values, words that are no flags, and everything that could not be read.</summary>
+/// <summary>A parsed command line: flag values, positional arguments and errors.</summary>
 internal sealed class ParsedArguments : FlagSource
 {
     public List<string> Positional { get; } = [];
 
-    /// <summary>One line per mistake, in Go's words and in the order of the command line.</summary>
+    /// <summary>One line per error, in Go's wording and in command-line order.</summary>
     public List<string> Problems { get; } = [];
 
-    /// <summary>"-h" or "--help" came before any mistake.</summary>
-    public bool HelpIsWanted { get; set; }
+    /// <summary>Whether "-h" or "--help" came before any error.</summary>
+    public bool HelpRequested { get; set; }
 
     public override string NameOf(Flag flag) => flag.ToString();
 
-    public override string PlaceOf(Flag flag) => "flag";
+    public override string OriginOf(Flag flag) => "flag";
 }

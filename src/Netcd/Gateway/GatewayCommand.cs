@@ -12,23 +12,23 @@ using Netcd.Tls;
 
 namespace Netcd.Gateway;
 
-/// <summary><c>netcd gateway start</c>: one address before all members of a cluster, for connections of any kind.</summary>
+/// <summary><c>netcd gateway start</c>: a TCP proxy that gives all members of a cluster one address.</summary>
 internal static class GatewayCommand
 {
-    /// <summary>Runs until a signal ends it.</summary>
-    /// <param name="arguments">What follows "gateway".</param>
+    /// <summary>Runs until a termination signal arrives.</summary>
+    /// <param name="arguments">The arguments after "gateway".</param>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
         var parsed = new FlagSet(GatewayFlags.All).Parse([.. arguments.Skip(1)]);
-        if (arguments is not ["start", ..] || parsed.HelpIsWanted)
+        if (arguments is not ["start", ..] || parsed.HelpRequested)
         {
-            return await StandardStream.PrintAsync(Help());
+            return await RawStandardStream.PrintAsync(Help());
         }
 
         string[] problems = [.. parsed.Problems, .. parsed.Positional.Select(word => $"'{word}' is not a valid flag (remove it)")];
         if (problems.Length > 0)
         {
-            await using var stderr = StandardStream.TextTo(StandardStream.Error());
+            await using var stderr = RawStandardStream.CreateWriter(RawStandardStream.Error());
             await stderr.WriteAsync(string.Concat(problems.Select(problem => problem + "\n")));
             return 1;
         }
@@ -42,40 +42,41 @@ internal static class GatewayCommand
         using var loggers = new EtcdLoggerFactory(log, new LogLevels(EtcdLevel.Info), TimeProvider.System);
         using var signal = new TerminationSignal(log.Flush, loggers.CreateLogger("osutil"));
         using var hangUp = SystemSignal.Handle(
-            SystemSignal.HangUp, static context => context.Cancel = true); // logrotate sends it to all that is called netcd.
+            SystemSignal.HangUp, static context => context.Cancel = true); // logrotate sends SIGHUP to every process named netcd.
         var logger = loggers.CreateLogger("tcpproxy");
         try
         {
-            var urls = await MembersAsync(flags, logger);
-            var own = Placed(flags.Get(GatewayFlags.ListenAddress), GatewayFlags.ListenAddress)[0];
-            if (Placed(urls, GatewayFlags.Endpoints).Contains(own))
+            var urls = await GetEndpointsAsync(flags, logger);
+            var listenEndPoint = Resolve(flags.Get(GatewayFlags.ListenAddress), GatewayFlags.ListenAddress)[0];
+            if (Resolve(urls, GatewayFlags.Endpoints).Contains(listenEndPoint))
             {
-                throw new IOException($"{GatewayFlags.Endpoints} has {own}, where the gateway itself listens (give client ports of members)");
+                throw new IOException(
+                    $"{GatewayFlags.Endpoints} has {listenEndPoint}, where the gateway itself listens (give client ports of members)");
             }
 
-            var places = urls.Select(url => new DnsEndPoint(url.Host, url.Port)).ToArray();
-            var remotes = new Remotes(places, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
+            var endPoints = urls.Select(url => new DnsEndPoint(url.Host, url.Port)).ToArray();
+            var balancer = new GatewayBalancer(endPoints, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
             await using var listeners = new HttpListeners(PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy().Clients, loggers);
-            listeners.Add(Listen(own), new GatewayConnection(remotes));
+            listeners.Add(Listen(listenEndPoint), new GatewayConnection(balancer));
             await listeners.StartAsync(CancellationToken.None);
-            var shown = string.Join(' ', places.Select(place => $"{place.Host}:{place.Port}"));
-            Log.GatewayReady(logger, shown);
+            var endPointList = string.Join(' ', endPoints.Select(place => $"{place.Host}:{place.Port}"));
+            HostLog.GatewayReady(logger, endPointList);
             SystemdNotification.SendReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
-            await signal.ComesBeforeAsync(new TaskCompletionSource().Task);
+            await signal.ArrivesBeforeAsync(new TaskCompletionSource().Task);
         }
         catch (IOException failure)
         {
-            Log.CannotStart(logger, failure.Message);
+            HostLog.CannotStart(logger, failure.Message);
             return 1;
         }
 
         log.Flush();
-        signal.EndProcess();
+        signal.TerminateProcess();
         return 0;
     }
 
-    /// <summary>The client ports that SRV records lead to, or else those that are listed.</summary>
-    private static async Task<HostUrl[]> MembersAsync(FlagValues flags, ILogger logger)
+    /// <summary>Returns the client URLs from SRV records, falling back to the listed endpoints.</summary>
+    private static async Task<HostUrl[]> GetEndpointsAsync(FlagValues flags, ILogger logger)
     {
         var domain = flags.Get(GatewayFlags.Domain);
         if (domain.Length == 0)
@@ -83,12 +84,12 @@ internal static class GatewayCommand
             return flags.Get(GatewayFlags.Endpoints);
         }
 
-        var authorities = flags.Get(GatewayFlags.TrustedCaFile) is { Length: > 0 } file
+        var trustedCas = flags.Get(GatewayFlags.TrustedCaFile) is { Length: > 0 } file
             ? CertificateFile.Read(GatewayFlags.TrustedCaFile.ToString(), file)
             : [];
-        var records = new ServiceRecords(ServiceRecords.Resolver(), domain, flags.Get(GatewayFlags.ServiceName), logger);
-        var found = await new DiscoveredMembers(records, domain, authorities, logger)
-            .FindAsync(takesAnybody: flags.Get(GatewayFlags.InsecureDiscovery));
+        var resolver = new SrvResolver(SrvResolver.CreateDnsClient(), domain, flags.Get(GatewayFlags.ServiceName), logger);
+        var found = await new GatewayDiscovery(resolver, domain, trustedCas, logger)
+            .FindAsync(isInsecure: flags.Get(GatewayFlags.InsecureDiscovery));
         if (found.Length > 0)
         {
             return found;
@@ -96,22 +97,23 @@ internal static class GatewayCommand
 
         return flags.IsSet(GatewayFlags.Endpoints)
             ? flags.Get(GatewayFlags.Endpoints)
-            : throw new IOException($"no endpoints found: {GatewayFlags.Domain} {domain} leads to no member (give {GatewayFlags.Endpoints})");
+            : throw new IOException(
+                $"no endpoints found: {GatewayFlags.Domain} {domain} leads to no member (give {GatewayFlags.Endpoints})");
     }
 
-    /// <summary>Where they are, so that two names of one place are seen as such.</summary>
-    private static EndPoint[] Placed(HostUrl[] urls, Flag flag) =>
-        [.. ListenAddress.Group(urls, flag.ToString()).Select(place => place.Key)];
+    /// <summary>Resolves URLs to addresses, so that two names for one address compare equal.</summary>
+    private static EndPoint[] Resolve(HostUrl[] urls, Flag flag) =>
+        [.. ListenAddress.Group(urls, flag.ToString()).Select(group => group.Key)];
 
-    private static Socket Listen(EndPoint place)
+    private static Socket Listen(EndPoint endPoint)
     {
         try
         {
-            return ListenSocket.Open(place);
+            return ListenSocket.Open(endPoint);
         }
         catch (SocketException failure)
         {
-            throw ListenException.CannotBind(place, failure, GatewayFlags.ListenAddress.ToString());
+            throw ListenException.CannotBind(endPoint, failure, GatewayFlags.ListenAddress.ToString());
         }
     }
 

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Netcd.Gateway;
 
-/// <summary>Passes a connection on to a member, byte by byte: TLS and passwords are between the client and the member.</summary>
-internal sealed class GatewayConnection(Remotes remotes) : ConnectionHandler
+/// <summary>Relays a connection to a member unchanged. TLS and authentication are end to end between the client and the member.</summary>
+internal sealed class GatewayConnection(GatewayBalancer balancer) : ConnectionHandler
 {
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
@@ -14,7 +14,7 @@ internal sealed class GatewayConnection(Remotes remotes) : ConnectionHandler
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, stopping);
         try
         {
-            using var socket = await remotes.ConnectAsync(ended.Token);
+            using var socket = await balancer.ConnectAsync(ended.Token);
             if (socket is not null)
             {
                 await using var member = new NetworkStream(socket);
@@ -23,14 +23,14 @@ internal sealed class GatewayConnection(Remotes remotes) : ConnectionHandler
                     connection.Transport.Input.CopyToAsync(member, ended.Token),
                     member.CopyToAsync(connection.Transport.Output, ended.Token),
                 ];
-                await Task.WhenAny(directions); // As with etcd, the end of one is the end of both.
+                await Task.WhenAny(directions); // As in etcd, closing one direction closes both.
                 await ended.CancelAsync();
                 await Task.WhenAll(directions);
             }
         }
         catch (Exception end) when (end is OperationCanceledException or IOException)
         {
-            // Either side has gone, or the gateway stops.
+            // Either side disconnected, or the gateway is stopping.
         }
     }
 }

@@ -9,10 +9,10 @@ namespace Netcd.Gateway;
 internal static class GatewayFlags
 {
     public static readonly Flag<HostUrl[]> Endpoints = new(
-        "endpoints", "127.0.0.1:2379", ReadPlaces, "Client ports of the members, as host:port or URLs, separated by commas.");
+        "endpoints", "127.0.0.1:2379", ReadEndpoints, "Client ports of the members, as host:port or URLs, separated by commas.");
 
     public static readonly Flag<HostUrl[]> ListenAddress = new(
-        "listen-addr", "127.0.0.1:23790", ReadPlaces, "Address and port to take connections on.");
+        "listen-addr", "127.0.0.1:23790", ReadEndpoints, "Address and port to take connections on.");
 
     public static readonly Flag<TimeSpan> RetryDelay = new(
         "retry-delay", "1m0s", ReadDuration, "Time after which a member that could not be reached is tried again, such as 30s.");
@@ -33,9 +33,9 @@ internal static class GatewayFlags
     public static IReadOnlyList<Flag> All { get; } =
         [Endpoints, ListenAddress, RetryDelay, Domain, ServiceName, InsecureDiscovery, TrustedCaFile];
 
-    /// <summary>etcd, too, takes URLs and only looks at host and port: what goes through is not looked into.</summary>
-    private static bool ReadPlaces(
-        string text, [NotNullWhen(true)] out HostUrl[]? places, [NotNullWhen(false)] out string? problem)
+    /// <summary>Parses host:port pairs or URLs. As in etcd, only host and port matter, because the traffic is not inspected.</summary>
+    private static bool ReadEndpoints(
+        string text, [NotNullWhen(true)] out HostUrl[]? urls, [NotNullWhen(false)] out string? problem)
     {
         var found = new List<HostUrl>();
         foreach (var part in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
@@ -43,14 +43,14 @@ internal static class GatewayFlags
             var url = part.Contains("://", StringComparison.Ordinal) ? part : "http://" + part;
             if (!HostUrl.TryParse(url, out var parsed, out _) || parsed.Host.Length == 0)
             {
-                (places, problem) = (null, $"error parsing endpoint \"{part}\" (give host:port, such as 10.0.0.1:2379)");
+                (urls, problem) = (null, $"error parsing endpoint \"{part}\" (give host:port, such as 10.0.0.1:2379)");
                 return false;
             }
 
             found.Add(parsed);
         }
 
-        places = found.Count > 0 ? [.. found] : null;
+        urls = found.Count > 0 ? [.. found] : null;
         problem = found.Count > 0 ? null : "no endpoints found (give host:port, such as 10.0.0.1:2379)";
         return found.Count > 0;
     }

@@ -29,10 +29,10 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
     private static ConsoleHandlers WithConsole(
         NetcdSettings settings, IHttpHandler api, MeterReader? meters, TimeProvider time, Func<IEnumerable<string>> memberUrls)
     {
-        var history = meters is null ? null : new FigureHistory(time, output => meters.Write(new MetricsText(output)));
+        var history = meters is null ? null : new MetricsHistory(time, output => meters.Write(new PrometheusTextWriter(output)));
         var console = new ConsoleApi(api, history, memberUrls);
         string[] hosts =
-            [.. settings.ConsoleUrls.Select(url => url.Host), .. settings.HostWhitelist.Where(host => host != HostWhitelist.Every)];
-        return new(new ClientHandlers(settings.EnableConsole ? console : api, new OwnPageOnly(console, hosts)), history);
+            [.. settings.ConsoleUrls.Select(url => url.Host), .. settings.HostWhitelist.Where(host => host != HostWhitelist.Wildcard)];
+        return new(new ClientHandlers(settings.EnableConsole ? console : api, new SameOriginGuard(console, hosts)), history);
     }
 }

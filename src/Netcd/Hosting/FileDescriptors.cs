@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Hosting;
 
-/// <summary>How many files and sockets this process may have open.</summary>
+/// <summary>The process's limit on open files and sockets.</summary>
 internal static partial class FileDescriptors
 {
     private const int OpenFiles = 7; // RLIMIT_NOFILE on Linux.

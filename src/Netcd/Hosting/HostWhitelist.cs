@@ -6,13 +6,13 @@ using Netcd.Http.Responses;
 namespace Netcd.Hosting;
 
 /// <summary>
-/// Answers requests over http only if they name a host that is allowed (--host-whitelist): a web page whose own name was made
-/// to lead here gives itself away by it (DNS rebinding, CVE-2018-5702).
+/// Serves plain HTTP requests only if their Host header is in --host-whitelist. Protects against DNS rebinding (CVE-2018-5702), where a
+/// web page's own name is made to resolve to this server.
 /// </summary>
 internal sealed class HostWhitelist(
-    IReadOnlyCollection<string> hosts, IHttpHandler inner, IRefusedConnections refusals) : IHttpHandler
+    IReadOnlyCollection<string> hosts, IHttpHandler inner, IRejectedConnectionListener refusals) : IHttpHandler
 {
-    public const string Every = "*";
+    public const string Wildcard = "*";
 
     public ValueTask HandleAsync(HttpExchange exchange)
     {
@@ -27,7 +27,7 @@ internal sealed class HostWhitelist(
             return inner.HandleAsync(exchange);
         }
 
-        refusals.Refused(new RefusedConnection(exchange.RemoteEndPoint, "http: --host-whitelist does not have its host")
+        refusals.OnRejected(new RejectedConnection(exchange.RemoteEndPoint, "http: --host-whitelist does not have its host")
         {
             ServerName = host,
         });
@@ -48,7 +48,7 @@ internal sealed class HostWhitelist(
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>As Go splits it: what has no port is left as it is, brackets and all.</summary>
+    /// <summary>Strips the port as Go does: a host without a port is left unchanged, including its brackets.</summary>
     private static string WithoutPort(string host)
     {
         var colon = host.LastIndexOf(':');

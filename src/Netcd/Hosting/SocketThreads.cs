@@ -1,16 +1,16 @@
 namespace Netcd.Hosting;
 
-/// <summary>Decides which threads run requests.</summary>
+/// <summary>Configures which threads run request handlers.</summary>
 internal static class SocketThreads
 {
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
     /// <summary>
-    /// Has a request handled on the thread that found its bytes, which saves a hand-over to the pool: a third of the
-    /// processor time of a GET. No handler may block that thread or hold it for long; what does, yields. To be called
-    /// before the first socket; the runtime has no other switch for it. A user's own setting wins.
+    /// Runs handlers inline on the socket threads. This saves a thread pool dispatch, a third of the CPU time of a GET. Handlers must
+    /// not block or run for long; those that would must yield first. Call before the first socket is created, because the runtime has
+    /// no other switch for this. A user's own setting takes precedence.
     /// </summary>
-    public static void HandleRequestsWhereTheyArrive()
+    public static void EnableInlineCompletions()
     {
         if (Environment.GetEnvironmentVariable(InlineCompletions) is null)
         {

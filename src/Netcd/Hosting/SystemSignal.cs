@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Hosting;
 
-/// <summary>Signals, by the numbers of Linux.</summary>
+/// <summary>Signal handling, with Linux signal numbers.</summary>
 internal static partial class SystemSignal
 {
     public const int HangUp = 1;
@@ -12,8 +12,8 @@ internal static partial class SystemSignal
     private const nint DefaultAction = 0;
 
     /// <summary>
-    /// Handles a signal, also if this process was started with it ignored: so does nohup with SIGHUP, and a shell without job
-    /// control with SIGINT for programs in the background. The runtime would leave it ignored.
+    /// Registers a signal handler, even if the process inherited the signal as ignored, which the runtime would leave unchanged. nohup
+    /// ignores SIGHUP, and a shell without job control ignores SIGINT for background programs.
     /// </summary>
     public static PosixSignalRegistration Handle(int signal, Action<PosixSignalContext> handler)
     {
@@ -21,10 +21,10 @@ internal static partial class SystemSignal
         return PosixSignalRegistration.Create((PosixSignal)signal, handler);
     }
 
-    /// <summary>Ends this process by a signal. Returns only if nothing can: as process 1 of a container.</summary>
-    public static void EndProcessBy(int signal)
+    /// <summary>Terminates this process with a signal. Returns only if that is impossible, as for PID 1 in a container.</summary>
+    public static void TerminateWith(int signal)
     {
-        // Process 1 ignores a signal without a handler; its exit code tells nobody about signals.
+        // PID 1 ignores signals that have no handler, and its exit status does not report a signal.
         if (Environment.ProcessId != 1)
         {
             SetAction(signal, DefaultAction);

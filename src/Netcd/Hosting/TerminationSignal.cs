@@ -4,21 +4,21 @@ using Microsoft.Extensions.Logging;
 namespace Netcd.Hosting;
 
 /// <summary>
-/// Waits for SIGTERM or SIGINT, and ends the process by the same signal once it has stopped cleanly, so that a shell or
-/// a supervisor sees 143 or 130. A second signal ends it at once.
+/// Waits for SIGTERM or SIGINT and re-raises the signal after a clean shutdown, so that a shell or supervisor sees exit code 143 or
+/// 130. A second signal terminates the process immediately.
 /// </summary>
 internal sealed class TerminationSignal : IDisposable
 {
-    /// <summary>Ends with Go's name of the first signal: "terminated" or "interrupt".</summary>
+    /// <summary>Completes with Go's name for the first signal: "terminated" or "interrupt".</summary>
     private readonly TaskCompletionSource<string> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Action _beforeSecondEnds;
+    private readonly Action _beforeForcedExit;
     private readonly ILogger _logger;
     private readonly PosixSignalRegistration[] _registrations;
-    private int _number;
+    private int _signalNumber;
 
-    public TerminationSignal(Action beforeSecondEnds, ILogger logger)
+    public TerminationSignal(Action beforeForcedExit, ILogger logger)
     {
-        _beforeSecondEnds = beforeSecondEnds;
+        _beforeForcedExit = beforeForcedExit;
         _logger = logger;
         _registrations =
         [
@@ -27,8 +27,8 @@ internal sealed class TerminationSignal : IDisposable
         ];
     }
 
-    /// <summary>Waits for a signal or for <paramref name="other"/>; true, and a line in the log, if it was the signal.</summary>
-    public async Task<bool> ComesBeforeAsync(Task other)
+    /// <summary>Waits for a signal or for <paramref name="other"/>. If the signal comes first, logs it and returns true.</summary>
+    public async Task<bool> ArrivesBeforeAsync(Task other)
     {
         if (await Task.WhenAny(other, _received.Task) == other)
         {
@@ -36,12 +36,14 @@ internal sealed class TerminationSignal : IDisposable
         }
 
         var name = await _received.Task;
-        Log.ShuttingDown(_logger, name);
+        HostLog.ShuttingDown(_logger, name);
         return true;
     }
 
-    /// <summary>Ends this process by the signal it received. Returns only if nothing can: as process 1 of a container.</summary>
-    public void EndProcess() => SystemSignal.EndProcessBy(_number);
+    /// <summary>
+    /// Terminates this process with the signal it received. Returns only if that is impossible, as for PID 1 in a container.
+    /// </summary>
+    public void TerminateProcess() => SystemSignal.TerminateWith(_signalNumber);
 
     public void Dispose()
     {
@@ -53,15 +55,15 @@ internal sealed class TerminationSignal : IDisposable
 
     private void Receive(PosixSignalContext context, int number, string name)
     {
-        context.Cancel = true; // Otherwise the runtime would end the process after this.
-        if (Interlocked.CompareExchange(ref _number, number, comparand: 0) == 0)
+        context.Cancel = true; // Otherwise the runtime terminates the process after this handler.
+        if (Interlocked.CompareExchange(ref _signalNumber, number, comparand: 0) == 0)
         {
             _received.SetResult(name);
             return;
         }
 
-        _beforeSecondEnds();
-        EndProcess();
+        _beforeForcedExit();
+        TerminateProcess();
         Environment.Exit(exitCode: 0);
     }
 }

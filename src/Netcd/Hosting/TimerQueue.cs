@@ -1,46 +1,46 @@
 namespace Netcd.Hosting;
 
-/// <summary>Timers in the order in which they are due. It has no clock: its caller says what time it is. Not thread-safe.</summary>
+/// <summary>A priority queue of timers by due time. It has no clock: the caller passes the time. Not thread-safe.</summary>
 /// <remarks>
-/// Most timers are put off again and again before they are due. So one that is put off keeps its place, and only when that
-/// comes to the front is it seen that there is time left. One that is put forward gets a second, earlier place.
+/// Most timers are postponed repeatedly before they fire, so postponing is lazy: the timer keeps its queue position and is requeued
+/// when it reaches the front. A timer that is moved earlier gets a second, earlier queue item.
 /// </remarks>
 internal sealed class TimerQueue
 {
     public const long Never = long.MaxValue;
 
-    private readonly PriorityQueue<Entry, long> _places = new();
+    private readonly PriorityQueue<Entry, long> _heap = new();
 
-    /// <summary>When to call <see cref="Fire"/> next, at the latest; <see cref="Never"/> if nothing waits.</summary>
-    public long NextMs => _places.TryPeek(out _, out var placeMs) ? placeMs : Never;
+    /// <summary>The latest time at which to call <see cref="Fire"/> next; <see cref="Never"/> if the queue is empty.</summary>
+    public long NextMs => _heap.TryPeek(out _, out var queuedMs) ? queuedMs : Never;
 
-    /// <summary>Has an entry fire at a time, and from then on after each period, instead of whenever it would have.</summary>
-    /// <param name="entry">The timer to set.</param>
-    /// <param name="dueMs">When, or <see cref="Never"/>.</param>
-    /// <param name="periodMs">How long after each other; <see cref="Never"/> for once.</param>
+    /// <summary>Schedules a timer, replacing its previous schedule.</summary>
+    /// <param name="entry">The timer.</param>
+    /// <param name="dueMs">The due time, or <see cref="Never"/>.</param>
+    /// <param name="periodMs">The period; <see cref="Never"/> to fire once.</param>
     public void Set(Entry entry, long dueMs, long periodMs)
     {
         (entry.DueMs, entry.PeriodMs) = (dueMs, periodMs);
         Enqueue(entry);
     }
 
-    /// <summary>Fires what is due.</summary>
+    /// <summary>Fires all due timers.</summary>
     public void Fire(long nowMs)
     {
-        while (_places.TryPeek(out var entry, out var placeMs) && placeMs <= nowMs)
+        while (_heap.TryPeek(out var entry, out var queuedMs) && queuedMs <= nowMs)
         {
-            _places.Dequeue();
-            if (placeMs != entry.PlaceMs)
+            _heap.Dequeue();
+            if (queuedMs != entry.QueuedMs)
             {
-                continue; // It was put forward, and has had its turn.
+                continue; // Stale item: the timer was moved earlier and has been handled.
             }
 
-            entry.PlaceMs = Never;
+            entry.QueuedMs = Never;
             if (entry.DueMs <= nowMs)
             {
-                // Periods that were missed count as one.
+                // Missed periods are coalesced into one.
                 entry.DueMs = entry.PeriodMs == Never ? Never : Math.Max(entry.DueMs + entry.PeriodMs, nowMs + 1);
-                entry.Fired();
+                entry.Callback();
             }
 
             Enqueue(entry);
@@ -49,23 +49,23 @@ internal sealed class TimerQueue
 
     private void Enqueue(Entry entry)
     {
-        if (entry.DueMs < entry.PlaceMs)
+        if (entry.DueMs < entry.QueuedMs)
         {
-            entry.PlaceMs = entry.DueMs;
-            _places.Enqueue(entry, entry.PlaceMs);
+            entry.QueuedMs = entry.DueMs;
+            _heap.Enqueue(entry, entry.QueuedMs);
         }
     }
 
-    /// <param name="fired">Called when it is due; must not change the queue.</param>
-    public sealed class Entry(Action fired)
+    /// <param name="callback">Called when the timer is due. Must not modify the queue.</param>
+    public sealed class Entry(Action callback)
     {
-        public Action Fired { get; } = fired;
+        public Action Callback { get; } = callback;
 
         public long DueMs { get; set; } = Never;
 
         public long PeriodMs { get; set; } = Never;
 
-        /// <summary>The place in the queue that counts.</summary>
-        public long PlaceMs { get; set; } = Never;
+        /// <summary>The time of the timer's valid queue item. Items with another time are stale.</summary>
+        public long QueuedMs { get; set; } = Never;
     }
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Logging;
 
-/// <summary>The audit log: a file that only its owner may read. Thread-safe.</summary>
+/// <summary>The audit log, a file that only its owner can read. Thread-safe.</summary>
 internal sealed class AuditFile : IDisposable
 {
     private readonly LogFile _file;
@@ -15,30 +15,27 @@ internal sealed class AuditFile : IDisposable
         _writer = writer;
     }
 
-    /// <exception cref="IOException">It cannot be opened; the message names the flag and what to do.</exception>
+    /// <exception cref="IOException">The file cannot be opened. The message names the flag and what to do.</exception>
     public static AuditFile Open(string path, string flag, ILogger logger)
     {
         var file = new LogFile(path, $"audit log of {flag}", isPrivate: true);
         var writer = new LogWriter(
             file,
             static count => string.Create(CultureInfo.InvariantCulture, $"{{\"dropped\":{count}}}\n"),
-            failure => Log.AuditFailed(logger, path, failure.Message));
+            failure => HostLog.AuditFailed(logger, path, failure.Message));
         return new AuditFile(file, writer);
     }
 
-    /// <summary>
-    /// Queues a line of JSON and its line feed; never waits for the disk. What does not fit into a megabyte is dropped and
-    /// counted.
-    /// </summary>
-    public void Write(string line) => _writer.Write(LogLine.SafeJson(line.TrimEnd('\n')) + "\n");
+    /// <summary>Queues a line of JSON without waiting for the disk. Lines that exceed the 1 MB queue are dropped and counted.</summary>
+    public void Write(string line) => _writer.Write(LogLine.EscapeJson(line.TrimEnd('\n')) + "\n");
 
     public void Flush() => _writer.Flush();
 
-    /// <summary>Goes on in a new file if the old one was moved away.</summary>
-    /// <exception cref="IOException">None can be opened; lines go on into the old one.</exception>
+    /// <summary>Reopens the file after log rotation.</summary>
+    /// <exception cref="IOException">The file cannot be opened. Logging continues to the old file.</exception>
     public void Reopen()
     {
-        _writer.Flush(); // Each line belongs to the file of its time.
+        _writer.Flush(); // Write queued lines to the old file first.
         _file.Reopen();
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Logging;
 
-/// <summary>etcd's levels of a log line, worst first; the numbers only order them.</summary>
+/// <summary>etcd's log levels, most severe first. The numeric values only define the order.</summary>
 internal enum EtcdLevel
 {
     Critical,
@@ -14,14 +14,14 @@ internal enum EtcdLevel
     Trace,
 }
 
-/// <summary>How the levels are written and how they relate to those of .NET.</summary>
+/// <summary>Formats and parses log levels, and maps .NET's levels to etcd's.</summary>
 internal static class EtcdLevels
 {
     private const string Letters = "CEWNIDT";
 
     public static char Letter(this EtcdLevel level) => Letters[(int)level];
 
-    /// <summary>Reads a level as etcd takes it, in any case: CRITICAL or C, ERROR, E or 0, WARNING, W or 1, ...</summary>
+    /// <summary>Parses a level as etcd does, ignoring case: CRITICAL or C; ERROR, E or 0; WARNING, W or 1; and so on.</summary>
     public static EtcdLevel? Parse(string text) => text.ToUpperInvariant() switch
     {
         "CRITICAL" or "C" => EtcdLevel.Critical,
@@ -34,7 +34,7 @@ internal static class EtcdLevels
         _ => null,
     };
 
-    /// <summary>The level of a line; .NET has no notice, so an event whose name starts with "Notice" is one.</summary>
+    /// <summary>Maps a .NET level to etcd's. .NET has no notice level, so an event whose name starts with "Notice" is a notice.</summary>
     public static EtcdLevel Of(LogLevel level, EventId eventId) => level switch
     {
         LogLevel.Critical => EtcdLevel.Critical,

@@ -2,14 +2,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Logging;
 
-/// <summary>Writes the lines of one package.</summary>
+/// <summary>The logger of one etcd package.</summary>
 internal sealed class EtcdLogger(string package, LogOutputs outputs, LogLevels levels, TimeProvider time) : ILogger
 {
     public bool IsEnabled(LogLevel logLevel) =>
         logLevel switch
         {
             LogLevel.None => false,
-            // A notice arrives as Information: whether it is one shows only with its event.
+            // A notice is logged as Information, and only its event name identifies it.
             LogLevel.Information => levels.For(package) >= EtcdLevel.Notice,
             _ => levels.For(package) >= EtcdLevels.Of(logLevel, default),
         };
@@ -39,7 +39,7 @@ internal sealed class EtcdLogger(string package, LogOutputs outputs, LogLevels l
 
         if (level == EtcdLevel.Critical)
         {
-            outputs.Flush(); // The process may not live much longer.
+            outputs.Flush(); // The process may be about to exit.
         }
     }
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.Logging;
 
-/// <summary>Makes loggers that write etcd's lines; the only sink there is, so it needs no providers around it.</summary>
+/// <summary>Creates loggers that write in etcd's format. This is the only sink, so no providers are needed.</summary>
 internal sealed class EtcdLoggerFactory(LogOutputs outputs, LogLevels levels, TimeProvider time) : ILoggerFactory
 {
     private readonly ConcurrentDictionary<string, EtcdLogger> _loggers = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class EtcdLoggerFactory(LogOutputs outputs, LogLevels levels, Ti
     public void AddProvider(ILoggerProvider provider) =>
         throw new NotSupportedException("netcd logs to --log-outputs only.");
 
-    /// <summary>Leaves the outputs open: the last lines of a process come after its parts are disposed.</summary>
+    /// <summary>Leaves the outputs open, because the process logs its last lines after its components are disposed.</summary>
     public void Dispose()
     {
     }

@@ -3,25 +3,25 @@ using System.Net.Sockets;
 
 namespace Netcd.Logging;
 
-/// <summary>systemd's journal, in its own protocol: one datagram for each entry, with a line for each field.</summary>
+/// <summary>Writes to systemd's journal in its native protocol: one datagram per entry, one line per field.</summary>
 internal sealed class JournalStream : WriteOnlyStream
 {
     private const string SocketPath = "/run/systemd/journal/socket";
-    private const byte End = 0; // After each entry; no entry holds one.
+    private const byte Terminator = 0; // Ends each entry and never occurs inside one.
 
-    /// <summary>What fits into one datagram by default; an entry that is longer is cut.</summary>
+    /// <summary>The default datagram size limit. Longer entries are truncated.</summary>
     private const int EntryBytesMax = 128 * 1024;
 
     private readonly Socket _socket;
 
     private JournalStream(Socket socket) => _socket = socket;
 
-    /// <summary>Whether systemd has connected stderr to the journal: then entries go there with their level, not as mere text.</summary>
-    public static bool TakesStderr => Environment.GetEnvironmentVariable("JOURNAL_STREAM") is { } stream
+    /// <summary>Whether systemd has connected stderr to the journal. If so, entries are sent natively, with their level.</summary>
+    public static bool IsStderrConnected => Environment.GetEnvironmentVariable("JOURNAL_STREAM") is { } stream
         && File.Exists(SocketPath)
         && IsStderr(stream, File.ResolveLinkTarget("/proc/self/fd/2", returnFinalTarget: false)?.Name);
 
-    /// <exception cref="IOException">There is no journal here.</exception>
+    /// <exception cref="IOException">The journal's socket is unavailable.</exception>
     public static JournalStream Open(string path = SocketPath)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
@@ -38,18 +38,19 @@ internal sealed class JournalStream : WriteOnlyStream
         }
     }
 
-    /// <summary>An entry as <see cref="Write(ReadOnlySpan{byte})"/> takes it, with the fields that etcd gives it.</summary>
-    public static string Message(in LogEntry entry, string text) => string.Create(
+    /// <summary>Formats an entry for <see cref="Write(ReadOnlySpan{byte})"/>, with the same fields as etcd.</summary>
+    public static string FormatEntry(in LogEntry entry, string text) => string.Create(
         CultureInfo.InvariantCulture,
-        $"PRIORITY={PriorityOf(entry.Level)}\nPACKAGE={entry.Package}\nSYSLOG_IDENTIFIER={Identifier}\nMESSAGE={LogLine.OneLine(text.TrimEnd('\n'))}\n\0");
+        $"PRIORITY={PriorityOf(entry.Level)}\nPACKAGE={entry.Package}\nSYSLOG_IDENTIFIER={Identifier}\nMESSAGE="
+            + $"{LogLine.EscapeText(text.TrimEnd('\n'))}\n\0");
 
-    /// <summary>JOURNAL_STREAM holds device and inode of the socket, whose link says "socket:[inode]".</summary>
+    /// <summary>JOURNAL_STREAM holds the socket's device and inode, and the descriptor's link reads "socket:[inode]".</summary>
     public static bool IsStderr(string journalStream, string? target) =>
         journalStream.Split(':') is [_, var inode] && target == $"socket:[{inode}]";
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        foreach (var part in buffer.Split(End))
+        foreach (var part in buffer.Split(Terminator))
         {
             var entry = buffer[part];
             if (entry.IsEmpty)
@@ -80,7 +81,7 @@ internal sealed class JournalStream : WriteOnlyStream
 
     private static string Identifier { get; } = Path.GetFileName(Environment.ProcessPath) ?? "netcd";
 
-    /// <summary>Those of syslog(3).</summary>
+    /// <summary>Maps a level to its syslog(3) priority.</summary>
     private static int PriorityOf(EtcdLevel level) => level switch
     {
         EtcdLevel.Critical => 2,

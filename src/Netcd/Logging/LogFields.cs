@@ -1,6 +1,6 @@
 namespace Netcd.Logging;
 
-/// <summary>The end of a sentence that only the structured log shows, as fields of their own.</summary>
+/// <summary>Extra fields that only the structured log shows. Formats as empty text in the message.</summary>
 internal sealed class LogFields(params IReadOnlyList<KeyValuePair<string, object>> all)
 {
     public IReadOnlyList<KeyValuePair<string, object>> All => all;

@@ -4,42 +4,39 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.Logging;
 
-/// <summary>
-/// A file whose lines are added at its end, and that can be opened anew under its name. It may be a named pipe, which needs
-/// no reader yet. Thread-safe.
-/// </summary>
+/// <summary>An append-only log file that can be reopened by path. It may be a named pipe that has no reader yet. Thread-safe.</summary>
 internal sealed partial class LogFile : WriteOnlyStream
 {
-    // The numbers of Linux.
+    // Linux constants for open, fcntl, errno and statx.
     private const int WriteOnly = 1;
     private const int ReadAndWrite = 2;
     private const int Create = 0x40;
-    private const int NoTerminal = 0x100; // Which a server must not get for its own.
+    private const int NoControllingTerminal = 0x100; // O_NOCTTY: a server must not acquire a controlling terminal.
     private const int Append = 0x400;
-    private const int WithoutWaiting = 0x800;
-    private const int CloseOnExecute = 0x80000;
+    private const int NonBlocking = 0x800;
+    private const int CloseOnExec = 0x80000;
     private const int SetFlags = 4;
-    private const int NoReader = 6;
-    private const int OfTheFileItself = 0x1000;
-    private const int KindOnly = 1;
-    private const int Kinds = 0xF000;
+    private const int ErrnoNoReader = 6;
+    private const int AtEmptyPath = 0x1000;
+    private const int StatxType = 1;
+    private const int FileTypeMask = 0xF000;
     private const int Pipe = 0x1000;
     private const int RegularFile = 0x8000;
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode ForAll = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode WorldReadable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly Lock _gate = new();
     private readonly string _path;
     private readonly string _name;
     private readonly bool _isPrivate;
     private FileStream _file;
-    private FileStream? _next; // Takes the place of the file before the next line.
+    private FileStream? _next; // Replaces the current file before the next write.
 
-    /// <param name="path">Where it is, or will be.</param>
-    /// <param name="name">What a user calls it: "audit log of --audit-log".</param>
+    /// <param name="path">The file's path.</param>
+    /// <param name="name">Its description in messages, such as "audit log of --audit-log".</param>
     /// <param name="isPrivate">Whether only its owner may read it.</param>
-    /// <exception cref="IOException">It cannot be opened; the message says which file, why and what to do.</exception>
+    /// <exception cref="IOException">The file cannot be opened. The message says which file, why and what to do.</exception>
     public LogFile(string path, string name, bool isPrivate)
     {
         _path = path;
@@ -48,19 +45,19 @@ internal sealed partial class LogFile : WriteOnlyStream
         _file = Open();
     }
 
-    /// <summary>Goes on in a new file if the old one was moved away.</summary>
-    /// <exception cref="IOException">None can be opened; lines go on into the old one.</exception>
+    /// <summary>Reopens the file after log rotation.</summary>
+    /// <exception cref="IOException">The file cannot be opened. Logging continues to the old file.</exception>
     public void Reopen()
     {
         Interlocked.Exchange(ref _next, Open())?.Dispose();
-        UnlessWriting(GoOnInNext);
+        RunUnlessWriting(SwitchToNextFile);
     }
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         lock (_gate)
         {
-            GoOnInNext();
+            SwitchToNextFile();
             _file.Write(buffer);
         }
     }
@@ -69,9 +66,9 @@ internal sealed partial class LogFile : WriteOnlyStream
     {
         if (disposing)
         {
-            UnlessWriting(() =>
+            RunUnlessWriting(() =>
             {
-                GoOnInNext();
+                SwitchToNextFile();
                 _file.Dispose();
             });
         }
@@ -79,8 +76,11 @@ internal sealed partial class LogFile : WriteOnlyStream
         base.Dispose(disposing);
     }
 
-    /// <summary>Waits for nobody: writing to a pipe that is full lasts until somebody reads, and the process may have to end.</summary>
-    private void UnlessWriting(Action action)
+    /// <summary>
+    /// Runs the action unless a write is in progress. Never waits: a write to a full pipe blocks until it is read, and the process may
+    /// need to exit.
+    /// </summary>
+    private void RunUnlessWriting(Action action)
     {
         if (_gate.TryEnter())
         {
@@ -95,7 +95,7 @@ internal sealed partial class LogFile : WriteOnlyStream
         }
     }
 
-    private void GoOnInNext()
+    private void SwitchToNextFile()
     {
         if (Interlocked.Exchange(ref _next, null) is { } next)
         {
@@ -121,38 +121,39 @@ internal sealed partial class LogFile : WriteOnlyStream
     [SupportedOSPlatform("linux")]
     private FileStream OpenOnLinux()
     {
-        var file = OpenAtEnd(WriteOnly | Create | WithoutWaiting);
-        if (file.IsInvalid && Marshal.GetLastPInvokeError() != NoReader)
+        var file = OpenForAppend(WriteOnly | Create | NonBlocking);
+        if (file.IsInvalid && Marshal.GetLastPInvokeError() != ErrnoNoReader)
         {
             throw new IOException($"{_path}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var kind = file.IsInvalid ? Pipe : KindOf(file);
-        if (kind == Pipe)
+        var fileType = file.IsInvalid ? Pipe : GetFileType(file);
+        if (fileType == Pipe)
         {
-            // Open in both directions, a pipe takes lines while nobody reads it, and never breaks.
+            // A pipe opened for reading and writing accepts lines without a reader and never fails with EPIPE.
             file.Dispose();
-            file = OpenAtEnd(ReadAndWrite);
+            file = OpenForAppend(ReadAndWrite);
             if (file.IsInvalid)
             {
                 throw new IOException($"{_path}: {Marshal.GetLastPInvokeErrorMessage()}");
             }
         }
-        else if (_isPrivate && kind == RegularFile)
+        else if (_isPrivate && fileType == RegularFile)
         {
-            File.SetUnixFileMode(file, OwnerOnly); // That of /dev/null, under whatever name, is not ours to change.
+            File.SetUnixFileMode(file, OwnerOnly); // Regular files only: never change the mode of /dev/null.
         }
 
-        SetControl(file, SetFlags, Append); // From here on it may wait.
+        SetControl(file, SetFlags, Append); // Clears O_NONBLOCK.
         return new FileStream(file, FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Always at the end: where .NET remembers the end itself, a file that logrotate emptied begins with zeros.</summary>
-    private SafeFileHandle OpenAtEnd(int flags) => new(
-        OpenFile(_path, flags | Append | NoTerminal | CloseOnExecute, (int)(_isPrivate ? OwnerOnly : ForAll)), ownsHandle: true);
+    /// <summary>Opens with O_APPEND. .NET tracks the offset itself, so a file truncated by logrotate would start with zeros.</summary>
+    private SafeFileHandle OpenForAppend(int flags) => new(
+        OpenFile(_path, flags | Append | NoControllingTerminal | CloseOnExec, (int)(_isPrivate ? OwnerOnly : WorldReadable)),
+        ownsHandle: true);
 
-    private static int KindOf(SafeFileHandle file) =>
-        GetStatus(file, "", OfTheFileItself, KindOnly, out var status) == 0 ? status.Mode & Kinds : 0;
+    private static int GetFileType(SafeFileHandle file) =>
+        GetStatus(file, "", AtEmptyPath, StatxType, out var status) == 0 ? status.Mode & FileTypeMask : 0;
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenFile(string path, int flags, int mode);
@@ -163,7 +164,7 @@ internal sealed partial class LogFile : WriteOnlyStream
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int SetControl(SafeFileHandle file, int command, int flags);
 
-    /// <summary>struct statx, which is the same on every processor.</summary>
+    /// <summary>struct statx, whose layout is the same on all architectures.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct FileStatus
     {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Netcd.Logging;
 
-/// <summary>Which lines are logged: one level for all packages, with exceptions by package. Any thread may change it.</summary>
+/// <summary>The log levels: a default with overrides per package. Thread-safe.</summary>
 internal sealed class LogLevels(EtcdLevel initial)
 {
     private readonly ConcurrentDictionary<string, EtcdLevel> _packages = new(StringComparer.Ordinal);
@@ -17,8 +17,8 @@ internal sealed class LogLevels(EtcdLevel initial)
         _default = level;
     }
 
-    /// <summary>Applies the value of --log-package-levels, "package=LEVEL,...": all of it or, if wrong, nothing.</summary>
-    /// <returns>What is wrong with the text in etcd's words; null if nothing.</returns>
+    /// <summary>Applies the value of --log-package-levels ("package=LEVEL,..."). Applies nothing if any part is invalid.</summary>
+    /// <returns>The error in etcd's wording, or null.</returns>
     public string? SetPackages(string text)
     {
         var levels = new Dictionary<string, EtcdLevel>(StringComparer.Ordinal);

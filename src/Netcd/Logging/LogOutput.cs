@@ -1,34 +1,34 @@
 namespace Netcd.Logging;
 
-/// <summary>One place that the log goes to, and the form that lines have there.</summary>
+/// <summary>One log destination with its line format.</summary>
 internal sealed class LogOutput : IDisposable
 {
     private readonly Func<LogEntry, string> _format;
     private readonly Stream _stream;
     private readonly LogWriter _writer;
 
-    /// <param name="name">What a user calls this place.</param>
-    /// <param name="stream">Takes the lines; closed with this output.</param>
-    /// <param name="format">Makes an entry a line, with its end.</param>
-    /// <param name="failed">Told when the stream takes no more, once until it works again.</param>
-    public LogOutput(string name, Stream stream, Func<LogEntry, string> format, Action<IOException>? failed = null)
+    /// <param name="name">The destination's name in messages.</param>
+    /// <param name="stream">Receives the lines. Disposed with this output.</param>
+    /// <param name="format">Formats an entry as a line, including its terminator.</param>
+    /// <param name="onFailure">Called when a write fails, once until writing succeeds again.</param>
+    public LogOutput(string name, Stream stream, Func<LogEntry, string> format, Action<IOException>? onFailure = null)
     {
         _format = format;
         _stream = stream;
-        _writer = new LogWriter(stream, count => format(Dropped(name, count)), failed);
+        _writer = new LogWriter(stream, count => format(DroppedLinesEntry(name, count)), onFailure);
     }
 
     public void Write(in LogEntry entry) => _writer.Write(_format(entry));
 
     public void Flush() => _writer.Flush();
 
-    /// <summary>Opens a file anew that was moved away.</summary>
-    /// <exception cref="IOException">It cannot be opened; lines go on into the old one.</exception>
+    /// <summary>Reopens a file after log rotation.</summary>
+    /// <exception cref="IOException">The file cannot be opened. Logging continues to the old file.</exception>
     public void Reopen()
     {
         if (_stream is LogFile file)
         {
-            _writer.Flush(); // Each line belongs to the file of its time.
+            _writer.Flush(); // Write queued lines to the old file first.
             file.Reopen();
         }
     }
@@ -39,7 +39,7 @@ internal sealed class LogOutput : IDisposable
         _stream.Dispose();
     }
 
-    private static LogEntry Dropped(string name, long count) => new(
+    private static LogEntry DroppedLinesEntry(string name, long count) => new(
         TimeProvider.System.GetLocalNow(), EtcdLevel.Warning, "etcdmain", EventId: default,
         $"{count} log lines were dropped here: {name} was not read fast enough", Values: null);
 }

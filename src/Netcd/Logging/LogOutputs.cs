@@ -1,35 +1,35 @@
 namespace Netcd.Logging;
 
-/// <summary>All places that the log goes to. Thread-safe; a slow one holds up neither the server nor the others.</summary>
+/// <summary>All log destinations. Thread-safe. A slow destination blocks neither the server nor the others.</summary>
 /// <param name="isZap">Whether lines are JSON, as with --logger=zap.</param>
-/// <param name="outputs">Closed with this.</param>
+/// <param name="outputs">The destinations, disposed with this object.</param>
 internal sealed class LogOutputs(bool isZap, params IReadOnlyList<LogOutput> outputs) : IDisposable
 {
     private const string Default = "default";
     private const string Journal = "systemd/journal";
-    private const string FileScheme = "file://"; // Which etcd's logger takes, too.
+    private const string FileScheme = "file://"; // etcd's logger accepts this prefix too.
 
-    /// <summary>Opens what --log-outputs lists, separated by commas: default, stderr, stdout, systemd/journal or files.</summary>
-    /// <param name="places">The list; empty means default.</param>
-    /// <param name="flag">The flag or variable that names them, for messages.</param>
-    /// <param name="isZap">Whether lines are JSON, as --logger=zap asks for.</param>
-    /// <exception cref="IOException">One of them cannot be opened; the message says what to do.</exception>
-    public static LogOutputs Open(string places, string flag, bool isZap)
+    /// <summary>Opens the comma-separated destinations of --log-outputs: default, stderr, stdout, systemd/journal or files.</summary>
+    /// <param name="targets">The list; empty means default.</param>
+    /// <param name="flag">The name of the flag or variable, for messages.</param>
+    /// <param name="isZap">Whether lines are JSON, as with --logger=zap.</param>
+    /// <exception cref="IOException">A destination cannot be opened. The message says what to do.</exception>
+    public static LogOutputs Open(string targets, string flag, bool isZap)
     {
         Func<LogEntry, string> format = isZap ? new ZapLine().Format : LogLine.Format;
         Func<LogEntry, string> journalText = isZap ? format : static entry => entry.Text;
         var open = new List<LogOutput>();
         try
         {
-            foreach (var place in Distinct(places, defaultPlace: !isZap && JournalStream.TakesStderr ? Journal : "stderr"))
+            foreach (var target in ParseTargets(targets, defaultTarget: !isZap && JournalStream.IsStderrConnected ? Journal : "stderr"))
             {
-                open.Add(place switch
+                open.Add(target switch
                 {
-                    "stderr" => new LogOutput(place, StandardStream.Error(), format),
-                    "stdout" => new LogOutput(place, StandardStream.Output(), format),
+                    "stderr" => new LogOutput(target, RawStandardStream.Error(), format),
+                    "stdout" => new LogOutput(target, RawStandardStream.Output(), format),
                     Journal => new LogOutput(
-                        place, JournalStream.Open(), entry => JournalStream.Message(entry, journalText(entry))),
-                    _ => OpenFile(place, flag, format),
+                        target, JournalStream.Open(), entry => JournalStream.FormatEntry(entry, journalText(entry))),
+                    _ => OpenFile(target, flag, format),
                 });
             }
 
@@ -55,7 +55,7 @@ internal sealed class LogOutputs(bool isZap, params IReadOnlyList<LogOutput> out
         }
     }
 
-    /// <summary>Waits until every line so far is where it belongs, for at most two seconds for each place.</summary>
+    /// <summary>Waits until all queued lines are written, for at most two seconds per destination.</summary>
     public void Flush()
     {
         foreach (var output in outputs)
@@ -64,8 +64,8 @@ internal sealed class LogOutputs(bool isZap, params IReadOnlyList<LogOutput> out
         }
     }
 
-    /// <summary>Opens files anew, as programs that moved the old ones away expect.</summary>
-    /// <exception cref="IOException">Some cannot be opened; their lines go on into the old ones.</exception>
+    /// <summary>Reopens all files after log rotation.</summary>
+    /// <exception cref="IOException">Some files cannot be opened. Logging continues to the old ones.</exception>
     public void Reopen()
     {
         var problems = new List<string>();
@@ -95,23 +95,23 @@ internal sealed class LogOutputs(bool isZap, params IReadOnlyList<LogOutput> out
         }
     }
 
-    private static IEnumerable<string> Distinct(string places, string defaultPlace) =>
-        places.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+    private static IEnumerable<string> ParseTargets(string targets, string defaultTarget) =>
+        targets.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             .DefaultIfEmpty(Default)
-            .Select(place => place == Default ? defaultPlace : place)
+            .Select(target => target == Default ? defaultTarget : target)
             .Distinct(StringComparer.Ordinal);
 
-    private static LogOutput OpenFile(string place, string flag, Func<LogEntry, string> format)
+    private static LogOutput OpenFile(string target, string flag, Func<LogEntry, string> format)
     {
-        var path = place.StartsWith(FileScheme, StringComparison.Ordinal) ? place[FileScheme.Length..] : place;
+        var path = target.StartsWith(FileScheme, StringComparison.Ordinal) ? target[FileScheme.Length..] : target;
         return new LogOutput(
-            path, new LogFile(path, $"log file of {flag}", isPrivate: false), format, failure => TellOfFile(path, failure));
+            path, new LogFile(path, $"log file of {flag}", isPrivate: false), format, failure => ReportWriteFailure(path, failure));
     }
 
-    /// <summary>On stderr: the log itself may have no other place than that file.</summary>
-    private static void TellOfFile(string file, IOException failure)
+    /// <summary>Reports on stderr, because the failing file may be the only log destination.</summary>
+    private static void ReportWriteFailure(string file, IOException failure)
     {
-        using var stderr = StandardStream.TextTo(StandardStream.Error());
+        using var stderr = RawStandardStream.CreateWriter(RawStandardStream.Error());
         stderr.Write(LogLine.Format(
             TimeProvider.System.GetLocalNow(), EtcdLevel.Error, "etcdmain",
             $"cannot write the log file {file}: {failure.Message}; lines are missing there until it can be written again"));

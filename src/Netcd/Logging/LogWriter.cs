@@ -4,52 +4,52 @@ using System.Text;
 namespace Netcd.Logging;
 
 /// <summary>
-/// Hands lines to a stream on a thread of its own, so that a slow reader of stderr holds up no request. Any thread may
-/// write. Lines are in the stream once <see cref="Flush"/> has returned; the process calls it on every way out.
+/// Writes lines to a stream on a dedicated thread, so that a slow reader of stderr blocks no request. Thread-safe. Lines are in the
+/// stream once <see cref="Flush"/> returns; the process calls it on every exit path.
 /// </summary>
 internal sealed class LogWriter : IDisposable
 {
-    /// <summary>Text that may wait for a stream that nobody reads; more is dropped and counted.</summary>
-    private const int WaitingBytesMax = 1024 * 1024;
+    /// <summary>The limit on queued text. Further lines are dropped and counted.</summary>
+    private const int MaxQueuedBytes = 1024 * 1024;
 
-    private static readonly TimeSpan FlushTimeMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly object _gate = new();
     private readonly Stream _stream;
     private readonly Func<long, string> _droppedLine;
-    private readonly Action<IOException>? _failed;
+    private readonly Action<IOException>? _onFailure;
     private readonly Thread _thread;
-    private ArrayBufferWriter<byte> _waiting = new();
+    private ArrayBufferWriter<byte> _queued = new();
     private ArrayBufferWriter<byte> _writing = new();
     private long _droppedLines;
     private bool _isWriting;
     private bool _isStopped;
-    private bool _isFailing; // Of the thread alone.
+    private bool _isFailing; // Writer thread only.
 
-    /// <param name="stream">Where the lines go.</param>
-    /// <param name="droppedLine">The line that stands for so many dropped ones.</param>
-    /// <param name="failed">Told when the stream takes no more, once until it works again.</param>
-    public LogWriter(Stream stream, Func<long, string> droppedLine, Action<IOException>? failed)
+    /// <param name="stream">The destination.</param>
+    /// <param name="droppedLine">Formats the line that reports a number of dropped lines.</param>
+    /// <param name="onFailure">Called when a write fails, once until writing succeeds again.</param>
+    public LogWriter(Stream stream, Func<long, string> droppedLine, Action<IOException>? onFailure)
     {
         _stream = stream;
         _droppedLine = droppedLine;
-        _failed = failed;
+        _onFailure = onFailure;
         _thread = new Thread(Run) { IsBackground = true, Name = "log" };
         _thread.Start();
     }
 
-    /// <summary>Queues a line, which ends with a line feed; never waits for the stream.</summary>
+    /// <summary>Queues a line, which must end with a line feed. Never waits for the stream.</summary>
     public void Write(string line)
     {
         lock (_gate)
         {
-            if (_waiting.WrittenCount + line.Length > WaitingBytesMax)
+            if (_queued.WrittenCount + line.Length > MaxQueuedBytes)
             {
                 _droppedLines++;
                 return;
             }
 
-            Encoding.UTF8.GetBytes(line, _waiting);
+            Encoding.UTF8.GetBytes(line, _queued);
             Monitor.PulseAll(_gate);
         }
     }
@@ -57,13 +57,13 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Waits until every line queued so far is in the stream, for at most two seconds.</summary>
     public void Flush()
     {
-        var deadlineMs = Environment.TickCount64 + (long)FlushTimeMax.TotalMilliseconds;
+        var deadlineMs = Environment.TickCount64 + (long)FlushTimeout.TotalMilliseconds;
         lock (_gate)
         {
-            while (_waiting.WrittenCount > 0 || _isWriting)
+            while (_queued.WrittenCount > 0 || _isWriting)
             {
-                var leftMs = deadlineMs - Environment.TickCount64;
-                if (leftMs <= 0 || !Monitor.Wait(_gate, TimeSpan.FromMilliseconds(leftMs)))
+                var remainingMs = deadlineMs - Environment.TickCount64;
+                if (remainingMs <= 0 || !Monitor.Wait(_gate, TimeSpan.FromMilliseconds(remainingMs)))
                 {
                     return;
                 }
@@ -80,12 +80,12 @@ internal sealed class LogWriter : IDisposable
             Monitor.PulseAll(_gate);
         }
 
-        _thread.Join(FlushTimeMax);
+        _thread.Join(FlushTimeout);
     }
 
     private void Run()
     {
-        while (TakeWaiting())
+        while (WaitAndSwapBuffers())
         {
             try
             {
@@ -95,10 +95,10 @@ internal sealed class LogWriter : IDisposable
             }
             catch (IOException failure)
             {
-                // Where it is stderr, there is nowhere left to say so, and the server must go on.
+                // If the stream is stderr, there is nowhere to report this. The server must keep running.
                 if (!_isFailing)
                 {
-                    _failed?.Invoke(failure);
+                    _onFailure?.Invoke(failure);
                 }
 
                 _isFailing = true;
@@ -108,18 +108,18 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    private bool TakeWaiting()
+    private bool WaitAndSwapBuffers()
     {
         lock (_gate)
         {
             _isWriting = false;
             Monitor.PulseAll(_gate);
-            while (_waiting.WrittenCount == 0 && !_isStopped)
+            while (_queued.WrittenCount == 0 && !_isStopped)
             {
                 Monitor.Wait(_gate);
             }
 
-            (_waiting, _writing) = (_writing, _waiting);
+            (_queued, _writing) = (_writing, _queued);
             if (_droppedLines > 0)
             {
                 Encoding.UTF8.GetBytes(_droppedLine(_droppedLines), _writing);

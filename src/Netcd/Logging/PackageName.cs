@@ -1,12 +1,11 @@
 namespace Netcd.Logging;
 
 /// <summary>
-/// Names the package of a log line. netcd uses etcd's names for the same concerns, so that log filters and
-/// --log-package-levels made for etcd keep their meaning.
+/// Maps logger categories to etcd's package names, so that log filters and --log-package-levels written for etcd keep working.
 /// </summary>
 internal static class PackageName
 {
-    // The longest matching prefix comes first.
+    // Longer prefixes come first.
     private static readonly (string Category, string Package)[] Packages =
     [
         ("Netcd.Disk.Wal", "wal"),
@@ -26,7 +25,7 @@ internal static class PackageName
         ("Microsoft.AspNetCore", "kestrel"),
     ];
 
-    /// <summary>The package of a logger; a category that is not netcd's own is taken as it is.</summary>
+    /// <summary>Returns the package of a logger category. An unknown category is returned unchanged.</summary>
     public static string Of(string category)
     {
         foreach (var (prefix, package) in Packages)

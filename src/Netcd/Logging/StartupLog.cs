@@ -8,29 +8,29 @@ using Netcd.Raft;
 
 namespace Netcd.Logging;
 
-/// <summary>The first lines of a server's log, in etcd's order.</summary>
+/// <summary>Writes the server's startup log lines, in etcd's order.</summary>
 internal static class StartupLog
 {
     private const long NsPerMillisecond = 1_000_000;
 
-    /// <summary>What was found out before there was a log: variables, flags without effect, levels that are wrong.</summary>
+    /// <summary>Logs what was found before logging was set up: variables, ignored flags and invalid levels.</summary>
     public static void WriteNotes(IEnumerable<StartupNote> notes, string? levelProblem, ILogger logger)
     {
         foreach (var note in notes)
         {
             if (note.Level == LogLevel.Warning)
             {
-                Log.Warning(logger, note.Text);
+                HostLog.Warning(logger, note.Text);
             }
             else
             {
-                Log.Note(logger, note.Text);
+                HostLog.Note(logger, note.Text);
             }
         }
 
         if (levelProblem is not null)
         {
-            Log.BadPackageLevels(logger, levelProblem);
+            HostLog.BadPackageLevels(logger, levelProblem);
         }
     }
 
@@ -38,22 +38,22 @@ internal static class StartupLog
     {
         foreach (var line in VersionText.Lines)
         {
-            Log.Version(logger, line);
+            HostLog.Version(logger, line);
         }
 
-        Log.Cpus(logger, Environment.ProcessorCount, Environment.ProcessorCount);
+        HostLog.Cpus(logger, Environment.ProcessorCount, Environment.ProcessorCount);
         if (!isNew)
         {
             var directory = new LogFields(new("data-dir", dataDir), new("dir-type", "member"));
-            Log.InitializedBefore(logger, directory);
+            HostLog.InitializedBefore(logger, directory);
         }
     }
 
     public static void WriteSettings(NetcdSettings settings, bool isNew, ILogger logger)
     {
-        foreach (var (name, value) in Listing(settings, isNew))
+        foreach (var (name, value) in ListSettings(settings, isNew))
         {
-            Log.Setting(logger, name, value);
+            HostLog.Setting(logger, name, value);
         }
 
         if (!settings.LogsJson)
@@ -62,32 +62,32 @@ internal static class StartupLog
         }
 
         var peerUrls = new LogFields([new("listen-peer-urls", Texts(settings.ListenPeerUrls))]);
-        Log.Structured(logger, "configuring peer listeners", peerUrls);
+        HostLog.Structured(logger, "configuring peer listeners", peerUrls);
         var clientUrls = new LogFields([new("listen-client-urls", Texts(settings.ListenClientUrls))]);
-        Log.Structured(logger, "configuring client listeners", clientUrls);
+        HostLog.Structured(logger, "configuring client listeners", clientUrls);
         var all = Fields(settings, isNew);
-        Log.Structured(logger, "starting an etcd server", all);
+        HostLog.Structured(logger, "starting an etcd server", all);
     }
 
-    /// <summary>For the structured log: the member takes part from now on.</summary>
-    public static void WriteTakesPart(NetcdSettings settings, MemberId member, ILogger logger)
+    /// <summary>Logs, in the structured log only, that the member is now serving.</summary>
+    public static void WriteNowServing(NetcdSettings settings, MemberId member, ILogger logger)
     {
         if (!settings.LogsJson)
         {
             return;
         }
 
-        var places = new LogFields(
+        var fields = new LogFields(
             new("local-member-id", member),
             new("initial-advertise-peer-urls", settings.InitialAdvertisePeerUrls),
             new("listen-peer-urls", Texts(settings.ListenPeerUrls)),
             new("advertise-client-urls", settings.AdvertiseClientUrls),
             new("listen-client-urls", Texts(settings.ListenClientUrls)),
             new("listen-metrics-urls", Texts(settings.ListenMetricsUrls)));
-        Log.Structured(logger, "now serving peer/client/metrics", places);
+        HostLog.Structured(logger, "now serving peer/client/metrics", fields);
     }
 
-    /// <summary>For the structured log: the member has stopped.</summary>
+    /// <summary>Logs, in the structured log only, that the member has stopped.</summary>
     public static void WriteClosed(NetcdSettings settings, ILogger logger)
     {
         var member = new LogFields(
@@ -95,10 +95,10 @@ internal static class StartupLog
             new("data-dir", settings.DataDir),
             new("advertise-peer-urls", settings.InitialAdvertisePeerUrls),
             new("advertise-client-urls", settings.AdvertiseClientUrls));
-        Log.Structured(logger, "closed etcd server", member);
+        HostLog.Structured(logger, "closed etcd server", member);
     }
 
-    /// <summary>Tells of each port that takes clients whether what they say is safe from others.</summary>
+    /// <summary>Logs for each client URL whether it is served securely.</summary>
     public static void WriteServing(IEnumerable<HostUrl> clientUrls, ILogger logger)
     {
         foreach (var url in clientUrls.Distinct())
@@ -106,11 +106,11 @@ internal static class StartupLog
             var address = url.Authority;
             if (url.IsSecure)
             {
-                Log.ServesSecurely(logger, address);
+                HostLog.ServesSecurely(logger, address);
             }
             else
             {
-                Log.ServesInsecurely(logger, address);
+                HostLog.ServesInsecurely(logger, address);
             }
         }
     }
@@ -119,22 +119,22 @@ internal static class StartupLog
     {
         foreach (var url in ports[PortKind.Peer].SelectMany(port => port.Urls))
         {
-            Log.ListeningForPeers(logger, url);
+            HostLog.ListeningForPeers(logger, url);
         }
 
         foreach (var url in ports[PortKind.Client].SelectMany(port => port.Urls))
         {
-            Log.ListeningForClients(logger, url);
+            HostLog.ListeningForClients(logger, url);
         }
 
         foreach (var url in ports[PortKind.Metrics].SelectMany(port => port.Urls))
         {
-            Log.ListeningForMetrics(logger, url);
+            HostLog.ListeningForMetrics(logger, url);
         }
 
         foreach (var url in ports[PortKind.Console].SelectMany(port => port.Urls))
         {
-            Log.ListeningForConsole(logger, url);
+            HostLog.ListeningForConsole(logger, url);
         }
 
         foreach (var port in Enum.GetValues<PortKind>().SelectMany(kind => ports[kind]))
@@ -147,12 +147,12 @@ internal static class StartupLog
             foreach (var same in port.Urls.GroupBy(url => url.IsSecure).Where(same => same.Count() > 1))
             {
                 var urls = string.Join(" and ", same);
-                Log.OnePlace(logger, urls);
+                HostLog.OnePlace(logger, urls);
             }
         }
     }
 
-    private static IEnumerable<(string Name, string Value)> Listing(NetcdSettings settings, bool isNew)
+    private static IEnumerable<(string Name, string Value)> ListSettings(NetcdSettings settings, bool isNew)
     {
         yield return ("name", settings.Name);
         yield return ("data dir", settings.DataDir);
@@ -173,7 +173,7 @@ internal static class StartupLog
         }
     }
 
-    /// <summary>Those of etcd's fields that say something about netcd, in etcd's order.</summary>
+    /// <summary>Returns those of etcd's fields that apply to netcd, in etcd's order.</summary>
     private static LogFields Fields(NetcdSettings settings, bool isNew) => new(
     [
         new("etcd-version", VersionText.EtcdVersion),
@@ -188,8 +188,8 @@ internal static class StartupLog
         new("wal-dir-dedicated", settings.WalDir ?? ""),
         new("member-dir", Path.Combine(settings.DataDir, "member")),
         new("force-new-cluster", settings.ForceNewCluster),
-        new("heartbeat-interval", GoTime(settings.HeartbeatIntervalMs)),
-        new("election-timeout", GoTime(settings.ElectionTimeoutMs)),
+        new("heartbeat-interval", FormatGoDuration(settings.HeartbeatIntervalMs)),
+        new("election-timeout", FormatGoDuration(settings.ElectionTimeoutMs)),
         new("initial-election-tick-advance", settings.InitialElectionTickAdvance),
         new("snapshot-count", settings.SnapshotCount),
         new("max-wals", settings.MaxWals),
@@ -208,7 +208,7 @@ internal static class StartupLog
 
     private static string[] Texts(IEnumerable<HostUrl> urls) => [.. urls.Select(url => url.ToString())];
 
-    private static string GoTime(int milliseconds) => GoDuration.Format(milliseconds * NsPerMillisecond);
+    private static string FormatGoDuration(int milliseconds) => GoDuration.Format(milliseconds * NsPerMillisecond);
 
     private static string Milliseconds(int count) => string.Create(CultureInfo.InvariantCulture, $"{count}ms");
 }

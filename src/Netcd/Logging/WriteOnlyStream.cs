@@ -1,6 +1,6 @@
 namespace Netcd.Logging;
 
-/// <summary>A stream to which lines are written, each as it is, and that does nothing else.</summary>
+/// <summary>The base class of unbuffered, write-only log streams.</summary>
 internal abstract class WriteOnlyStream : Stream
 {
     public sealed override bool CanRead => false;

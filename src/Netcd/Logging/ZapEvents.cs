@@ -1,14 +1,14 @@
 namespace Netcd.Logging;
 
-/// <summary>How etcd's structured log says an event, where that differs from its plain log.</summary>
-/// <param name="Message">The same for every such event.</param>
-/// <param name="Fields">What is special about this one: the name of the field, and the value in netcd's sentence that it has.</param>
+/// <summary>An event's form in etcd's structured log, where it differs from the plain log.</summary>
+/// <param name="Message">The constant message.</param>
+/// <param name="Fields">Each field's name, with the name of the argument in netcd's message that supplies its value.</param>
 internal sealed record ZapEvent(string Message, params IReadOnlyList<(string Field, string Source)> Fields);
 
-/// <summary>The events that both servers have, by netcd's number. All others are logged with their sentence as the message.</summary>
+/// <summary>The events that netcd shares with etcd, by netcd's event ID. All other events use their plain text as the message.</summary>
 internal static class ZapEvents
 {
-    /// <summary>An event that only the structured log shows; its fields are its <see cref="LogFields"/>.</summary>
+    /// <summary>The ID of events that only the structured log shows. Their fields come from <see cref="LogFields"/>.</summary>
     public const int Structured = 5043;
 
     public const string LocalMember = "local-member-id";
@@ -18,8 +18,10 @@ internal static class ZapEvents
     private static readonly (string, string) SameCluster = (Cluster, "");
     private static readonly (string, string) Peer = ("remote-peer-id", "Member");
 
-    /// <summary>What the structured log tells in the fields of <see cref="Structured"/> and of "serving client traffic".</summary>
-    private static readonly HashSet<int> Plain = [5000, 5001, 5004, 5005, 5006, 5025];
+    /// <summary>
+    /// Events that the structured log omits, because <see cref="Structured"/> and "serving client traffic" carry the same data.
+    /// </summary>
+    private static readonly HashSet<int> PlainLogOnly = [5000, 5001, 5004, 5005, 5006, 5025];
 
     public static IReadOnlyDictionary<int, ZapEvent> All { get; } = new Dictionary<int, ZapEvent>
     {
@@ -77,6 +79,6 @@ internal static class ZapEvents
         [5042] = new("serving client traffic securely", ("address", "Address")),
     };
 
-    /// <summary>Whether a log of this form shows an event.</summary>
-    public static bool IsShown(int eventId, bool isZap) => isZap ? !Plain.Contains(eventId) : eventId != Structured;
+    /// <summary>Whether the given log format shows an event.</summary>
+    public static bool IsShown(int eventId, bool isZap) => isZap ? !PlainLogOnly.Contains(eventId) : eventId != Structured;
 }

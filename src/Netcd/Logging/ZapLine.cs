@@ -7,12 +7,12 @@ using System.Text.Json;
 
 namespace Netcd.Logging;
 
-/// <summary>Lines as etcd writes them with --logger=zap: one JSON object each, with level, ts, caller and msg first.</summary>
+/// <summary>Formats lines as etcd does with --logger=zap: one JSON object each, starting with level, ts, caller and msg.</summary>
 internal sealed class ZapLine
 {
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>This member's identity, which etcd repeats in many lines and netcd's sentences do not.</summary>
+    /// <summary>The member and cluster IDs, which etcd repeats in many lines but netcd's messages omit.</summary>
     private readonly ConcurrentDictionary<string, string> _identity = new(StringComparer.Ordinal);
 
     public string Format(LogEntry entry)
@@ -26,8 +26,8 @@ internal sealed class ZapLine
             json.WriteString("caller", CallerOf(entry));
             var known = ZapEvents.All.GetValueOrDefault(entry.EventId.Id);
             json.WriteString("msg", known?.Message ?? entry.Text);
-            IEnumerable<KeyValuePair<string, object>> own = (entry.ValueOf("Fields") as LogFields)?.All ?? [];
-            foreach (var (name, value) in known is null ? own : FieldsOf(known, entry).Concat(own))
+            IEnumerable<KeyValuePair<string, object>> extra = (entry.ValueOf("Fields") as LogFields)?.All ?? [];
+            foreach (var (name, value) in known is null ? extra : FieldsOf(known, entry).Concat(extra))
             {
                 WriteField(json, name, value);
             }
@@ -35,7 +35,7 @@ internal sealed class ZapLine
             json.WriteEndObject();
         }
 
-        return LogLine.SafeJson(Encoding.UTF8.GetString(buffer.WrittenSpan)) + "\n";
+        return LogLine.EscapeJson(Encoding.UTF8.GetString(buffer.WrittenSpan)) + "\n";
     }
 
     private static string TimeText(DateTimeOffset time) =>
@@ -43,7 +43,7 @@ internal sealed class ZapLine
             ? "Z"
             : time.ToString("zzz", CultureInfo.InvariantCulture).Replace(":", "", StringComparison.Ordinal));
 
-    /// <summary>etcd names a line of its source; netcd the event, whose number lives longer.</summary>
+    /// <summary>etcd gives a source line here. netcd gives the event's name and ID, which are more stable.</summary>
     private static string CallerOf(in LogEntry entry) => string.Create(
         CultureInfo.InvariantCulture, $"{entry.Package.Split('/')[^1]}/{entry.EventId.Name ?? "log"}:{entry.EventId.Id}");
 

@@ -6,41 +6,43 @@ using Netcd.Http;
 
 namespace Netcd.Proxying;
 
-/// <summary>Says a client's request again, for a member: all of it but what is about the connection alone.</summary>
+/// <summary>Copies a client's request for a member, without the hop-by-hop headers.</summary>
 internal static class ForwardedRequest
 {
-    /// <summary>What .NET's parser of URLs would take for something else, or refuse; escaped it means the same to a member.</summary>
-    private static readonly SearchValues<char> Escaped = SearchValues.Create("\"#<>\\^`{|}");
+    /// <summary>Characters that .NET's URL parser would misread or reject. Percent-encoded, they mean the same to a member.</summary>
+    private static readonly SearchValues<char> CharsToEscape = SearchValues.Create("\"#<>\\^`{|}");
 
-    private static readonly UriCreationOptions AsItIs = new() { DangerousDisablePathAndQueryCanonicalization = true };
+    private static readonly UriCreationOptions NoCanonicalization = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     /// <param name="exchange">The client's request.</param>
     /// <param name="endpoint">The member.</param>
-    /// <param name="body">Null for a request that has none by its nature.</param>
-    public static HttpRequestMessage Of(HttpExchange exchange, Uri endpoint, RepeatableBody? body)
+    /// <param name="body">Null for a read request without a body.</param>
+    public static HttpRequestMessage Create(HttpExchange exchange, Uri endpoint, ReplayableBody? body)
     {
         var request = new HttpRequestMessage(new HttpMethod(Encoding.ASCII.GetString(exchange.MethodText)), TargetOf(exchange, endpoint))
         {
             Content = body,
         };
-        for (var place = 0; place < exchange.HeaderCount; place++)
+        for (var i = 0; i < exchange.HeaderCount; i++)
         {
-            var name = Encoding.ASCII.GetString(exchange.HeaderNameAt(place));
-            if (!HopHeaders.Contains(name) && name.ToUpperInvariant() is not ("HOST" or "CONTENT-LENGTH" or "EXPECT" or "X-FORWARDED-FOR"))
+            var name = Encoding.ASCII.GetString(exchange.HeaderNameAt(i));
+            if (!HopByHopHeaders.Contains(name) && name.ToUpperInvariant() is not ("HOST"
+                or "CONTENT-LENGTH" or "EXPECT" or "X-FORWARDED-FOR"))
             {
-                var value = Encoding.Latin1.GetString(exchange.HeaderValueAt(place));
+                var value = Encoding.Latin1.GetString(exchange.HeaderValueAt(i));
                 _ = request.Headers.TryAddWithoutValidation(name, value) || body?.Headers.TryAddWithoutValidation(name, value) is true;
             }
         }
 
         if (endpoint.Scheme == Uri.UriSchemeHttp)
         {
-            request.Headers.Host = Encoding.Latin1.GetString(exchange.Host); // For the member's --host-whitelist, which https has no use for.
+            // For the member's --host-whitelist, which does not apply to https.
+            request.Headers.Host = Encoding.Latin1.GetString(exchange.Host);
         }
 
-        if (ClientsOf(exchange) is { Length: > 0 } clients)
+        if (BuildForwardedFor(exchange) is { Length: > 0 } forwardedFor)
         {
-            request.Headers.TryAddWithoutValidation("X-Forwarded-For", clients);
+            request.Headers.TryAddWithoutValidation("X-Forwarded-For", forwardedFor);
         }
 
         return request;
@@ -49,21 +51,21 @@ internal static class ForwardedRequest
     private static Uri TargetOf(HttpExchange exchange, Uri endpoint)
     {
         var target = new StringBuilder(endpoint.GetLeftPart(UriPartial.Authority));
-        Append(target, exchange.RawPath);
+        AppendEscaped(target, exchange.RawPath);
         if (!exchange.RawQuery.IsEmpty)
         {
             target.Append('?');
-            Append(target, exchange.RawQuery);
+            AppendEscaped(target, exchange.RawQuery);
         }
 
-        return new Uri(target.ToString(), AsItIs);
+        return new Uri(target.ToString(), NoCanonicalization);
     }
 
-    private static void Append(StringBuilder target, ReadOnlySpan<byte> text)
+    private static void AppendEscaped(StringBuilder target, ReadOnlySpan<byte> text)
     {
         foreach (var character in text)
         {
-            if (character is > 0x20 and < 0x7f && !Escaped.Contains((char)character))
+            if (character is > 0x20 and < 0x7f && !CharsToEscape.Contains((char)character))
             {
                 target.Append((char)character);
             }
@@ -74,16 +76,16 @@ internal static class ForwardedRequest
         }
     }
 
-    /// <summary>The client's address, behind those that a proxy before this one has named.</summary>
-    private static string ClientsOf(HttpExchange exchange)
+    /// <summary>Returns the X-Forwarded-For value: the existing list with the client's address appended.</summary>
+    private static string BuildForwardedFor(HttpExchange exchange)
     {
-        var before = Encoding.Latin1.GetString(exchange.Header("X-Forwarded-For"u8));
+        var existing = Encoding.Latin1.GetString(exchange.Header("X-Forwarded-For"u8));
         if (exchange.RemoteEndPoint is not IPEndPoint { Address: var address })
         {
-            return before;
+            return existing;
         }
 
         var client = (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
-        return before.Length > 0 ? $"{before}, {client}" : client;
+        return existing.Length > 0 ? $"{existing}, {client}" : client;
     }
 }

@@ -8,135 +8,135 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Proxying;
 
-/// <summary>Asks one member after the other what a client has asked, until one answers. Thread-safe.</summary>
+/// <summary>Forwards a client's request to each member in turn until one responds. Thread-safe.</summary>
 /// <remarks>
-/// Unlike etcd's, it does not repeat a change that a member may have carried out before it broke off: a second one could undo
-/// what others did in between, or add a second job to a queue.
+/// Unlike etcd's proxy, it does not retry a write that a member may have applied before disconnecting. A retry could overwrite other
+/// clients' changes, or add a second job to a queue.
 /// </remarks>
 internal sealed class Forwarder(
-    Endpoints endpoints, PeerHttp members, ProxySettings settings, ProxyMetrics metrics, TimeProvider time, ILogger logger)
+    ProxyEndpoints endpoints, PeerHttp members, ProxySettings settings, ProxyMetrics metrics, TimeProvider time, ILogger logger)
 {
-    /// <summary>The largest body that a member takes.</summary>
+    /// <summary>The largest body that a member accepts.</summary>
     private const int BodyBytesMax = 10 * 1024 * 1024;
 
-    /// <summary>Lines of one kind that may pass every 30 s: clients ask often while a cluster is away.</summary>
+    /// <summary>The number of log lines allowed per kind every 30 s, because clients retry often while a cluster is down.</summary>
     private const int LinesMax = 3;
 
-    private readonly RepeatedLines _lines = new(time);
+    private readonly LogThrottle _throttle = new(time);
 
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
-        metrics.Received(exchange.Method);
+        metrics.CountReceived(exchange.Method);
         if (exchange.Path.StartsWith("/v2/auth/"u8))
         {
-            exchange.KeepBodySecret();
+            exchange.MarkBodySecret();
         }
 
         var body = await exchange.ReadBodyAsync(BodyBytesMax);
         if (body.Status != BodyStatus.Complete)
         {
-            var reason = BodyProblem.Of(body, BodyBytesMax);
-            Refuse(exchange, statusCode: 500, $"failed to read request body: {reason}");
+            var reason = RequestBodyError.Of(body, BodyBytesMax);
+            WriteError(exchange, statusCode: 500, $"failed to read request body: {reason}");
             return;
         }
 
         var available = endpoints.Available();
         if (available.Count == 0)
         {
-            metrics.Dropped(exchange.Method, ProxyMetrics.ZeroEndpoints);
-            Refuse(exchange, statusCode: 503, "zero endpoints currently available");
+            metrics.CountDropped(exchange.Method, ProxyMetrics.ZeroEndpoints);
+            WriteError(exchange, statusCode: 503, "zero endpoints currently available");
             return;
         }
 
-        using var patience = new MemberTimeout(settings.ReadTimeout, time, exchange.Aborted);
+        using var timeout = new UpstreamReadTimeout(settings.ReadTimeout, time, exchange.Aborted);
         var start = time.GetTimestamp();
-        var asked = 0;
-        var mayBeDone = false;
-        while (asked < available.Count && !mayBeDone)
+        var attempts = 0;
+        var mayBeApplied = false;
+        while (attempts < available.Count && !mayBeApplied)
         {
-            var endpoint = available[asked++];
+            var endpoint = available[attempts++];
             var content = IsRead(exchange.Method) && body.Bytes.IsEmpty
                 ? null
-                : new RepeatableBody(body.Bytes, settings.WriteTimeout, time);
-            using var request = ForwardedRequest.Of(exchange, endpoint, content);
-            using var answer = await AskAsync(request, endpoint, exchange, patience);
-            if (answer is not null)
+                : new ReplayableBody(body.Bytes, settings.WriteTimeout, time);
+            using var request = ForwardedRequest.Create(exchange, endpoint, content);
+            using var response = await TrySendAsync(request, endpoint, exchange, timeout);
+            if (response is not null)
             {
-                metrics.Handled(exchange.Method, (int)answer.StatusCode, time.GetElapsedTime(start));
-                await PassOnAsync(answer, endpoint, exchange, patience);
+                metrics.CountHandled(exchange.Method, (int)response.StatusCode, time.GetElapsedTime(start));
+                await RelayResponseAsync(response, endpoint, exchange, timeout);
                 return;
             }
 
-            mayBeDone = !IsRead(exchange.Method) && content is { HasLeft: true };
-            patience.Renew();
+            mayBeApplied = !IsRead(exchange.Method) && content is { MayHaveBeenSent: true };
+            timeout.Reset();
         }
 
-        metrics.Dropped(exchange.Method, ProxyMetrics.FailedGettingResponse);
-        Refuse(exchange, statusCode: 502, string.Create(
-            CultureInfo.InvariantCulture, $"unable to get response from {asked} endpoint(s)"));
+        metrics.CountDropped(exchange.Method, ProxyMetrics.FailedGettingResponse);
+        WriteError(exchange, statusCode: 502, string.Create(
+            CultureInfo.InvariantCulture, $"unable to get response from {attempts} endpoint(s)"));
     }
 
     private static bool IsRead(RequestMethod method) => method is RequestMethod.Get or RequestMethod.Head;
 
-    /// <summary>Null if there is no answer; the endpoint then counts as failed.</summary>
-    private async Task<HttpResponseMessage?> AskAsync(
-        HttpRequestMessage request, Uri endpoint, HttpExchange exchange, MemberTimeout patience)
+    /// <summary>Sends the request. If there is no response, marks the endpoint as failed and returns null.</summary>
+    private async Task<HttpResponseMessage?> TrySendAsync(
+        HttpRequestMessage request, Uri endpoint, HttpExchange exchange, UpstreamReadTimeout timeout)
     {
         string? reason;
         try
         {
-            var answer = await members.SendAsync(request, patience.Token);
-            patience.Renew();
-            return answer;
+            var response = await members.SendAsync(request, timeout.Token);
+            timeout.Reset();
+            return response;
         }
-        catch (OperationCanceledException) when (patience.IsOver)
+        catch (OperationCanceledException) when (timeout.IsExpired)
         {
             reason = $"no answer within {settings.ReadTimeout.TotalMilliseconds} ms";
         }
-        catch (Exception failure) when (PeerHttp.IsFailureOfMember(failure, endpoint, out reason))
+        catch (Exception failure) when (PeerHttp.IsPeerError(failure, endpoint, out reason))
         {
         }
 
-        metrics.Dropped(exchange.Method, ProxyMetrics.FailedSendingRequest);
-        if (_lines.MayPass("endpoint", LinesMax, out var held))
+        metrics.CountDropped(exchange.Method, ProxyMetrics.FailedSendingRequest);
+        if (_throttle.ShouldLog("endpoint", LinesMax, out var suppressed))
         {
-            Log.ForwardingFailed(logger, endpoint.OriginalString, reason, new HeldLines(held));
+            HostLog.ForwardingFailed(logger, endpoint.OriginalString, reason, new SuppressedLines(suppressed));
         }
 
-        endpoints.Failed(endpoint);
+        endpoints.MarkFailed(endpoint);
         return null;
     }
 
-    private async Task PassOnAsync(HttpResponseMessage answer, Uri endpoint, HttpExchange exchange, MemberTimeout patience)
+    private async Task RelayResponseAsync(HttpResponseMessage response, Uri endpoint, HttpExchange exchange, UpstreamReadTimeout timeout)
     {
         string? reason;
         try
         {
-            await ForwardedAnswer.PassOnAsync(answer, exchange, patience);
+            await ForwardedResponse.CopyAsync(response, exchange, timeout);
             return;
         }
-        catch (OperationCanceledException) when (patience.IsOver)
+        catch (OperationCanceledException) when (timeout.IsExpired)
         {
-            reason = $"nothing for {settings.ReadTimeout.TotalMilliseconds} ms";
+            reason = $"no data for {settings.ReadTimeout.TotalMilliseconds} ms";
         }
-        catch (Exception failure) when (PeerHttp.IsFailureOfMember(failure, endpoint, out reason))
+        catch (Exception failure) when (PeerHttp.IsPeerError(failure, endpoint, out reason))
         {
         }
 
         exchange.Abort();
-        if (_lines.MayPass("answer", LinesMax, out var held))
+        if (_throttle.ShouldLog("answer", LinesMax, out var suppressed))
         {
-            Log.AnswerCutOff(logger, endpoint.OriginalString, reason, new HeldLines(held));
+            HostLog.AnswerCutOff(logger, endpoint.OriginalString, reason, new SuppressedLines(suppressed));
         }
     }
 
-    private void Refuse(HttpExchange exchange, int statusCode, string problem)
+    private void WriteError(HttpExchange exchange, int statusCode, string problem)
     {
-        if (_lines.MayPass(problem, LinesMax, out var held))
+        if (_throttle.ShouldLog(problem, LinesMax, out var suppressed))
         {
-            Log.RequestRefused(logger, problem, new HeldLines(held));
+            HostLog.RequestRefused(logger, problem, new SuppressedLines(suppressed));
         }
 
-        JsonMessage.Write(exchange, statusCode, "proxy: " + problem);
+        JsonErrorResponse.Write(exchange, statusCode, "proxy: " + problem);
     }
 }

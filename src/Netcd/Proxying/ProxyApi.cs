@@ -7,22 +7,23 @@ using Netcd.Http.Routing;
 
 namespace Netcd.Proxying;
 
-/// <summary>The client port of a proxy: a few paths are its own, everything else is for the members. Thread-safe.</summary>
-internal sealed class ProxyApi(Forwarder forwarder, Endpoints endpoints, ProxyMetrics metrics, Cors cors, bool isReadOnly) : IHttpHandler
+/// <summary>The proxy's client API: handles a few paths locally and forwards everything else. Thread-safe.</summary>
+internal sealed class ProxyApi(Forwarder forwarder, ProxyEndpoints endpoints, ProxyMetrics metrics, Cors cors, bool isReadOnly)
+    : IHttpHandler
 {
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         if (exchange.Method == RequestMethod.Connect)
         {
-            TextPage.MethodNotAllowed(exchange, allow: default); // It would ask a member for a tunnel.
+            TextPage.MethodNotAllowed(exchange, allow: default); // Forwarding it would ask a member for a tunnel.
         }
-        else if (GoMux.TryAnswer(exchange))
+        else if (GoMux.TryRespond(exchange))
         {
             return ValueTask.CompletedTask;
         }
         else if (exchange.Path.SequenceEqual("/metrics"u8))
         {
-            metrics.Answer(exchange);
+            metrics.Serve(exchange);
         }
         else if (isReadOnly && exchange.Method != RequestMethod.Get)
         {
@@ -31,13 +32,13 @@ internal sealed class ProxyApi(Forwarder forwarder, Endpoints endpoints, ProxyMe
         else
         {
             cors.AddHeaders(exchange);
-            return AnswerAsync(exchange);
+            return RouteAsync(exchange);
         }
 
         return ValueTask.CompletedTask;
     }
 
-    private ValueTask AnswerAsync(HttpExchange exchange)
+    private ValueTask RouteAsync(HttpExchange exchange)
     {
         if (exchange.Method == RequestMethod.Options)
         {

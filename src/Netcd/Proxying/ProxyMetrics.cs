@@ -5,7 +5,7 @@ using Netcd.Server.Instruments;
 
 namespace Netcd.Proxying;
 
-/// <summary>Counts what a proxy does, under etcd's names. Thread-safe.</summary>
+/// <summary>The proxy's metrics, under etcd's names. Thread-safe.</summary>
 internal sealed class ProxyMetrics
 {
     public const string ZeroEndpoints = "zero_endpoints";
@@ -33,20 +33,20 @@ internal sealed class ProxyMetrics
         ProcessMetrics.Add(meter);
     }
 
-    public void Received(RequestMethod method) => _received.Add(1, LabelOf(method));
+    public void CountReceived(RequestMethod method) => _received.Add(1, LabelOf(method));
 
-    /// <summary>A member has answered; a watch does so when it begins.</summary>
-    public void Handled(RequestMethod method, int statusCode, TimeSpan duration)
+    /// <summary>Counts a member's response. A watch counts when it starts.</summary>
+    public void CountHandled(RequestMethod method, int statusCode, TimeSpan duration)
     {
         _handled.Add(1, new("code", statusCode), LabelOf(method));
         _durations.Record(duration.TotalSeconds, LabelOf(method));
     }
 
-    public void Dropped(RequestMethod method, string error) =>
+    public void CountDropped(RequestMethod method, string error) =>
         _dropped.Add(1, LabelOf(method), new("proxying_error", error));
 
-    public void Answer(HttpExchange exchange) => _endpoint.Handle(exchange);
+    public void Serve(HttpExchange exchange) => _endpoint.Handle(exchange);
 
-    /// <summary>Clients may make up methods: they share a series.</summary>
+    /// <summary>Unknown methods share one series, because clients can invent any.</summary>
     private static KeyValuePair<string, object?> LabelOf(RequestMethod method) => new("method", method.ToString().ToUpperInvariant());
 }

@@ -3,7 +3,7 @@ using Netcd.Http.Responses;
 
 namespace Netcd.Proxying;
 
-/// <summary>The port for programs that watch over a proxy: its metrics, and the health of the member that it asks.</summary>
+/// <summary>The proxy's metrics port: serves its own /metrics and forwards /health to a member.</summary>
 internal sealed class ProxyMetricsApi(IHttpHandler clients) : IHttpHandler
 {
     public ValueTask HandleAsync(HttpExchange exchange)

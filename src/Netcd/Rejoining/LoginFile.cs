@@ -6,39 +6,42 @@ using Netcd.Tls;
 
 namespace Netcd.Rejoining;
 
-/// <summary>A name and a password from a file, which nobody sees in a list of processes.</summary>
-/// <param name="Credentials">As HTTP's Basic scheme sends them (RFC 7617).</param>
-/// <param name="Oddity">What may be wrong with them and what to do, such as a blank at their end; null if nothing is odd.</param>
-internal sealed record LoginFile(string Credentials, string? Oddity)
+/// <summary>A user name and password read from a file, which keeps them out of the process list.</summary>
+/// <param name="Credentials">Encoded for HTTP Basic authentication (RFC 7617).</param>
+/// <param name="Warning">A hint about a likely mistake, such as a trailing space; null if there is none.</param>
+internal sealed record LoginFile(string Credentials, string? Warning)
 {
-    private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode ReadableByOthers = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    /// <exception cref="TlsFileException">There are none in the file.</exception>
+    /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {
-        var text = SavedText.ToUtf8(TlsFile.Read(flag, file)).AsSpan();
+        var text = TextFileEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan();
         var line = text.TrimStart("\r\n"u8);
         var end = line.IndexOfAny((byte)'\r', (byte)'\n');
         line = end < 0 ? line : line[..end];
         return line.IndexOf((byte)':') > 0
-            ? new LoginFile(Convert.ToBase64String(line), OddityOf(line))
+            ? new LoginFile(Convert.ToBase64String(line), FindWarning(line))
             : throw new TlsFileException(
-                flag, file, line.IsEmpty ? "the file is empty" : "its first line is no name:password",
+                flag, file, line.IsEmpty ? "the file is empty" : "its first line is not name:password",
                 "write those of a user with the role root, such as root:secret");
     }
 
-    private static string? OddityOf(ReadOnlySpan<byte> line) =>
-        !Utf8.IsValid(line) ? "its first line is not in UTF-8: save it so"
-        : StrayText.In(Encoding.UTF8.GetString(line)) is { } stray ? $"{stray.Cause}: is that part of the password?"
+    private static string? FindWarning(ReadOnlySpan<byte> line) =>
+        !Utf8.IsValid(line) ? "its first line is not in UTF-8: save it as UTF-8"
+        : StrayText.Detect(Encoding.UTF8.GetString(line)) is { } stray ? $"{stray.Cause}: is that part of the password?"
         : null;
 
-    /// <summary>ssh refuses such a file. This is a warning, since secrets are often mounted so, and for a short time.</summary>
+    /// <summary>
+    /// Warns if other users can read the file. ssh rejects such files, but secrets are often mounted this way, and only briefly.
+    /// </summary>
     public static IEnumerable<StartupNote> Notes(string flag, string file)
     {
-        if (!OperatingSystem.IsWindows() && File.Exists(file) && (File.GetUnixFileMode(file) & Others) != 0)
+        if (!OperatingSystem.IsWindows() && File.Exists(file) && (File.GetUnixFileMode(file) & ReadableByOthers) != 0)
         {
             yield return new(
-                LogLevel.Warning, $"{flag}: other users of this machine can read the password in {StrayText.Shown(file)} (chmod 600 it)");
+                LogLevel.Warning,
+                $"{flag}: other users of this machine can read the password in {StrayText.Sanitize(file)} (chmod 600 it)");
         }
     }
 }

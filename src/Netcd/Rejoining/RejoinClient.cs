@@ -12,23 +12,23 @@ using Netcd.Transport;
 
 namespace Netcd.Rejoining;
 
-/// <summary>The members of a running cluster, over the v2 API of one of them.</summary>
-internal sealed class RejoinClient : IClusterMembers, IDisposable
+/// <summary>Reads and changes a running cluster's membership through one member's v2 API.</summary>
+internal sealed class RejoinClient : IRejoinClient, IDisposable
 {
-    private const int AnswerBytesMax = 1024 * 1024;
-    private const string OtherUrl = "give the client URL of a member that runs, such as http://10.0.0.1:2379";
+    private const int ResponseBytesMax = 1024 * 1024;
+    private const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
 
-    /// <summary>Longer than a member takes to say that it got no answer itself.</summary>
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(15);
+    /// <summary>Longer than a member's own request timeout.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly HostUrl _url;
     private readonly PeerHandshake _handshake;
     private readonly HttpClient _http;
     private readonly LoginFile? _login;
 
-    /// <param name="url">The client URL of one of the members.</param>
-    /// <param name="tls">How it is talked to if that says https.</param>
-    /// <param name="login">Null to do without.</param>
+    /// <param name="url">A member's client URL.</param>
+    /// <param name="tls">The TLS settings for an https URL.</param>
+    /// <param name="login">The credentials; null for none.</param>
     public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login)
     {
         (_url, _login) = (url, login);
@@ -41,8 +41,8 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         })
         {
             BaseAddress = new Uri(url.ToString()),
-            Timeout = AnswerTime,
-            MaxResponseContentBufferSize = AnswerBytesMax,
+            Timeout = RequestTimeout,
+            MaxResponseContentBufferSize = ResponseBytesMax,
         };
         if (login is not null)
         {
@@ -50,7 +50,7 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         }
     }
 
-    public async Task<string?> ReachAsync(CancellationToken cancellationToken)
+    public async Task<string?> PingAsync(CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/version");
         try
@@ -60,15 +60,15 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         }
         catch (HttpRequestException failure)
         {
-            return IsUnreachable(failure) ? $"{_url} cannot be asked: {failure.Message} ({OtherUrl})" : null;
+            return IsUnreachable(failure) ? $"{_url} cannot be asked: {failure.Message} ({UrlAdvice})" : null;
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"{_url} does not answer within {AnswerTime.TotalSeconds} s ({OtherUrl})";
+            return $"{_url} does not answer within {RequestTimeout.TotalSeconds} s ({UrlAdvice})";
         }
     }
 
-    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ReadAsync(
+    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
         CancellationToken cancellationToken)
     {
         using var response = await SendAsync(HttpMethod.Get, "/v2/members", content: null, cancellationToken);
@@ -84,16 +84,16 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or FormatException
             or InvalidOperationException or OverflowException)
         {
-            throw Failed($"answers {(int)response.StatusCode} and no list of members; is it a client URL?", OtherUrl);
+            throw RejoinError($"answers {(int)response.StatusCode} and no list of members; is it a client URL?", UrlAdvice);
         }
     }
 
     public async Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
     {
-        var content = new ByteArrayContent(MemberOf(peerUrls));
+        var content = new ByteArrayContent(SerializeMember(peerUrls));
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         using var response = await SendAsync(HttpMethod.Post, "/v2/members", content, cancellationToken);
-        return response.StatusCode == HttpStatusCode.Created ? null : await ReasonAsync(response, cancellationToken);
+        return response.StatusCode == HttpStatusCode.Created ? null : await DescribeErrorAsync(response, cancellationToken);
     }
 
     public async Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken)
@@ -101,7 +101,7 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         using var response = await SendAsync(HttpMethod.Delete, $"/v2/members/{member}", content: null, cancellationToken);
         return response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.Gone
             ? null
-            : await ReasonAsync(response, cancellationToken);
+            : await DescribeErrorAsync(response, cancellationToken);
     }
 
     public void Dispose() => _http.Dispose();
@@ -117,49 +117,49 @@ internal sealed class RejoinClient : IClusterMembers, IDisposable
         }
         catch (HttpRequestException failure)
         {
-            throw Unanswered(failure);
+            throw ConnectionFailed(failure);
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Failed($"does not answer within {AnswerTime.TotalSeconds} s", OtherUrl);
+            throw RejoinError($"does not answer within {RequestTimeout.TotalSeconds} s", UrlAdvice);
         }
     }
 
-    private MemberStartException Unanswered(HttpRequestException failure)
+    private MemberStartException ConnectionFailed(HttpRequestException failure)
     {
-        if (_handshake.Refusal() is { } refusal)
+        if (_handshake.RejectionReason() is { } refusal)
         {
-            return Failed(
+            return RejoinError(
                 $"is not trusted: {refusal}", "correct its certificate, or give its authority as --trusted-ca-file or "
                     + "--peer-trusted-ca-file");
         }
 
         return _url.Scheme == "https" && !IsUnreachable(failure)
-            ? Failed(
-                $"ended the connection: {TlsFailures.Of(failure)}", "the log of the member there says why; it may want a certificate "
+            ? RejoinError(
+                $"ended the connection: {TlsFailures.Describe(failure)}", "the log of the member there says why; it may want a certificate "
                     + "of another authority than --cert-file and --peer-cert-file have")
-            : Failed($"cannot be asked: {failure.Message}", OtherUrl);
+            : RejoinError($"cannot be asked: {failure.Message}", UrlAdvice);
     }
 
     private static bool IsUnreachable(HttpRequestException failure) =>
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
 
-    private MemberStartException Unauthorized() => Failed("answers 401, since authentication is on", _login switch
+    private MemberStartException Unauthorized() => RejoinError("answers 401, since authentication is on", _login switch
     {
         null => "give --rejoin-login-file with name:password of a user with the role root",
         _ => "--rejoin-login-file has no valid name:password of a user with the role root"
-            + (_login.Oddity is { } oddity ? $"; {oddity}" : ""),
+            + (_login.Warning is { } warning ? $"; {warning}" : ""),
     });
 
-    private async Task<string> ReasonAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private async Task<string> DescribeErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         var body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken));
         return $"{_url} answers {(int)response.StatusCode} {body.Trim()}";
     }
 
-    private MemberStartException Failed(string problem, string advice) => new($"--rejoin: {_url} {problem} ({advice})");
+    private MemberStartException RejoinError(string problem, string advice) => new($"--rejoin: {_url} {problem} ({advice})");
 
-    private static byte[] MemberOf(IEnumerable<string> peerUrls)
+    private static byte[] SerializeMember(IEnumerable<string> peerUrls)
     {
         using var body = new MemoryStream();
         using (var json = new Utf8JsonWriter(body))

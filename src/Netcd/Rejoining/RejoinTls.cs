@@ -9,28 +9,28 @@ using Netcd.Transport;
 namespace Netcd.Rejoining;
 
 /// <summary>
-/// The client's end of TLS towards the client port of the cluster that is rejoined: with all authorities that this member
-/// trusts, and the first of its certificates that may be a client's.
+/// The TLS client settings for the client port of the cluster being rejoined. Trusts all of this member's CAs and presents the first of
+/// its certificates that allows client authentication.
 /// </summary>
 /// <remarks>
-/// Flags of its own would be asked for in an emergency; those for clients and members are there. The certificate for clients
-/// goes first, since the authority that signed it is the one that its own client port trusts.
+/// Reuses the client and peer flags, because separate flags would have to be set up during an emergency. The client certificate comes
+/// first, because its CA is the one that this member's own client port trusts.
 /// </remarks>
-internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider time) : IPeerTls
+internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, TimeProvider time) : IPeerTls
 {
-    private const string AnyUse = "2.5.29.37.0";
+    private const string AnyExtendedKeyUsageOid = "2.5.29.37.0";
 
-    /// <summary>Whether this member has no means to tell if the answer comes from its cluster.</summary>
-    public static bool TakesAnybody(TlsSettings clients, TlsSettings peers) =>
-        clients.IsAuto && !clients.AuthorityFiles.Concat(peers.AuthorityFiles).Any();
+    /// <summary>Whether this member has no CA with which to verify that a response comes from its cluster.</summary>
+    public static bool SkipsVerification(TlsSettings clients, TlsSettings peers) =>
+        clients.UsesAutoTls && !clients.CaFiles.Concat(peers.CaFiles).Any();
 
     public PeerHandshake Begin(string host)
     {
         var (client, peer) = (clients.Current, peers.Current);
-        var own = new[] { client.Own, peer.Own }.FirstOrDefault(MayBeClient);
+        var own = new[] { client.Own, peer.Own }.FirstOrDefault(AllowsClientAuth);
         var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
-        var rules = new TlsPolicy { SkipsVerification = TakesAnybody(clients.Settings, peers.Settings) };
-        var verdict = new CertificateVerifier(rules, material, time, [host]);
+        var rules = new TlsPolicy { SkipsVerification = SkipsVerification(clients.Settings, peers.Settings) };
+        var validator = new CertificateVerifier(rules, material, time, [host]);
         return new PeerHandshake(
             new SslClientAuthenticationOptions
             {
@@ -38,17 +38,18 @@ internal sealed class RejoinTls(TlsFiles clients, TlsFiles peers, TimeProvider t
                 ClientCertificateContext = own,
                 EnabledSslProtocols = clients.Policy.Protocols,
                 CipherSuitesPolicy = clients.Policy.CipherSuites,
-                CertificateChainPolicy = verdict.Policy,
-                RemoteCertificateValidationCallback = verdict.Verify,
+                CertificateChainPolicy = validator.Policy,
+                RemoteCertificateValidationCallback = validator.Verify,
                 AllowRenegotiation = false,
             },
-            () => verdict.Refusal);
+            () => validator.Refusal);
     }
 
-    private static bool MayBeClient(SslStreamCertificateContext? own)
+    private static bool AllowsClientAuth(SslStreamCertificateContext? own)
     {
         var uses = own?.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
         return own is not null
-            && (uses is null || uses.EnhancedKeyUsages.Cast<Oid>().Any(use => use.Value is CertificateVerifier.ClientUse or AnyUse));
+            && (uses is null
+                || uses.EnhancedKeyUsages.Cast<Oid>().Any(use => use.Value is CertificateVerifier.ClientUse or AnyExtendedKeyUsageOid));
     }
 }

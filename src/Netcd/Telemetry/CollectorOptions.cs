@@ -4,18 +4,18 @@ using OpenTelemetry.Exporter;
 
 namespace Netcd.Telemetry;
 
-/// <summary>How a collector is reached: as a flag says, or else the standard variables.</summary>
+/// <summary>Builds the OTLP exporter options from the flag, or else from the standard OTEL_* variables.</summary>
 internal static class CollectorOptions
 {
     private const string Prefix = "OTEL_EXPORTER_OTLP_";
 
-    /// <param name="what">"metrics" or "traces", for which there are variables of their own.</param>
-    /// <param name="given">The address that a flag gives, for gRPC; null for none.</param>
-    /// <exception cref="ArgumentException">A variable cannot be used.</exception>
-    public static OtlpExporterOptions For(string what, Uri? given)
+    /// <param name="signal">"metrics" or "traces", each of which has its own variables.</param>
+    /// <param name="given">The gRPC address from the flag; null for none.</param>
+    /// <exception cref="ArgumentException">A variable is invalid.</exception>
+    public static OtlpExporterOptions For(string signal, Uri? given)
     {
-        var prefix = $"{Prefix}{what.ToUpperInvariant()}_";
-        var options = new OtlpExporterOptions(); // It reads the variables for all kinds.
+        var prefix = $"{Prefix}{signal.ToUpperInvariant()}_";
+        var options = new OtlpExporterOptions(); // Reads the variables that all signals share.
         options.Headers = Variable($"{prefix}HEADERS") ?? options.Headers;
         if (given is not null)
         {
@@ -29,26 +29,29 @@ internal static class CollectorOptions
             null => options.Protocol,
             "grpc" => OtlpExportProtocol.Grpc,
             "http/protobuf" => OtlpExportProtocol.HttpProtobuf,
-            var other => throw Unusable(name, other),
+            var other => throw InvalidVariable(name, other),
         };
-        if (AddressIn($"{prefix}ENDPOINT") is { } own)
+        if (ReadEndpoint($"{prefix}ENDPOINT") is { } own)
         {
             options.Endpoint = own;
         }
-        else if (AddressIn($"{Prefix}ENDPOINT") is { } shared)
+        else if (ReadEndpoint($"{Prefix}ENDPOINT") is { } shared)
         {
-            // The library passes over one without a scheme, and would send everything to the default.
-            options.Endpoint = options.Protocol == OtlpExportProtocol.Grpc ? shared : new Uri($"{shared.AbsoluteUri.TrimEnd('/')}/v1/{what}");
+            // The library ignores an endpoint without a scheme and would send everything to the default.
+            options.Endpoint = options.Protocol == OtlpExportProtocol.Grpc
+                ? shared
+                : new Uri($"{shared.AbsoluteUri.TrimEnd('/')}/v1/{signal}");
         }
 
         return options;
     }
 
-    private static Uri? AddressIn(string name) => Variable(name) is not { } text ? null
-        : TelemetryFlags.Address(text, out var address, out var problem) ? address
-        : throw new ArgumentException($"{name}={StrayText.Shown(text)} is {problem}");
+    private static Uri? ReadEndpoint(string name) => Variable(name) is not { } text ? null
+        : TelemetryFlags.ParseAddress(text, out var address, out var problem) ? address
+        : throw new ArgumentException($"{name}={StrayText.Sanitize(text)} is {problem}");
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
-    private static ArgumentException Unusable(string name, string value) => new($"{name}={StrayText.Shown(value)} cannot be used");
+    private static ArgumentException InvalidVariable(string name, string value) =>
+        new($"{name}={StrayText.Sanitize(value)} cannot be used");
 }

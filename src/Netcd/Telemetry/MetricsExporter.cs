@@ -4,8 +4,8 @@ using OpenTelemetry.Metrics;
 
 namespace Netcd.Telemetry;
 
-/// <summary>Sends metrics to a collector, and tells the log if they do not get there.</summary>
-internal sealed class MetricsExporter(OtlpExporterOptions options, DeliveryReport report) : OtlpMetricExporter(options)
+/// <summary>Exports metrics to a collector and logs failures.</summary>
+internal sealed class MetricsExporter(OtlpExporterOptions options, ExportStatusLogger report) : OtlpMetricExporter(options)
 {
-    public override ExportResult Export(in Batch<Metric> metrics) => report.Note(base.Export(metrics));
+    public override ExportResult Export(in Batch<Metric> metrics) => report.Observe(base.Export(metrics));
 }

@@ -16,7 +16,7 @@ internal sealed class TelemetryExport : IDisposable
 {
     private const string DefaultServiceName = "etcd";
     private const int MetricsIntervalMs = 60_000;
-    private const int LastBatchMs = 1000;
+    private const int ShutdownTimeoutMs = 1000;
 
     private readonly NetcdSettings _settings;
     private readonly ILogger _logger;
@@ -26,58 +26,58 @@ internal sealed class TelemetryExport : IDisposable
     private TelemetryExport(NetcdSettings settings, ILogger logger)
     {
         (_settings, _logger) = (settings, logger);
-        _metrics = settings.Telemetry.SendsMetrics ? Start("metrics", MetricsTo) : null;
-        _traces = settings.Telemetry.SendsTraces ? Start("traces", TracesTo) : null;
+        _metrics = settings.Telemetry.SendsMetrics ? Start("metrics", CreateMeterProvider) : null;
+        _traces = settings.Telemetry.SendsTraces ? Start("traces", CreateTracerProvider) : null;
     }
 
-    /// <summary>Null unless a flag asks for it: then nothing is loaded either.</summary>
+    /// <summary>Starts exporting if a flag enables it. Otherwise returns null and loads no OpenTelemetry code.</summary>
     public static TelemetryExport? Start(NetcdSettings settings, ILogger logger) =>
         settings.Telemetry.SendsMetrics || settings.Telemetry.SendsTraces ? new TelemetryExport(settings, logger) : null;
 
-    /// <summary>Sends what is left, if that takes no longer than a moment.</summary>
+    /// <summary>Flushes the remaining data, waiting at most one second per signal.</summary>
     public void Dispose()
     {
-        _traces?.Shutdown(LastBatchMs);
-        _metrics?.Shutdown(LastBatchMs);
+        _traces?.Shutdown(ShutdownTimeoutMs);
+        _metrics?.Shutdown(ShutdownTimeoutMs);
         _traces?.Dispose();
         _metrics?.Dispose();
     }
 
-    /// <summary>Null if the OTEL_* variables say something that cannot be: no reason for a server to stay away.</summary>
-    private T? Start<T>(string what, Func<OtlpExporterOptions, DeliveryReport, T> start)
+    /// <summary>Logs the error and returns null if the OTEL_* variables are invalid. That must not keep the server from starting.</summary>
+    private T? Start<T>(string signal, Func<OtlpExporterOptions, ExportStatusLogger, T> start)
         where T : class
     {
         try
         {
-            var options = CollectorOptions.For(what, _settings.Telemetry.Collector);
-            var report = new DeliveryReport(what, options.Endpoint, _logger);
+            var options = CollectorOptions.For(signal, _settings.Telemetry.Collector);
+            var report = new ExportStatusLogger(signal, options.Endpoint, _logger);
             var started = start(options, report);
-            report.Begin();
+            report.LogStart();
             return started;
         }
         catch (Exception problem) when (problem
             is ArgumentException or IOException or UnauthorizedAccessException or CryptographicException or InvalidOperationException)
         {
-            Log.TelemetryNotSent(_logger, what, problem.Message);
+            HostLog.TelemetryNotSent(_logger, signal, problem.Message);
             return null;
         }
     }
 
-    private MeterProvider MetricsTo(OtlpExporterOptions options, DeliveryReport report) => Sdk.CreateMeterProviderBuilder()
-        .ConfigureResource(Describe)
+    private MeterProvider CreateMeterProvider(OtlpExporterOptions options, ExportStatusLogger report) => Sdk.CreateMeterProviderBuilder()
+        .ConfigureResource(AddResourceAttributes)
         .AddMeter(MeterReader.Name)
         .AddReader(new PeriodicExportingMetricReader(
             new MetricsExporter(options, report),
             new PeriodicExportingMetricReaderOptions().ExportIntervalMilliseconds ?? MetricsIntervalMs))
         .Build();
 
-    private TracerProvider TracesTo(OtlpExporterOptions options, DeliveryReport report)
+    private TracerProvider CreateTracerProvider(OtlpExporterOptions options, ExportStatusLogger report)
     {
         var batches = new BatchExportActivityProcessorOptions();
         return Sdk.CreateTracerProviderBuilder()
-            .ConfigureResource(Describe)
-            .AddSource(Spans.Name)
-            .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(_settings.Telemetry.SampledShare)))
+            .ConfigureResource(AddResourceAttributes)
+            .AddSource(ServerActivitySource.Name)
+            .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(_settings.Telemetry.SamplingRatio)))
             .AddProcessor(new BatchActivityExportProcessor(
                 new TracesExporter(options, report),
                 batches.MaxQueueSize,
@@ -88,10 +88,10 @@ internal sealed class TelemetryExport : IDisposable
     }
 
     /// <summary>
-    /// Names this server in what it sends. The last of these to say something counts: defaults, OTEL_RESOURCE_ATTRIBUTES and the
-    /// like, flags.
+    /// Sets the resource attributes that identify this server. Flags override the OTEL_RESOURCE_ATTRIBUTES and related variables, which
+    /// override the defaults.
     /// </summary>
-    private void Describe(ResourceBuilder resource) => resource
+    private void AddResourceAttributes(ResourceBuilder resource) => resource
         .AddAttributes(AttributesOf(DefaultServiceName, _settings.Name))
         .AddEnvironmentVariableDetector()
         .AddAttributes(AttributesOf(_settings.Telemetry.ServiceName, _settings.Telemetry.InstanceId));

@@ -4,8 +4,8 @@ using OpenTelemetry.Exporter;
 
 namespace Netcd.Telemetry;
 
-/// <summary>Sends spans to a collector, and tells the log if they do not get there.</summary>
-internal sealed class TracesExporter(OtlpExporterOptions options, DeliveryReport report) : OtlpTraceExporter(options)
+/// <summary>Exports spans to a collector and logs failures.</summary>
+internal sealed class TracesExporter(OtlpExporterOptions options, ExportStatusLogger report) : OtlpTraceExporter(options)
 {
-    public override ExportResult Export(in Batch<Activity> activityBatch) => report.Note(base.Export(activityBatch));
+    public override ExportResult Export(in Batch<Activity> activityBatch) => report.Observe(base.Export(activityBatch));
 }

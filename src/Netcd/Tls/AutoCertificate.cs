@@ -7,16 +7,16 @@ using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
-/// <summary>The certificate that a member makes for itself, where etcd keeps its own.</summary>
+/// <summary>The self-signed certificate of --auto-tls, stored at the same path as in etcd.</summary>
 internal static class AutoCertificate
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
 
-    /// <summary>Makes one for the hosts of <paramref name="urls"/> unless there is one that is still valid.</summary>
-    /// <returns>Whether it was made.</returns>
-    /// <exception cref="TlsFileException">The one that is there cannot be read.</exception>
+    /// <summary>Generates a certificate for the hosts of <paramref name="urls"/>, unless a valid one exists.</summary>
+    /// <returns>Whether one was generated.</returns>
+    /// <exception cref="TlsFileException">The existing certificate cannot be read.</exception>
     public static bool Ensure(TlsSettings settings, IEnumerable<HostUrl> urls, DateTimeOffset now)
     {
         var (certFile, keyFile) = FilesOf(settings);
@@ -30,17 +30,17 @@ internal static class AutoCertificate
         }
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = Make(key, urls, now);
+        using var certificate = Generate(key, urls, now);
         try
         {
-            CreatePrivate(settings.AutoDirectory);
+            CreatePrivate(settings.AutoTlsDirectory);
             Write(keyFile, key.ExportECPrivateKeyPem() + "\n");
             Write(certFile, certificate.ExportCertificatePem() + "\n");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new TlsFileException(
-                settings.NameOf(settings.Flags.AutoTls), settings.AutoDirectory, failure.Message,
+                settings.NameOf(settings.Flags.AutoTls), settings.AutoTlsDirectory, failure.Message,
                 "let the user that netcd runs as write to the data directory");
         }
 
@@ -55,9 +55,9 @@ internal static class AutoCertificate
     }
 
     public static (string CertFile, string KeyFile) FilesOf(TlsSettings settings) =>
-        (Path.Combine(settings.AutoDirectory, "cert.pem"), Path.Combine(settings.AutoDirectory, "key.pem"));
+        (Path.Combine(settings.AutoTlsDirectory, "cert.pem"), Path.Combine(settings.AutoTlsDirectory, "key.pem"));
 
-    private static X509Certificate2 Make(ECDsa key, IEnumerable<HostUrl> urls, DateTimeOffset now)
+    private static X509Certificate2 Generate(ECDsa key, IEnumerable<HostUrl> urls, DateTimeOffset now)
     {
         var request = new CertificateRequest("O=etcd", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -83,7 +83,9 @@ internal static class AutoCertificate
         return request.CreateSelfSigned(now.AddMinutes(-5), now + Lifetime);
     }
 
-    /// <summary>The data directory, too, is for its owner alone, and may not be there yet.</summary>
+    /// <summary>
+    /// Creates the directory and its parents for the owner only. That includes the data directory, which may not exist yet.
+    /// </summary>
     private static void CreatePrivate(string directory)
     {
         const UnixFileMode Private = OwnerOnly | UnixFileMode.UserExecute;
@@ -92,7 +94,7 @@ internal static class AutoCertificate
             var fixtures = Path.GetDirectoryName(directory) ?? directory;
             foreach (var one in new[] { Path.GetDirectoryName(fixtures) ?? fixtures, fixtures, directory })
             {
-                Directory.CreateDirectory(one, Private); // Its parents would get a mode of their own.
+                Directory.CreateDirectory(one, Private); // One level at a time: missing parents would get the default mode.
             }
         }
         else

@@ -5,18 +5,17 @@ using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
-/// <summary>Reads the certificates of a file, in their order.</summary>
+/// <summary>Reads the certificates in a file, in order.</summary>
 internal static class CertificateFile
 {
-    /// <summary>At least one.</summary>
-    /// <exception cref="TlsFileException">There is none, or one is broken.</exception>
+    /// <summary>Returns at least one certificate.</summary>
+    /// <exception cref="TlsFileException">There is none, or one is malformed.</exception>
     /// <remarks>
-    /// Go and .NET pass over a certificate that has a beginning and no end, so that a file which is being written would be
-    /// taken for the shorter one that it is not.
+    /// Rejects a truncated certificate. Go and .NET skip it, so a partly written file would pass for a complete, shorter one.
     /// </remarks>
     public static X509Certificate2Collection Read(string flag, string file)
     {
-        var blocks = FileBlock.Read(flag, file);
+        var blocks = PemBlock.Read(flag, file);
         var certificates = new X509Certificate2Collection();
         foreach (var block in blocks.Where(block => block.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal)))
         {
@@ -33,7 +32,7 @@ internal static class CertificateFile
 
         return certificates.Count > 0
             ? certificates
-            : throw WrongFile.With(blocks, flag, file, "certificate") ?? new TlsFileException(
+            : throw WrongFileDiagnosis.Diagnose(blocks, flag, file, "certificate") ?? new TlsFileException(
                 flag, file, "tls: failed to find any PEM data in certificate input",
                 TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the certificate to it" : "give certificates in PEM form");
     }
@@ -50,7 +49,7 @@ internal static class CertificateFile
         }
     }
 
-    /// <summary>"openssl x509 -trustout" adds what the certificate is trusted for.</summary>
+    /// <summary>Ignores the trust settings that "openssl x509 -trustout" appends.</summary>
     private static X509Certificate2 Load(byte[] data)
     {
         AsnDecoder.ReadEncodedValue(data, AsnEncodingRules.BER, out _, out _, out var length);

@@ -3,7 +3,7 @@ using Netcd.Flags;
 
 namespace Netcd.Tls;
 
-/// <summary>The cipher suites that --cipher-suites may name, with Go's names.</summary>
+/// <summary>The cipher suites that --cipher-suites accepts, by their Go names.</summary>
 internal static class CipherSuiteNames
 {
     private static readonly Dictionary<string, TlsCipherSuite> Known = new(StringComparer.Ordinal)
@@ -38,16 +38,16 @@ internal static class CipherSuiteNames
         TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256,
     ];
 
-    /// <summary>What is wrong with the list, in etcd's words; null if nothing is.</summary>
-    public static string? ProblemWith(string list)
+    /// <summary>Returns the error in etcd's wording, or null if the list is valid.</summary>
+    public static string? Validate(string list)
     {
         foreach (var name in Split(list))
         {
             if (!Known.ContainsKey(name))
             {
-                var advice = StrayText.In(list)?.Cause
+                var advice = StrayText.Detect(list)?.Cause
                     ?? "give names such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256; RC4 and 3DES are not supported";
-                return $"unexpected TLS cipher suite \"{StrayText.Shown(name)}\" ({advice})";
+                return $"unexpected TLS cipher suite \"{StrayText.Sanitize(name)}\" ({advice})";
             }
         }
 

@@ -4,28 +4,30 @@ using Netcd.Host.Tls;
 
 namespace Netcd.Tls;
 
-/// <summary>A certificate with its key and the intermediates that are sent along, as read from two files.</summary>
+/// <summary>A certificate with its private key and intermediates, loaded from two files.</summary>
 internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Collection Intermediates)
 {
     private const int RsaBitsMin = 2048;
 
-    /// <remarks>Nobody has to sort the files: the certificate is the one that a key fits, and among those one that is valid.</remarks>
-    /// <exception cref="TlsFileException">They cannot be used, now at least.</exception>
+    /// <remarks>
+    /// The order in the files does not matter: the leaf is the certificate that matches a key, preferably a currently valid one.
+    /// </remarks>
+    /// <exception cref="TlsFileException">The files are invalid, or not valid at this time.</exception>
     public static KeyPair Load(string certFlag, string certFile, string keyFlag, string keyFile, DateTimeOffset now)
     {
         var chain = CertificateFile.Read(certFlag, certFile);
         var keys = new PrivateKeyFile(keyFlag, keyFile);
-        var certificate = keys.Complete(chain.OrderBy(one => CertificateChecks.FindValidityProblem(one, now) is null ? 0 : 1));
+        var certificate = keys.FindMatch(chain.OrderBy(one => CertificateChecks.FindValidityProblem(one, now) is null ? 0 : 1));
         var leaf = certificate ?? chain[0];
         Check(leaf, certFlag, certFile, now);
         if (certificate is null)
         {
-            throw keys.ProblemWith(leaf, certFile);
+            throw keys.ExplainMismatch(leaf, certFile);
         }
 
         chain.Remove(leaf);
         CertificateFile.RequireOneValid(
-            chain.Where(above => above.SubjectName.RawData.AsSpan().SequenceEqual(leaf.IssuerName.RawData)),
+            chain.Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(leaf.IssuerName.RawData)),
             certFlag, certFile, "that of its authority, which is sent along", now);
         return new KeyPair(certificate, chain);
     }

@@ -3,33 +3,35 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Tls;
 
-/// <summary>The keys of a file, one of which is that of a certificate.</summary>
+/// <summary>The private keys in a file, one of which should match a certificate.</summary>
 internal sealed class PrivateKeyFile
 {
     private readonly string _flag;
     private readonly string _file;
-    private readonly IReadOnlyList<FileBlock> _blocks;
-    private readonly FileBlock[] _keys;
+    private readonly IReadOnlyList<PemBlock> _blocks;
+    private readonly PemBlock[] _keys;
 
     /// <exception cref="TlsFileException">The file cannot be read.</exception>
     public PrivateKeyFile(string flag, string file)
     {
         (_flag, _file) = (flag, file);
-        _blocks = FileBlock.Read(flag, file);
-        _keys = [.. _blocks.Where(block => block.Label is "PRIVATE KEY" or "RSA PRIVATE KEY" or "EC PRIVATE KEY" or BinaryLabel.EncryptedKey)];
+        _blocks = PemBlock.Read(flag, file);
+        _keys = [.. _blocks.Where(block => block.Label is "PRIVATE KEY" or "RSA PRIVATE KEY" or "EC PRIVATE KEY" or DerLabel.EncryptedKey)];
     }
 
-    /// <summary>The first of the certificates that a key here is for, with that key; null if there is none.</summary>
-    public X509Certificate2? Complete(IEnumerable<X509Certificate2> certificates)
+    /// <summary>
+    /// Returns the first certificate that matches a key in this file, with that key attached. Returns null if none matches.
+    /// </summary>
+    public X509Certificate2? FindMatch(IEnumerable<X509Certificate2> certificates)
     {
         foreach (var certificate in certificates)
         {
             foreach (var block in _keys)
             {
-                using var key = KeyOf(block);
-                if (key is not null && Join(certificate, key) is { } complete)
+                using var key = TryImportKey(block);
+                if (key is not null && TryAttachKey(certificate, key) is { } withKey)
                 {
-                    return complete;
+                    return withKey;
                 }
             }
         }
@@ -37,40 +39,40 @@ internal sealed class PrivateKeyFile
         return null;
     }
 
-    /// <summary>Why no key here is that of a certificate.</summary>
-    public TlsFileException ProblemWith(X509Certificate2 certificate, string certFile)
+    /// <summary>Creates the exception that explains why no key matches the certificate.</summary>
+    public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile)
     {
         if (_keys.Any(block => block.IsEncrypted))
         {
-            return Problem("the key is encrypted", $"decrypt it: openssl pkey -in {_file} -out <new file>");
+            return CreateError("the key is encrypted", $"decrypt it: openssl pkey -in {_file} -out <new file>");
         }
 
         if (_keys.Any(block => block.Data is null))
         {
-            return Problem("tls: failed to parse private key", "the key is broken or cut off: copy the whole file again");
+            return CreateError("tls: failed to parse private key", "the key is broken or cut off: copy the whole file again");
         }
 
         if (_keys.Length == 0)
         {
-            return WrongFile.With(_blocks, _flag, _file, "key") ?? Problem(
+            return WrongFileDiagnosis.Diagnose(_blocks, _flag, _file, "key") ?? CreateError(
                 "tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key input",
                 TlsFile.Read(_flag, _file).Length == 0 ? "the file is empty: write the key to it" : "give the key in PEM form");
         }
 
         return _keys.Any(IsKey)
-            ? Problem("tls: private key does not match public key", $"give the key that {certFile} was made for")
-            : Problem(
+            ? CreateError("tls: private key does not match public key", $"give the key that {certFile} was made for")
+            : CreateError(
                 "tls: failed to parse private key",
                 $"give an RSA or ECDSA key; the certificate has one of {certificate.PublicKey.Oid.FriendlyName}");
     }
 
-    private static bool IsKey(FileBlock block)
+    private static bool IsKey(PemBlock block)
     {
-        using var key = KeyOf(block);
+        using var key = TryImportKey(block);
         return key is not null;
     }
 
-    private static X509Certificate2? Join(X509Certificate2 certificate, AsymmetricAlgorithm key)
+    private static X509Certificate2? TryAttachKey(X509Certificate2 certificate, AsymmetricAlgorithm key)
     {
         try
         {
@@ -82,8 +84,8 @@ internal sealed class PrivateKeyFile
         }
     }
 
-    /// <summary>Null if it is none that can be used. The label is not asked: some tools write a wrong one.</summary>
-    private static AsymmetricAlgorithm? KeyOf(FileBlock block)
+    /// <summary>Imports a key, or returns null if it is unusable. Ignores the PEM label, because some tools write a wrong one.</summary>
+    private static AsymmetricAlgorithm? TryImportKey(PemBlock block)
     {
         if (block.Data is not { } data || block.IsEncrypted)
         {
@@ -111,5 +113,5 @@ internal sealed class PrivateKeyFile
         }
     }
 
-    private TlsFileException Problem(string reason, string advice) => new(_flag, _file, reason, advice);
+    private TlsFileException CreateError(string reason, string advice) => new(_flag, _file, reason, advice);
 }

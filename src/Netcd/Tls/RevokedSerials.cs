@@ -4,17 +4,17 @@ using System.Numerics;
 
 namespace Netcd.Tls;
 
-/// <summary>The serial numbers of lists of revoked certificates (RFC 5280 §5.1), in PEM or DER form.</summary>
-/// <remarks>As in etcd the number alone counts, not the signature of the list: the operator vouches for the file.</remarks>
+/// <summary>Reads the serial numbers from certificate revocation lists (CRLs, RFC 5280 §5.1), in PEM or DER.</summary>
+/// <remarks>As in etcd, only the serial number is checked, not the CRL's signature. The operator is responsible for the file.</remarks>
 internal static class RevokedSerials
 {
-    /// <summary>Those of all lists in the file: each authority has one of its own.</summary>
-    /// <exception cref="TlsFileException">The file has no such list, or a broken one.</exception>
+    /// <summary>Reads all CRLs in the file, because each CA has its own.</summary>
+    /// <exception cref="TlsFileException">The file has no CRL, or a malformed one.</exception>
     public static FrozenSet<BigInteger> Read(string flag, string file)
     {
-        var blocks = FileBlock.Read(flag, file);
-        FileBlock[] lists = [.. blocks.Where(block => block.Label.EndsWith("CRL", StringComparison.Ordinal))];
-        if (lists.Length == 0 && WrongFile.With(blocks, flag, file, "list of revoked certificates") is { } wrong)
+        var blocks = PemBlock.Read(flag, file);
+        PemBlock[] lists = [.. blocks.Where(block => block.Label.EndsWith("CRL", StringComparison.Ordinal))];
+        if (lists.Length == 0 && WrongFileDiagnosis.Diagnose(blocks, flag, file, "list of revoked certificates") is { } wrong)
         {
             throw wrong;
         }
@@ -42,7 +42,7 @@ internal static class RevokedSerials
             list.ReadInteger(); // The version.
         }
 
-        list.ReadSequence(); // The algorithm of the signature.
+        list.ReadSequence(); // The signature algorithm.
         list.ReadSequence(); // The issuer.
         ReadTime(list);
         if (list.HasData && IsTime(list.PeekTag()))

@@ -3,43 +3,43 @@ using Netcd.Flags;
 
 namespace Netcd.Tls;
 
-/// <summary>Reads a file that a flag names, or what a shell puts in its place: <c>&lt;(vault read ...)</c>.</summary>
+/// <summary>Reads the file that a flag names. It may be a pipe from process substitution: <c>&lt;(vault read ...)</c>.</summary>
 internal static class TlsFile
 {
-    /// <summary>A renewal of the certificate is never kept out.</summary>
-    public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+    /// <summary>Shares everything, so that a certificate renewal is never blocked.</summary>
+    public const FileShare ShareMode = FileShare.ReadWrite | FileShare.Delete;
 
     private const int BytesMax = 4 << 20;
 
-    /// <summary>Long enough to type a password for what writes to a pipe; systemd gives a start 90 s.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    /// <summary>Long enough to type a password for the program that writes to a pipe, and within systemd's start timeout of 90 s.</summary>
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>What came through pipes, which give it only once.</summary>
-    private static readonly ConcurrentDictionary<string, byte[]> Piped = new(StringComparer.Ordinal);
+    /// <summary>Caches the content of pipes, which can be read only once.</summary>
+    private static readonly ConcurrentDictionary<string, byte[]> PipeCache = new(StringComparer.Ordinal);
 
-    /// <summary>Whether it was a pipe: that never changes, and opening it again could wait for ever.</summary>
-    public static bool WasPipe(string file) => Piped.ContainsKey(file);
+    /// <summary>Whether the file was a pipe. Its content never changes, and reopening it could block forever.</summary>
+    public static bool WasPipe(string file) => PipeCache.ContainsKey(file);
 
-    /// <exception cref="TlsFileException">It cannot be read; the reason is in Go's words.</exception>
-    public static byte[] Read(string flag, string file) => Read(flag, file, Patience);
+    /// <exception cref="TlsFileException">The file cannot be read. The reason uses Go's wording.</exception>
+    public static byte[] Read(string flag, string file) => Read(flag, file, ReadTimeout);
 
     /// <inheritdoc cref="Read(string, string)"/>
-    internal static byte[] Read(string flag, string file, TimeSpan patience)
+    internal static byte[] Read(string flag, string file, TimeSpan timeout)
     {
-        if (Piped.TryGetValue(file, out var known))
+        if (PipeCache.TryGetValue(file, out var known))
         {
             return known;
         }
 
         try
         {
-            // Opening a pipe ends when somebody writes to it: on a thread of its own, which nobody has to wait for.
+            // Opening a pipe blocks until it has a writer, so use a dedicated thread that can be abandoned.
             var reading = Task.Factory.StartNew(
                 () => ReadToEnd(file), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            if (!((IAsyncResult)reading).AsyncWaitHandle.WaitOne(patience))
+            if (!((IAsyncResult)reading).AsyncWaitHandle.WaitOne(timeout))
             {
                 throw new TlsFileException(
-                    flag, file, $"nobody has written all of it to this pipe within {patience.TotalSeconds} s",
+                    flag, file, $"nobody has written all of it to this pipe within {timeout.TotalSeconds} s",
                     "start what writes to it, or give a file");
             }
 
@@ -51,7 +51,7 @@ internal static class TlsFile
         catch (Exception failure) when (failure is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new TlsFileException(
-                flag, file, $"open {file}: no such file or directory", StrayText.In(file)?.ToString() ?? "correct the path");
+                flag, file, $"open {file}: no such file or directory", StrayText.Detect(file)?.ToString() ?? "correct the path");
         }
         catch (UnauthorizedAccessException)
         {
@@ -68,15 +68,15 @@ internal static class TlsFile
 
     private static byte[] ReadToEnd(string file)
     {
-        using var stream = new FileStream(file, new FileStreamOptions { Share = Shared, BufferSize = 0 });
+        using var stream = new FileStream(file, new FileStreamOptions { Share = ShareMode, BufferSize = 0 });
         using var content = new MemoryStream();
-        var part = new byte[16 << 10];
-        while (content.Length <= BytesMax && stream.Read(part) is > 0 and var read)
+        var chunk = new byte[16 << 10];
+        while (content.Length <= BytesMax && stream.Read(chunk) is > 0 and var read)
         {
-            content.Write(part, 0, read); // Pipes and the files of the kernel do not tell their length.
+            content.Write(chunk, 0, read); // Pipes and kernel files do not report their length.
         }
 
         var bytes = content.ToArray();
-        return stream.CanSeek ? bytes : Piped.GetOrAdd(file, bytes);
+        return stream.CanSeek ? bytes : PipeCache.GetOrAdd(file, bytes);
     }
 }

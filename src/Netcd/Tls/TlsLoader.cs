@@ -13,9 +13,9 @@ internal static class TlsLoader
     {
         var flags = settings.Flags;
         SslStreamCertificateContext? own = null;
-        if (settings.IsAuto || settings.HasCertificate)
+        if (settings.UsesAutoTls || settings.HasCertificate)
         {
-            var pair = settings.IsAuto
+            var pair = settings.UsesAutoTls
                 ? AutoCertificate.Load(settings, now)
                 : KeyPair.Load(
                     settings.NameOf(flags.CertFile), settings.CertFile, settings.NameOf(flags.KeyFile), settings.KeyFile, now);

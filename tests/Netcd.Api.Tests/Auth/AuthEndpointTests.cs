@@ -4,7 +4,9 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.Tests.Auth;
 
-/// <summary>What a single server shows; that each answer is etcd's to the byte is shown by the conformance corpus.</summary>
+/// <summary>
+/// Tests the v2 auth endpoints on a single server. The conformance corpus checks that each response matches etcd's byte for byte.
+/// </summary>
 public sealed class AuthEndpointTests
 {
     private const string RootRole = """{"role":"root","permissions":{"kv":{"read":["/*"],"write":["/*"]}}}""" + "\n";
@@ -25,7 +27,7 @@ public sealed class AuthEndpointTests
     [InlineData("DELETE", "/v2/auth/roles/x", 404, """{"message":"auth: Role x doesn't exist."}""")]
     [InlineData("DELETE", "/v2/auth/roles/%ff", 404, """{"message":"auth: Role \ufffd doesn't exist."}""")]
     [InlineData("DELETE", "/v2/auth/users/%ff", 404, """{"message":"auth: User \ufffd does not exist"}""")]
-    public async Task Nothing_is_set_up(string method, string path, int status, string body)
+    public async Task Endpoints_respond_before_auth_is_set_up(string method, string path, int status, string body)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -39,7 +41,7 @@ public sealed class AuthEndpointTests
     [Theory]
     [InlineData("GET", "/v2/auth/users/a/b")]
     [InlineData("HEAD", "/v2/auth/roles/a%2Fb")]
-    public async Task A_name_has_no_slash(string method, string path)
+    public async Task A_name_with_a_slash_is_rejected(string method, string path)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -53,13 +55,14 @@ public sealed class AuthEndpointTests
     [InlineData("""{"user":"u","password":"\u0041\u00e9\u20ac\ud83d\uDE00"}""", "A\u00e9\u20ac\ud83d\ude00")]
     [InlineData("""{"user":"u","password":"\ud83d-\ude00"}""", "\ufffd-\ufffd")]
     [InlineData("""{"user":"u","PASSWORD":"first","passWord":"last","password":null}""", "last")]
-    public async Task A_password_is_what_its_JSON_means(string json, string password)
+    public async Task A_password_is_decoded_from_JSON(string json, string password)
     {
         await using var server = await ApiServer.StartAsync();
         Assert.Equal(201, (await server.SendJsonAsync("PUT", "/v2/auth/users/u", json)).Status);
         var user = server.Member.AuthRecords.FindUser("u"u8)?.User;
 
-        Assert.True(Server.Auth.PasswordHash.Verify(Encoding.UTF8.GetBytes(password), Assert.IsType<Server.Auth.AuthUser>(user).PasswordHash));
+        Assert.True(
+            Server.Auth.PasswordHash.Verify(Encoding.UTF8.GetBytes(password), Assert.IsType<Server.Auth.AuthUser>(user).PasswordHash));
     }
 
     [Theory]
@@ -69,7 +72,7 @@ public sealed class AuthEndpointTests
     [InlineData("{\"user\":\"u\",\"password\":\"a\nb\"}")]
     [InlineData("""{"user":"u","password":"a\""")]
     [InlineData("""{"user":"u","password":1}""")]
-    public async Task A_password_that_is_no_JSON_text_is_refused(string json)
+    public async Task A_password_that_is_not_a_valid_JSON_string_is_rejected(string json)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -79,7 +82,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task A_body_that_is_too_large_or_too_deep_is_refused_with_its_limit()
+    public async Task A_too_large_or_too_deep_body_is_rejected_and_the_error_names_the_limit()
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -94,7 +97,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task A_key_of_a_client_is_no_user()
+    public async Task A_client_key_cannot_be_used_to_forge_a_user()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
@@ -120,12 +123,12 @@ public sealed class AuthEndpointTests
     [InlineData("stranger", "root:pw", "/v2/auth/users", 200)]
     [InlineData("", "", "/v2/auth/users", 401)]
     [InlineData("../users/root", "", "/v2/auth/users", 401)]
-    public async Task A_client_certificate_names_the_user_of_a_request_without_credentials(
+    public async Task A_client_certificate_identifies_the_user_of_a_request_without_credentials(
         string commonName, string login, string path, int status)
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
-        string[] headers = login.Length == 0 ? [] : [$"Authorization: {TestKit.RawHttp.Login.Header(login).Value}"];
+        string[] headers = login.Length == 0 ? [] : [$"Authorization: {TestKit.RawHttp.BasicAuth.Header(login).Value}"];
 
         var response = await server.ConnectWithCertificate(commonName).SendAsync("GET", path, form: "", headers);
 
@@ -136,9 +139,9 @@ public sealed class AuthEndpointTests
     [InlineData("root alice", 200)]
     [InlineData("alice root", 401)]
     [InlineData("stranger root ca", 200)]
-    [InlineData(" root", 200)] // The client's own has no name.
+    [InlineData(" root", 200)] // The leaf certificate has no common name.
     [InlineData("stranger ca", 401)]
-    public async Task The_first_name_along_the_chain_of_a_certificate_that_is_a_users_counts_as_in_etcd(string names, int status)
+    public async Task The_first_common_name_in_the_chain_that_matches_a_user_wins_as_in_etcd(string names, int status)
     {
         await using var server = await ApiServer.StartAsync();
         const string Alice = """{"user":"alice","password":"pw"}""";
@@ -151,7 +154,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task A_quorum_read_goes_by_the_rules_as_they_are_when_it_reads()
+    public async Task A_quorum_read_uses_the_permissions_in_effect_when_it_reads()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
@@ -164,7 +167,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task The_log_of_requests_says_who_did_what_and_no_value_or_password()
+    public async Task The_audit_log_records_user_and_request_but_no_value_or_password()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
@@ -199,7 +202,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task The_log_of_requests_names_the_certificate_and_the_user_that_it_makes()
+    public async Task The_audit_log_records_the_certificate_name_and_its_user()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
@@ -217,7 +220,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task A_watch_is_in_the_log_of_requests_when_it_begins()
+    public async Task A_watch_is_audited_when_it_starts()
     {
         await using var server = await ApiServer.StartAsync();
         var connection = server.Connect();
@@ -232,7 +235,7 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task The_log_of_requests_marks_what_it_cuts_and_counts_escapes()
+    public async Task The_audit_log_marks_truncated_paths_and_counts_escapes_toward_the_limit()
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -243,12 +246,12 @@ public sealed class AuthEndpointTests
         var lines = server.AuditLines.ToArray();
         Assert.DoesNotContain("truncated", lines[0], StringComparison.Ordinal);
         Assert.Contains($"\"path\":\"/v2/keys/{new string('k', 1015)}\",\"truncated\":true,", lines[1], StringComparison.Ordinal);
-        var escapes = string.Concat(Enumerable.Repeat("\\u0001", 169)); // The most that fit into the 1,015 bytes.
+        var escapes = string.Concat(Enumerable.Repeat("\\u0001", 169)); // The most that fit in 1,015 bytes.
         Assert.Contains($"\"path\":\"/v2/keys/{escapes}\",\"truncated\":true,", lines[2], StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task The_log_of_requests_has_what_is_sent_on_to_a_key_but_not_what_asks_for_nothing()
+    public async Task The_audit_log_records_redirects_to_keys_but_not_OPTIONS_or_other_redirects()
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -260,17 +263,17 @@ public sealed class AuthEndpointTests
     }
 
     [Fact]
-    public async Task The_log_of_requests_names_the_user_of_a_password_that_was_not_verified()
+    public async Task The_audit_log_records_the_user_of_an_unverified_password()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
         server.AuditLines.Clear();
         var clients = new List<ApiConnection>();
-        for (var guess = 0; guess < 2_000; guess++) // Far more than may wait and than can be verified meanwhile.
+        for (var guess = 0; guess < 2_000; guess++) // Far more than the login queue can hold or verify in this time.
         {
             clients.Add(server.Connect());
             await clients[^1].WriteAsync(
-                "GET", "/v2/keys/", form: "", $"Authorization: {TestKit.RawHttp.Login.Header($"root:{guess}").Value}");
+                "GET", "/v2/keys/", form: "", $"Authorization: {TestKit.RawHttp.BasicAuth.Header($"root:{guess}").Value}");
         }
 
         await Poll.UntilAsync(
@@ -282,7 +285,7 @@ public sealed class AuthEndpointTests
 
         foreach (var client in clients)
         {
-            await client.HangUpAsync();
+            await client.DisconnectAsync();
         }
 
         Assert.Contains(

@@ -8,7 +8,7 @@ public sealed class DebugEndpointTests
 {
     [Theory]
     [InlineData("""{"level":"INFO"}""", LogLevel.Information)]
-    [InlineData("""{"Level":"debug"} x""", LogLevel.Debug)] // What follows the first value is not read.
+    [InlineData("""{"Level":"debug"} x""", LogLevel.Debug)] // Anything after the first JSON value is ignored.
     [InlineData("""{"level":"c"}""", LogLevel.Critical)]
     [InlineData("""{"level":"1"}""", LogLevel.Warning)]
     public async Task The_log_level_can_be_set(string body, LogLevel level)
@@ -30,7 +30,7 @@ public sealed class DebugEndpointTests
     [InlineData("{}", "Invalid log level ")]
     [InlineData("null", "Invalid log level ")]
     [InlineData("""{"level":"<x"}""", @"Invalid log level \u003cx")]
-    public async Task A_level_that_is_none_is_refused(string body, string message)
+    public async Task An_invalid_log_level_is_rejected(string body, string message)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -41,7 +41,7 @@ public sealed class DebugEndpointTests
     }
 
     [Fact]
-    public async Task Variables_are_json_with_one_line_each()
+    public async Task Debug_vars_are_JSON_with_one_variable_per_line()
     {
         await using var server = await ApiServer.StartAsync();
 

@@ -17,7 +17,7 @@ public sealed class ProbeEndpointTests
         "/readyz?verbose&exclude=data_corruption&exclude=non_learner&exclude=disk_space&exclude=none",
         "[+]serializable_read ok\n[+]linearizable_read ok\nok\n")]
     [InlineData("/readyz/linearizable_read?verbose", "[+]linearizable_read ok\nok\n")]
-    public async Task A_member_that_works_passes_its_checks(string target, string body)
+    public async Task A_healthy_member_passes_its_checks(string target, string body)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -29,7 +29,7 @@ public sealed class ProbeEndpointTests
     }
 
     [Fact]
-    public async Task A_member_that_has_ended_says_which_checks_fail_and_why()
+    public async Task A_stopped_member_reports_which_checks_fail_and_why()
     {
         await using var server = await ApiServer.StartAsync();
         await server.Member.StopAsync();
@@ -43,14 +43,15 @@ public sealed class ProbeEndpointTests
     }
 
     [Fact]
-    public async Task A_learner_is_alive_and_not_ready()
+    public async Task A_learner_is_live_but_not_ready()
     {
         await using var server = await ApiServer.StartLearnerAsync();
 
         var response = await server.GetAsync("/readyz?exclude=linearizable_read");
 
         Assert.Equal(503, response.Status);
-        Assert.Contains("[-]non_learner failed: this member has not caught up with the others yet\n", response.Body, StringComparison.Ordinal);
+        Assert.Contains(
+            "[-]non_learner failed: this member has not caught up with the others yet\n", response.Body, StringComparison.Ordinal);
         Assert.Equal(200, (await server.GetAsync("/livez")).Status);
     }
 
@@ -91,7 +92,7 @@ public sealed class ProbeEndpointTests
     [InlineData("/livezx")]
     [InlineData("/readyz/none")]
     [InlineData("/livez/linearizable_read")]
-    public async Task A_check_that_does_not_exist_is_not_found(string target)
+    public async Task An_unknown_check_is_not_found(string target)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -99,7 +100,7 @@ public sealed class ProbeEndpointTests
     }
 
     [Fact]
-    public async Task Other_methods_are_refused()
+    public async Task Other_methods_are_rejected()
     {
         await using var server = await ApiServer.StartAsync();
 

@@ -16,11 +16,11 @@ public sealed class TtlArithmeticTests
         Assert.Equal(Now + expectedOffsetNs, TtlArithmetic.ExpirationNs(ttlSeconds, Now));
 
     [Theory]
-    [InlineData(7_434_000_000UL)] // Beyond 2262, the last year that fits.
-    [InlineData(9_223_372_036UL)] // The product still fits, the sum does not.
-    [InlineData(9_223_372_037UL)] // The product wraps.
+    [InlineData(7_434_000_000UL)] // Beyond 2262, the last representable year.
+    [InlineData(9_223_372_036UL)] // The product fits, but the sum overflows.
+    [InlineData(9_223_372_037UL)] // The product overflows.
     [InlineData(10_000_000_000UL)]
-    public void A_ttl_beyond_the_year_2262_wraps_to_a_time_long_past(ulong ttlSeconds) =>
+    public void A_ttl_beyond_the_year_2262_wraps_to_the_distant_past(ulong ttlSeconds) =>
         Assert.True(TtlArithmetic.ExpirationNs(ttlSeconds, Now) < Year2000);
 
     [Fact]

@@ -9,8 +9,8 @@ public sealed class MemberUrlsTests
     private const string Scheme = "URL scheme must be http, https, unix, or unixs: ";
     private const string HostPort = "URL address does not have the form \"host:port\": ";
 
-    /// <summary>Bodies and etcd 3.4.23's answers to them.</summary>
-    public static TheoryData<string, string> Refusals => new()
+    /// <summary>Invalid bodies and the errors that etcd 3.4.23 returns for them.</summary>
+    public static TheoryData<string, string> InvalidBodies => new()
     {
         { "", "unexpected end of JSON input" },
         { "x", "invalid character 'x' looking for beginning of value" },
@@ -57,37 +57,37 @@ public sealed class MemberUrlsTests
         { Urls("1http://x"), "parse \"1http://x\": first path segment in URL cannot contain colon" },
     };
 
-    [Theory, MemberData(nameof(Refusals))]
-    public void A_bad_body_is_refused_in_the_words_of_etcd(string body, string problem)
+    [Theory, MemberData(nameof(InvalidBodies))]
+    public void An_invalid_body_is_rejected_with_the_etcd_message(string body, string problem)
     {
-        Assert.False(MemberUrls.TryRead(Encoding.UTF8.GetBytes(body), out _, out var actual));
+        Assert.False(PeerUrlsParser.TryRead(Encoding.UTF8.GetBytes(body), out _, out var actual));
         Assert.Equal(problem, actual);
     }
 
     [Theory]
     [InlineData("{\"peerURLs\":[\"http://b:1\",\" http://a:1 \"]}", "http://a:1,http://b:1")] // Trimmed and sorted.
-    [InlineData("{\"PEERURLS\":[\"https://[::1]:2380\"]}", "https://[::1]:2380")]             // Any case.
+    [InlineData("{\"PEERURLS\":[\"https://[::1]:2380\"]}", "https://[::1]:2380")]             // Case-insensitive.
     [InlineData("{\"x\":{\"y\":[1.5e3]},\"peerURLs\":[\"http:\\u002f/a:1\"]}", "http://a:1")]
-    [InlineData("{\"peerURLs\":[\"http://a:1\"],\"peerURLs\":[\"unix://b:2\"]}", "unix://b:2")] // The last one counts.
+    [InlineData("{\"peerURLs\":[\"http://a:1\"],\"peerURLs\":[\"unix://b:2\"]}", "unix://b:2")] // The last one wins.
     [InlineData("{\"peerURLs\":[\"http://u@a:1?x#y\"]}", "http://u@a:1?x#y")]
     [InlineData("{\"peerURLs\":[\"UNIX:///run/P\u00e9er.sock\"]}", "unix:///run/P\u00e9er.sock")]
     [InlineData("{\"peerURLs\":[\"HTTP://Ab:1\"]}", "http://Ab:1")]
     [InlineData("{\"peerURLs\":[\"http://a:1#\",\"http://a:1?\"]}", "http://a:1,http://a:1?")]
     [InlineData("{\"peerURLs\":[\"http://\u00e9:1?\u00e9\"]}", "http://%C3%A9:1?\u00e9")]
-    public void A_good_body_gives_its_urls(string body, string expected)
+    public void A_valid_body_yields_its_urls(string body, string expected)
     {
-        Assert.True(MemberUrls.TryRead(Encoding.UTF8.GetBytes(body), out var urls, out var problem), problem);
+        Assert.True(PeerUrlsParser.TryRead(Encoding.UTF8.GetBytes(body), out var urls, out var problem), problem);
         Assert.Equal(expected.Split(','), urls);
     }
 
     [Theory]
     [InlineData("[", "invalid character '[' exceeded max depth of 500")]
     [InlineData("{\"a\":", "invalid character '{' exceeded max depth of 500")]
-    public void Deep_nesting_is_refused_and_does_not_exhaust_the_stack(string opening, string expected)
+    public void Deep_nesting_is_rejected_without_a_stack_overflow(string opening, string expected)
     {
         var body = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(opening, 1_000_000)));
 
-        Assert.False(MemberUrls.TryRead(body, out _, out var problem));
+        Assert.False(PeerUrlsParser.TryRead(body, out _, out var problem));
         Assert.Equal(expected, problem);
     }
 

@@ -37,7 +37,7 @@ public sealed class MembersEndpointTests
     [InlineData("a<b", "{}", 415, @"Bad Content-Type a\u003cb, accept application/json")]
     [InlineData("", "{}", 415, "Bad Content-Type , accept application/json")]
     [InlineData("application/json", OwnUrl, 409, "membership: peerURL exists")]
-    public async Task A_request_to_add_a_member_is_checked(string type, string body, int status, string message)
+    public async Task A_member_add_request_is_validated(string type, string body, int status, string message)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -53,9 +53,9 @@ public sealed class MembersEndpointTests
     [InlineData("%201", OtherUrl, 404, "No such member:  1")]
     [InlineData("+1", OtherUrl, 404, "No such member: +1")]
     [InlineData("11112222333344445", OtherUrl, 404, "No such member: 11112222333344445")]
-    [InlineData("00AB", "{}", 400, "no valid URLs given")]                          // The body before the existence.
+    [InlineData("00AB", "{}", 400, "no valid URLs given")]                          // The body is validated before the member is looked up.
     [InlineData("00AB", OtherUrl, 404, "No such member: ab")]
-    public async Task A_request_to_move_a_member_is_checked(string id, string body, int status, string message)
+    public async Task A_member_update_request_is_validated(string id, string body, int status, string message)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -69,8 +69,8 @@ public sealed class MembersEndpointTests
     [InlineData("a%3Cb%ff%0a", 404, @"No such member: a\u003cb\ufffd\n")]
     [InlineData("0012", 404, "No such member: 12")]
     [InlineData("b5179d13d0285315", 500, "etcdserver: re-configuration failed due to not enough started members: it is the "
-        + "only voter; add another one first; ?force=true does it all the same")] // The only one: nothing would be left.
-    public async Task A_request_to_remove_a_member_is_checked(string id, int status, string message)
+        + "only voter; add another one first; ?force=true does it all the same")] // Removing the only voter would leave no cluster.
+    public async Task A_member_remove_request_is_validated(string id, int status, string message)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -80,13 +80,13 @@ public sealed class MembersEndpointTests
     }
 
     [Fact]
-    public async Task An_added_member_is_told_with_its_id_and_is_listed()
+    public async Task An_added_member_is_returned_with_its_id_and_is_listed()
     {
         await using var server = await ApiServer.StartAsync();
 
         var response = await server.SendAsync("POST", "/v2/members", OtherUrl, "Content-Type: application/json");
 
-        // The ID comes from the URL and the time, which the test decides.
+        // The ID is derived from the URL and the time, which the test controls.
         const string Added = """{"id":"IDENTITY","name":"","peerURLs":["http://127.0.0.1:1"],"clientURLs":[]}""";
         var id = IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start);
         var added = Added.Replace("IDENTITY", id.ToString());
@@ -96,7 +96,7 @@ public sealed class MembersEndpointTests
     }
 
     [Fact]
-    public async Task A_second_addition_is_refused_with_the_reason_while_the_first_one_does_not_run()
+    public async Task A_second_member_add_is_rejected_with_the_reason_until_the_first_has_started()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SendAsync("POST", "/v2/members", OtherUrl, "Content-Type: application/json");
@@ -109,7 +109,7 @@ public sealed class MembersEndpointTests
     }
 
     [Fact]
-    public async Task Progress_is_told_with_how_many_members_may_be_lost()
+    public async Task Member_progress_is_reported_with_the_failure_tolerance()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SendAsync("POST", "/v2/members", OtherUrl, "Content-Type: application/json");
@@ -132,9 +132,9 @@ public sealed class MembersEndpointTests
     }
 
     [Theory]
-    [InlineData("B5179D13D0285315", OwnUrl, "http://127.0.0.1:24380")] // Its own URL may stay.
+    [InlineData("B5179D13D0285315", OwnUrl, "http://127.0.0.1:24380")] // A member may keep its own URL.
     [InlineData("b5179d13d0285315", OtherUrl, "http://127.0.0.1:1")]
-    public async Task A_member_is_moved_without_an_answer_in_words(string id, string body, string url)
+    public async Task A_member_update_returns_no_content(string id, string body, string url)
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -148,7 +148,7 @@ public sealed class MembersEndpointTests
     [Theory]
     [InlineData("PUT", "/v2/members")]
     [InlineData("DELETE", "/v2/members/")]
-    public async Task A_change_that_names_no_member_is_not_allowed(string method, string path)
+    public async Task A_change_without_a_member_id_is_not_allowed(string method, string path)
     {
         await using var server = await ApiServer.StartAsync();
 

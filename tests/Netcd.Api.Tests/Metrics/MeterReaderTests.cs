@@ -6,7 +6,7 @@ using Netcd.Server.Instruments;
 
 namespace Netcd.Api.Tests.Metrics;
 
-/// <summary>What instruments measure, and how <c>/metrics</c> shows it.</summary>
+/// <summary>Tests how instrument measurements appear in <c>/metrics</c>.</summary>
 public sealed class MeterReaderTests : IDisposable
 {
     private readonly MeterReader _reader = new();
@@ -14,7 +14,7 @@ public sealed class MeterReaderTests : IDisposable
     public void Dispose() => _reader.Dispose();
 
     [Fact]
-    public void Families_come_by_name_with_help_and_type()
+    public void Families_are_sorted_by_name_and_have_help_and_type()
     {
         var b = _reader.Meter.CreateCounter<long>("b_total", unit: null, "Some b.");
         _reader.Meter.CreateObservableGauge("a", () => 1_500_000L, unit: null, "An a.");
@@ -29,7 +29,7 @@ public sealed class MeterReaderTests : IDisposable
     }
 
     [Fact]
-    public void A_bucket_counts_what_is_in_those_before_it_too()
+    public void Histogram_buckets_are_cumulative()
     {
         var durations = DurationHistogram.Create(_reader.Meter, "a_seconds", "An a.", TimeSpan.FromMilliseconds(1), bucketCount: 2);
         foreach (var milliseconds in (double[])[1, 1.5, 3000])
@@ -45,30 +45,30 @@ public sealed class MeterReaderTests : IDisposable
     }
 
     [Fact]
-    public void Only_expected_series_are_shown_although_nothing_was_measured_for_them()
+    public void Only_expected_series_are_shown_even_without_measurements()
     {
         var counter = _reader.Meter.CreateCounter<long>("a_total", unit: null, "Some a.");
         KeyValuePair<string, object?>[] present = [new("To", "new")];
-        _reader.Expect("a_total", () => [present]);
+        _reader.DeclareSeries("a_total", () => [present]);
         counter.Add(7, new KeyValuePair<string, object?>("To", "gone"));
 
         Assert.Equal("# HELP a_total Some a.\n# TYPE a_total counter\na_total{To=\"new\"} 0\n", Read());
     }
 
     [Fact]
-    public void What_an_observed_instrument_no_longer_tells_is_gone()
+    public void A_series_disappears_when_its_observable_instrument_stops_reporting_it()
     {
-        Measurement<long>[] told = [new(1, new KeyValuePair<string, object?>("version", "3.4"))];
-        _reader.Meter.CreateObservableGauge("a", () => told, unit: null, "An a.");
+        Measurement<long>[] measurements = [new(1, new KeyValuePair<string, object?>("version", "3.4"))];
+        _reader.Meter.CreateObservableGauge("a", () => measurements, unit: null, "An a.");
         Assert.EndsWith("\na{version=\"3.4\"} 1\n", Read());
 
-        told = [];
+        measurements = [];
 
         Assert.Equal("", Read());
     }
 
     [Fact]
-    public void Other_meters_are_left_alone()
+    public void Other_meters_are_ignored()
     {
         using var other = new MeterReader();
         other.Meter.CreateCounter<long>("a_total").Add(1);
@@ -77,7 +77,7 @@ public sealed class MeterReaderTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_lost_when_many_measure_at_once()
+    public void Concurrent_measurements_are_not_lost()
     {
         var counter = _reader.Meter.CreateCounter<long>("a_total", unit: null, "Some a.");
 
@@ -89,7 +89,7 @@ public sealed class MeterReaderTests : IDisposable
     private string Read()
     {
         var output = new ArrayBufferWriter<byte>();
-        _reader.Write(new MetricsText(output));
+        _reader.Write(new PrometheusTextWriter(output));
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }

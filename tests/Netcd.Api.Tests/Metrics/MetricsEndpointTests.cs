@@ -5,8 +5,8 @@ namespace Netcd.Api.Tests.Metrics;
 
 public sealed class MetricsEndpointTests
 {
-    /// <summary>What the alerts and dashboards of etcd 3.4 and of its mixin ask a cluster of one for.</summary>
-    private static readonly string[] SeriesOfAMember =
+    /// <summary>The series that the alerts and dashboards of etcd 3.4 and its mixin query on a single-member cluster.</summary>
+    private static readonly string[] RequiredSeries =
     [
         "etcd_debugging_mvcc_db_total_size_in_bytes", "etcd_disk_backend_commit_duration_seconds",
         "etcd_disk_wal_fsync_duration_seconds", "etcd_http_failed_total", "etcd_http_received_total",
@@ -26,9 +26,9 @@ public sealed class MetricsEndpointTests
         await server.GetAsync("/v2/keys/a");
         await server.GetAsync("/v2/keys/none");
         await server.GetAsync("/v2/keys/a?quorum=true");
-        await server.GetAsync("/v2/keys/a?dir=x"); // Not counted: it did not pass the checks.
+        await server.GetAsync("/v2/keys/a?dir=x"); // Not counted: it fails validation.
 
-        var response = await server.SendAsync("POST", "/metrics"); // Any method will do.
+        var response = await server.SendAsync("POST", "/metrics"); // Any method works.
 
         Assert.Equal("text/plain; version=0.0.4; charset=utf-8", response["Content-Type"]);
         var lines = response.Body.Split('\n');
@@ -45,7 +45,7 @@ public sealed class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task A_write_that_the_store_refused_was_seen_all_the_same()
+    public async Task A_write_that_the_store_rejects_is_still_counted()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SendAsync("PUT", "/v2/keys/none?prevValue=x", "value=1");
@@ -64,11 +64,11 @@ public sealed class MetricsEndpointTests
 
         var families = Families(await server.GetAsync("/metrics"));
 
-        Assert.Empty(SeriesOfAMember.Except(families));
+        Assert.Empty(RequiredSeries.Except(families));
     }
 
     [Fact]
-    public async Task Syncs_proposals_and_leaders_are_counted()
+    public async Task Fsyncs_proposals_and_leader_changes_are_counted()
     {
         await using var server = await ApiServer.StartAsync();
         var before = (await server.GetAsync("/metrics")).Body;
@@ -80,7 +80,8 @@ public sealed class MetricsEndpointTests
         Assert.Equal(0, Value(after, "etcd_server_proposals_failed_total"));
         Assert.Equal(0, Value(after, "etcd_server_proposals_pending"));
         Assert.Equal(0, Value(after, "netcd_server_refuses_writes"));
-        Assert.Equal(Value(before, "etcd_disk_wal_fsync_duration_seconds_count") + 1, Value(after, "etcd_disk_wal_fsync_duration_seconds_count"));
+        Assert.Equal(
+            Value(before, "etcd_disk_wal_fsync_duration_seconds_count") + 1, Value(after, "etcd_disk_wal_fsync_duration_seconds_count"));
         Assert.Equal(
             Value(before, "etcd_disk_backend_commit_duration_seconds_count") + 1,
             Value(after, "etcd_disk_backend_commit_duration_seconds_count"));
@@ -88,7 +89,7 @@ public sealed class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task Every_line_is_one_that_prometheus_reads()
+    public async Task Every_line_is_valid_Prometheus_text()
     {
         await using var server = await ApiServer.StartAsync();
         await server.GetAsync("/v2/keys/");
@@ -99,7 +100,8 @@ public sealed class MetricsEndpointTests
         Assert.EndsWith("\n", response.Body);
         Assert.All(
             response.Body.TrimEnd('\n').Split('\n'),
-            line => Assert.Matches("""^(# (HELP|TYPE) [a-z_]+ .+|[a-z_]+({[A-Za-z_]+="[^"]*"(,[A-Za-z_]+="[^"]*")*})? [0-9.e+-]+)$""", line));
+            line => Assert.Matches(
+                """^(# (HELP|TYPE) [a-z_]+ .+|[a-z_]+({[A-Za-z_]+="[^"]*"(,[A-Za-z_]+="[^"]*")*})? [0-9.e+-]+)$""", line));
     }
 
     private static IEnumerable<string> Families(ApiResponse response) => response.Body.Split('\n')

@@ -6,15 +6,15 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Netcd.Api.Tests.Running;
 
-/// <summary>A client's connection that lives in memory.</summary>
+/// <summary>An in-memory client connection.</summary>
 internal sealed class ApiConnection(DefaultConnectionContext context, Task serving) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IoTimeout = TimeSpan.FromSeconds(30);
 
     private readonly PipeReader _input = context.Application!.Input;
     private readonly PipeWriter _output = context.Application!.Output;
 
-    /// <summary>Sends a request with a form body (none when empty) and reads the whole answer.</summary>
+    /// <summary>Sends a request with a form body (none if empty) and reads the whole response.</summary>
     public async Task<ApiResponse> SendAsync(string method, string target, string form, params string[] headers)
     {
         await WriteAsync(method, target, form, headers);
@@ -42,11 +42,11 @@ internal sealed class ApiConnection(DefaultConnectionContext context, Task servi
         await _output.WriteAsync(Encoding.Latin1.GetBytes(head.Append("\r\n").Append(form).ToString()));
     }
 
-    /// <summary>A body, or a part of it, for a head that <see cref="WriteAsync"/> sent.</summary>
+    /// <summary>Sends all or part of the body for headers that <see cref="WriteAsync"/> has sent.</summary>
     public async Task WriteBodyAsync(string latin1) => await _output.WriteAsync(Encoding.Latin1.GetBytes(latin1));
 
-    /// <summary>The client sends no more, but reads on.</summary>
-    public async Task EndSendingAsync() => await _output.CompleteAsync();
+    /// <summary>Half-closes the connection: the client stops sending but keeps reading.</summary>
+    public async Task ShutdownSendAsync() => await _output.CompleteAsync();
 
     public async Task<ApiResponse> ReadAsync(string method)
     {
@@ -71,22 +71,22 @@ internal sealed class ApiConnection(DefaultConnectionContext context, Task servi
         return response with { Body = body.ToString() };
     }
 
-    public Task<string> ReadHeadAsync() => ReadToAsync("\r\n\r\n");
+    public Task<string> ReadHeadAsync() => ReadUntilAsync("\r\n\r\n");
 
-    /// <summary>Null for the last chunk, which is empty.</summary>
+    /// <summary>Reads one chunk. Returns null for the terminating empty chunk.</summary>
     public async Task<string?> ReadChunkAsync()
     {
-        var length = int.Parse(await ReadToAsync("\r\n"), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        var length = int.Parse(await ReadUntilAsync("\r\n"), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         var text = await ReadTextAsync(length + 2);
         return length == 0 ? null : text[..^2];
     }
 
-    /// <summary>What is left until the server ends the connection.</summary>
+    /// <summary>Reads until the server closes the connection.</summary>
     public async Task<string> ReadToEndAsync()
     {
         while (true)
         {
-            var read = await _input.ReadAsync().AsTask().WaitAsync(Patience);
+            var read = await _input.ReadAsync().AsTask().WaitAsync(IoTimeout);
             if (read.IsCompleted)
             {
                 return Encoding.Latin1.GetString(read.Buffer);
@@ -96,28 +96,28 @@ internal sealed class ApiConnection(DefaultConnectionContext context, Task servi
         }
     }
 
-    /// <summary>The client is gone, as the transport would tell it.</summary>
-    public async Task HangUpAsync()
+    /// <summary>Simulates a client disconnect as the transport would report it.</summary>
+    public async Task DisconnectAsync()
     {
         await _output.CompleteAsync();
         context.Abort();
-        await serving.WaitAsync(Patience);
+        await serving.WaitAsync(IoTimeout);
     }
 
-    /// <summary>The context itself is left alone: its abort runs on a thread of its own and would find it gone.</summary>
-    public async ValueTask DisposeAsync() => await HangUpAsync();
+    /// <summary>Does not dispose the context: its abort runs on another thread and would find it disposed.</summary>
+    public async ValueTask DisposeAsync() => await DisconnectAsync();
 
-    private async Task<string> ReadToAsync(string end)
+    private async Task<string> ReadUntilAsync(string terminator)
     {
-        var mark = Encoding.ASCII.GetBytes(end);
+        var delimiter = Encoding.ASCII.GetBytes(terminator);
         while (true)
         {
-            var read = await _input.ReadAsync().AsTask().WaitAsync(Patience);
+            var read = await _input.ReadAsync().AsTask().WaitAsync(IoTimeout);
             var buffered = read.Buffer.ToArray();
-            var length = buffered.AsSpan().IndexOf(mark);
+            var length = buffered.AsSpan().IndexOf(delimiter);
             if (length >= 0)
             {
-                _input.AdvanceTo(read.Buffer.GetPosition(length + mark.Length));
+                _input.AdvanceTo(read.Buffer.GetPosition(length + delimiter.Length));
                 return Encoding.Latin1.GetString(buffered, 0, length);
             }
 
@@ -130,10 +130,10 @@ internal sealed class ApiConnection(DefaultConnectionContext context, Task servi
     {
         if (bytes == 0)
         {
-            return ""; // The pipe would wait for something to come.
+            return ""; // The pipe would block until data arrives.
         }
 
-        var read = await _input.ReadAtLeastAsync(bytes).AsTask().WaitAsync(Patience);
+        var read = await _input.ReadAtLeastAsync(bytes).AsTask().WaitAsync(IoTimeout);
         Assert.True(read.Buffer.Length >= bytes, "The connection ended early.");
         var text = Encoding.Latin1.GetString(read.Buffer.Slice(0, bytes));
         _input.AdvanceTo(read.Buffer.GetPosition(bytes));

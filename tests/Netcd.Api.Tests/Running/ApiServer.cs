@@ -20,12 +20,12 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Api.Tests.Running;
 
-/// <summary>A member on a temporary directory with the client API and the peer API in front of it, without sockets.</summary>
+/// <summary>A member in a temporary directory that serves the client and peer APIs in memory, without sockets.</summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
     public static readonly DateTimeOffset Start = new(2026, 11, 20, 18, 13, 0, TimeSpan.Zero);
 
-    private static readonly FoundingMember Self = new("default", ["http://127.0.0.1:24380"]);
+    private static readonly InitialMember Self = new("default", ["http://127.0.0.1:24380"]);
 
     private readonly string _directory;
     private readonly HttpConnectionHandler _clientPort;
@@ -34,24 +34,24 @@ internal sealed class ApiServer : IAsyncDisposable
     private readonly MeterReader _meters;
 
     private ApiServer(
-        string directory, TestClock clock, Member member, MeterReader meters, PeerEndpoints consensus, ApiOptions options)
+        string directory, TestClock clock, Member member, MeterReader meters, PeerEndpoints raftEndpoints, ApiOptions options)
     {
         _meters = meters;
         _directory = directory;
         Clock = clock;
         Member = member;
-        _clientPort = PortOf(new ClientApi(member, meters, options, NullLogger<ClientApi>.Instance));
-        _peerPort = PortOf(new PeerApi(member, consensus));
+        _clientPort = CreateConnectionHandler(new ClientApi(member, meters, options, NullLogger<ClientApi>.Instance));
+        _peerPort = CreateConnectionHandler(new PeerApi(member, raftEndpoints));
     }
 
     public TestClock Clock { get; }
 
     public Member Member { get; }
 
-    /// <summary>The levels that clients asked for at <c>/config/local/log</c>.</summary>
+    /// <summary>The levels that clients have set through <c>/config/local/log</c>.</summary>
     public List<LogLevel> LogLevels { get; private init; } = [];
 
-    /// <summary>The lines of the log of requests.</summary>
+    /// <summary>The lines of the audit log.</summary>
     public ConcurrentQueue<string> AuditLines { get; private init; } = [];
 
     public static Task<ApiServer> StartAsync() => StartAsync(corsOrigins: ["*"]);
@@ -64,13 +64,13 @@ internal sealed class ApiServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>A member that was added to a cluster which it cannot reach any more.</summary>
+    /// <summary>Starts a learner that was added to a cluster that it can no longer reach.</summary>
     public static Task<ApiServer> StartLearnerAsync()
     {
         var clock = new TestClock(Start);
         var network = new MemoryNetwork(clock);
-        var other = new FoundingMember("other", ["http://127.0.0.1:24381"]);
-        network.Answer(
+        var other = new InitialMember("other", ["http://127.0.0.1:24381"]);
+        network.SetResponses(
             other.PeerUrls[0],
             () => new RemoteCluster(new ClusterId(1),
             [
@@ -82,7 +82,7 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     private static async Task<ApiServer> StartAsync(
-        TestClock clock, MemoryNetwork network, bool joins, ImmutableArray<FoundingMember> cluster, ImmutableArray<string> corsOrigins)
+        TestClock clock, MemoryNetwork network, bool joins, ImmutableArray<InitialMember> cluster, ImmutableArray<string> corsOrigins)
     {
         var directory = Directory.CreateTempSubdirectory("netcd-api-").FullName;
         var meters = new MeterReader();
@@ -118,19 +118,19 @@ internal sealed class ApiServer : IAsyncDisposable
         Assert.NotNull(transport);
         return new ApiServer(directory, clock, member, meters, transport.Endpoints, options) { LogLevels = levels, AuditLines = audit };
 
-        IPeerTransport Connect(TransportOptions own, IPeerReceiver receiver) =>
-            transport = new PeerTransport(own, receiver, clock, NullLoggerFactory.Instance);
+        IPeerTransport Connect(TransportOptions transportOptions, IPeerReceiver receiver) =>
+            transport = new PeerTransport(transportOptions, receiver, clock, NullLoggerFactory.Instance);
     }
 
     public ApiConnection Connect() => Connect(_clientPort);
 
-    /// <summary>A connection over TLS, with the common names of a client certificate and of the authorities above it.</summary>
+    /// <summary>Simulates a TLS connection with the common names of a client certificate and of the CAs in its chain.</summary>
     public ApiConnection ConnectWithCertificate(params ImmutableArray<string> commonNames) =>
         Connect(_clientPort, new TlsPeer(commonNames));
 
     public ApiConnection ConnectToPeerPort() => Connect(_peerPort);
 
-    /// <summary>One request on a connection of its own.</summary>
+    /// <summary>Sends one request on a new connection.</summary>
     public async Task<ApiResponse> SendAsync(string method, string target, string form, params string[] headers)
     {
         var connection = Connect();
@@ -141,16 +141,16 @@ internal sealed class ApiServer : IAsyncDisposable
 
     public Task<ApiResponse> GetAsync(string target) => SendAsync("GET", target, form: "");
 
-    /// <summary>A request with a JSON body.</summary>
+    /// <summary>Sends a request with a JSON body.</summary>
     public Task<ApiResponse> SendJsonAsync(string method, string target, string json) =>
         SendAsync(method, target, json, "Content-Type: application/json");
 
-    /// <summary>A request of <c>name:password</c>, or of nobody if that is empty.</summary>
+    /// <summary>Sends a request with the credentials <c>name:password</c>, or anonymously if they are empty.</summary>
     public Task<ApiResponse> SendAsAsync(string login, string method, string target, string form = "") => login.Length == 0
         ? SendAsync(method, target, form)
-        : SendAsync(method, target, form, $"Authorization: {Login.Header(login).Value}");
+        : SendAsync(method, target, form, $"Authorization: {BasicAuth.Header(login).Value}");
 
-    /// <summary>Creates <c>root</c> with the password <c>pw</c> and turns authentication on.</summary>
+    /// <summary>Creates <c>root</c> with the password <c>pw</c> and enables authentication.</summary>
     public async Task SetUpAuthAsync()
     {
         Assert.Equal(201, (await SendJsonAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"pw"}""")).Status);
@@ -169,7 +169,7 @@ internal sealed class ApiServer : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private HttpConnectionHandler PortOf(IHttpHandler handler) =>
+    private HttpConnectionHandler CreateConnectionHandler(IHttpHandler handler) =>
         new(handler, Clock, NullLogger<HttpConnectionHandler>.Instance);
 
     private ApiConnection Connect(HttpConnectionHandler port, TlsPeer? tls = null)

@@ -5,7 +5,7 @@ namespace Netcd.Api.Tests.Stats;
 public sealed class StatsEndpointTests
 {
     [Fact]
-    public async Task Self_tells_since_when_which_leader_is_known()
+    public async Task Self_stats_report_the_leader_and_its_uptime()
     {
         await using var server = await ApiServer.StartAsync();
         server.Clock.Advance(TimeSpan.FromSeconds(263.5));
@@ -21,7 +21,7 @@ public sealed class StatsEndpointTests
     }
 
     [Fact]
-    public async Task A_leader_alone_has_no_followers()
+    public async Task A_single_member_leader_has_no_followers()
     {
         await using var server = await ApiServer.StartAsync();
 
@@ -29,7 +29,7 @@ public sealed class StatsEndpointTests
     }
 
     [Fact]
-    public async Task The_store_shows_its_counters_in_order()
+    public async Task Store_stats_list_the_counters_in_order()
     {
         await using var server = await ApiServer.StartAsync();
         await server.SendAsync("PUT", "/v2/keys/a", "value=1");

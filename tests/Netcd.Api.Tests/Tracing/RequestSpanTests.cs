@@ -6,11 +6,11 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.Tests.Tracing;
 
-/// <summary>The way of a request as a trace shows it.</summary>
+/// <summary>Tests the trace spans of a request.</summary>
 public sealed class RequestSpanTests : IDisposable
 {
-    private readonly ActivityTraceId _trace = ActivityTraceId.CreateRandom();
-    private readonly ActivitySpanId _client = ActivitySpanId.CreateRandom();
+    private readonly ActivityTraceId _traceId = ActivityTraceId.CreateRandom();
+    private readonly ActivitySpanId _clientSpanId = ActivitySpanId.CreateRandom();
     private readonly ConcurrentQueue<Activity> _ended = [];
     private readonly ActivityListener _listener;
 
@@ -18,27 +18,27 @@ public sealed class RequestSpanTests : IDisposable
     {
         _listener = new ActivityListener
         {
-            ShouldListenTo = source => source.Name == Spans.Name,
+            ShouldListenTo = source => source.Name == ServerActivitySource.Name,
             Sample = (ref ActivityCreationOptions<ActivityContext> options) =>
-                options.TraceId == _trace ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
+                options.TraceId == _traceId ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = _ended.Enqueue,
         };
         ActivitySource.AddActivityListener(_listener);
     }
 
-    private string TraceParent => $"traceparent: 00-{_trace}-{_client}-01";
+    private string TraceParent => $"traceparent: 00-{_traceId}-{_clientSpanId}-01";
 
     public void Dispose() => _listener.Dispose();
 
     [Fact]
-    public async Task A_write_is_proposed_saved_and_applied_within_the_request()
+    public async Task A_write_has_child_spans_for_propose_save_and_apply()
     {
         await using var server = await ApiServer.StartAsync();
 
         await server.SendAsync("PUT", "/v2/keys/a?prevExist=false", "value=secret", TraceParent);
 
-        var request = await EndedAsync("PUT /v2/keys");
-        Assert.Equal(_client, request.ParentSpanId);
+        var request = await WaitForSpanAsync("PUT /v2/keys");
+        Assert.Equal(_clientSpanId, request.ParentSpanId);
         Assert.Equal(
             [("http.request.method", "PUT"), ("http.response.status_code", 201), ("http.route", "/v2/keys"), ("url.path", "/v2/keys/a"),
                 ("url.scheme", "http")],
@@ -52,33 +52,33 @@ public sealed class RequestSpanTests : IDisposable
     }
 
     [Fact]
-    public async Task A_request_that_fails_is_marked()
+    public async Task A_failed_request_has_error_status()
     {
         await using var server = await ApiServer.StartAsync();
         await server.Member.StopAsync();
 
         await server.SendAsync("PUT", "/v2/keys/a", "value=1", TraceParent);
 
-        var request = await EndedAsync("PUT /v2/keys");
+        var request = await WaitForSpanAsync("PUT /v2/keys");
         Assert.Equal((ActivityStatusCode.Error, 500), (request.Status, request.GetTagItem("http.response.status_code")));
     }
 
     [Theory]
     [InlineData("GET", "/metrics")]
     [InlineData("GET", "/health")]
-    public async Task Those_that_watch_over_a_member_leave_no_trace(string method, string target)
+    public async Task Monitoring_requests_are_not_traced(string method, string target)
     {
         await using var server = await ApiServer.StartAsync();
 
         await server.SendAsync(method, target, form: "", TraceParent);
         await server.SendAsync("GET", "/v2/stats/self", form: "", TraceParent);
 
-        await EndedAsync("GET /v2/stats");
+        await WaitForSpanAsync("GET /v2/stats");
         Assert.Single(_ended);
     }
 
-    /// <summary>The answer comes a little before the end of its span.</summary>
-    private Task<Activity> EndedAsync(string name) => Poll.UntilAsync(
+    /// <summary>Waits for a span to end, which happens slightly after the response arrives.</summary>
+    private Task<Activity> WaitForSpanAsync(string name) => Poll.UntilAsync(
         $"the span {name} has ended",
         () => Task.FromResult(_ended.FirstOrDefault(span => span.OperationName == name)),
         explain: () => string.Join(", ", _ended.Select(span => span.OperationName)));

@@ -5,7 +5,9 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Api.V3.Tests.Clients;
 
-/// <summary>What the gateway APISIX asks: JSON on a connection that it keeps, and a watch on another one that it reads chunk by chunk.</summary>
+/// <summary>
+/// Replays the requests of the APISIX gateway: JSON on a keep-alive connection, and a watch that is read chunk by chunk on another.
+/// </summary>
 [Trait("Takes", "Long")]
 public sealed class ApisixTests
 {
@@ -24,7 +26,7 @@ public sealed class ApisixTests
         ("/v3/kv/deleterange", $$"""{"key":"{{Base64("/apisix/routes/absent")}}"}"""),
     ];
 
-    /// <summary>Each of them is one event.</summary>
+    /// <summary>Each of these causes one watch event.</summary>
     private static readonly (string Path, string Json)[] Changes =
     [
         ("/v3/kv/put", $$"""{"value":"{{Base64("init_dir")}}", "key":"{{Base64("/apisix/routes/")}}"}"""),
@@ -37,51 +39,51 @@ public sealed class ApisixTests
     ];
 
     [Fact]
-    public async Task Its_requests_are_answered_as_by_etcd()
+    public async Task APISIX_requests_get_the_same_responses_as_from_etcd()
     {
         using var directory = new TemporaryDirectory();
         using var etcd = await V3Server.StartEtcdAsync(directory.Child("etcd"));
         using var netcd = await V3Server.StartNetcdAsync(directory.Child("netcd"), snapshotCount: 100);
 
-        var expected = await PlayAsync(etcd);
-        var found = await PlayAsync(netcd);
+        var expected = await ReplayAsync(etcd);
+        var actual = await ReplayAsync(netcd);
 
-        Assert.Equal(expected, found);
+        Assert.Equal(expected, actual);
     }
 
-    private static async Task<List<string>> PlayAsync(V3Server server)
+    private static async Task<List<string>> ReplayAsync(V3Server server)
     {
-        using var kept = await ConnectAsync(server);
+        using var keepAlive = await ConnectAsync(server);
         using var watch = await ConnectAsync(server);
-        List<string> answers = [.. await WatchAsync(watch, $$$"""{"create_request":{{{{Routes}}}}}""")];
+        List<string> responses = [.. await WatchAsync(watch, $$$"""{"create_request":{{{{Routes}}}}}""")];
         foreach (var (path, json) in Reads)
         {
-            answers.Add(await AskAsync(kept, path, json));
+            responses.Add(await PostAsync(keepAlive, path, json));
         }
 
         foreach (var (path, json) in Changes)
         {
-            answers.Add(await AskAsync(kept, path, json));
-            answers.Add(await ReadLineAsync(watch));
+            responses.Add(await PostAsync(keepAlive, path, json));
+            responses.Add(await ReadLineAsync(watch));
         }
 
-        answers.Add(await AskAsync(kept, "/v3/kv/compaction", """{"revision":4}"""));
+        responses.Add(await PostAsync(keepAlive, "/v3/kv/compaction", """{"revision":4}"""));
         using var late = await ConnectAsync(server);
-        answers.AddRange(await WatchAsync(late, $$$"""{"create_request":{{{{Routes}}},"start_revision":2}}"""));
-        answers.Add(await ReadLineAsync(late)); // It has to read all anew.
-        return answers;
+        responses.AddRange(await WatchAsync(late, $$$"""{"create_request":{{{{Routes}}},"start_revision":2}}"""));
+        responses.Add(await ReadLineAsync(late)); // The revision is compacted, so the client has to reload everything.
+        return responses;
     }
 
     private static Task<RawConnection> ConnectAsync(V3Server server) => RawConnection.OpenAsync(new Uri(server.ClientUrl).Port);
 
-    private static async Task<string> AskAsync(RawConnection connection, string path, string json)
+    private static async Task<string> PostAsync(RawConnection connection, string path, string json)
     {
         var response = await connection.ExchangeAsync(Post(path, json));
         Assert.True(connection.IsOpen);
         return $"{response.Status} {V3Server.WithoutIds(response.Body)}";
     }
 
-    /// <summary>Gives status, type and the first line of the answer, which goes on.</summary>
+    /// <summary>Starts a watch. Returns the status, content type and first line of the streaming response.</summary>
     private static async Task<string[]> WatchAsync(RawConnection connection, string json)
     {
         await connection.SendAsync(Post("/v3/watch", json).Bytes);
@@ -89,7 +91,7 @@ public sealed class ApisixTests
         return [head.StatusLine, $"{head.Header("Content-Type")}", await ReadLineAsync(connection)];
     }
 
-    /// <summary>A chunk is a whole line.</summary>
+    /// <summary>Reads one chunk, which must be a complete line.</summary>
     private static async Task<string> ReadLineAsync(RawConnection watch)
     {
         var chunk = await watch.ReadChunkAsync();

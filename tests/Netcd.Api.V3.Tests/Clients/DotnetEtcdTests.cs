@@ -9,11 +9,11 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Clients;
 
-/// <summary>Programs with the package dotnet-etcd work.</summary>
+/// <summary>Tests compatibility with the dotnet-etcd client package.</summary>
 [Trait("Takes", "Long")]
 public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly TemporaryDirectory _directory = new();
     private V3Server _server = null!; // Started before the test.
@@ -65,7 +65,10 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
         var key = ByteString.CopyFromUtf8("t");
         var create = new TxnRequest
         {
-            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, Result = Compare.Types.CompareResult.Equal } },
+            Compare =
+            {
+                new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, Result = Compare.Types.CompareResult.Equal },
+            },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = key } } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
         };
@@ -76,56 +79,57 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Leases_live_as_long_as_they_are_kept_alive()
+    public async Task Leases_are_granted_kept_alive_and_revoked()
     {
         var lease = await _client.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600 });
         await _client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("l"), Lease = lease.ID });
-        using var patience = new CancellationTokenSource(Patience);
-        var kept = new List<long>();
-        await _client.LeaseKeepAlive(new LeaseKeepAliveRequest { ID = lease.ID }, answer => kept.Add(answer.TTL), patience.Token);
-        Assert.Equal([600], kept);
+        using var timeout = new CancellationTokenSource(TestTimeout);
+        var renewedTtls = new List<long>();
+        await _client.LeaseKeepAlive(new LeaseKeepAliveRequest { ID = lease.ID }, response => renewedTtls.Add(response.TTL), timeout.Token);
+        Assert.Equal([600], renewedTtls);
         Assert.Equal(600, (await _client.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { ID = lease.ID })).GrantedTTL);
 
-        var keeping = _client.LeaseKeepAlive(patience, lease.ID, keepAliveTimeout: 10, communicationTimeout: 20_000);
+        var keepAlive = _client.LeaseKeepAlive(timeout, lease.ID, keepAliveTimeout: 10, communicationTimeout: 20_000);
         await _client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID });
-        await keeping; // It ends when it hears that the lease is gone.
+        await keepAlive; // Completes when the client learns that the lease is revoked.
         Assert.Equal(0, (await _client.GetAsync("l")).Count);
     }
 
     [Fact]
-    public async Task Watches_are_told_of_changes()
+    public async Task Watches_receive_changes()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(TestTimeout);
         var seen = Channel.CreateUnbounded<WatchResponse>();
         var watch = await _client.WatchRangeAsync("w/", (WatchResponse response) => seen.Writer.TryWrite(response));
-        Assert.True((await seen.Reader.ReadAsync(patience.Token)).Created);
+        Assert.True((await seen.Reader.ReadAsync(timeout.Token)).Created);
         await _client.PutAsync("w/a", "1");
         await _client.DeleteAsync("w/a");
-        var put = Assert.Single((await seen.Reader.ReadAsync(patience.Token)).Events);
-        var deletion = Assert.Single((await seen.Reader.ReadAsync(patience.Token)).Events);
+        var put = Assert.Single((await seen.Reader.ReadAsync(timeout.Token)).Events);
+        var deletion = Assert.Single((await seen.Reader.ReadAsync(timeout.Token)).Events);
         Assert.Equal((Event.Types.EventType.Put, "1"), (put.Type, put.Kv.Value.ToStringUtf8()));
         Assert.Equal((Event.Types.EventType.Delete, "1"), (deletion.Type, deletion.PrevKv.Value.ToStringUtf8()));
 
         var past = Channel.CreateUnbounded<string>();
-        await _client.GetWatchManager().WatchAsync("w/a", startRevision: 1, change => past.Writer.TryWrite($"{change.Type} {change.Value}"));
-        Assert.Equal("Put 1", await past.Reader.ReadAsync(patience.Token));
-        Assert.Equal("Delete ", await past.Reader.ReadAsync(patience.Token));
+        await _client.GetWatchManager().WatchAsync(
+            "w/a", startRevision: 1, change => past.Writer.TryWrite($"{change.Type} {change.Value}"));
+        Assert.Equal("Put 1", await past.Reader.ReadAsync(timeout.Token));
+        Assert.Equal("Delete ", await past.Reader.ReadAsync(timeout.Token));
         _client.CancelWatch(watch);
         await _client.PutAsync("w/a", "2");
-        Assert.Equal("Put 2", await past.Reader.ReadAsync(patience.Token));
+        Assert.Equal("Put 2", await past.Reader.ReadAsync(timeout.Token));
         Assert.False(seen.Reader.TryRead(out _));
     }
 
     [Fact]
-    public async Task The_cluster_is_described_and_backed_up()
+    public async Task Member_list_status_snapshot_and_compaction_work()
     {
         var revision = (await _client.PutAsync("s", "in the snapshot")).Header.Revision;
         var member = Assert.Single((await _client.MemberListAsync(new MemberListRequest())).Members);
         var status = await _client.StatusAsync(new StatusRequest());
         Assert.Equal((member.ID, "3.4.23"), (status.Leader, status.Version));
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(TestTimeout);
         using var backup = new MemoryStream();
-        await _client.Snapshot(new SnapshotRequest(), part => part.Blob.WriteTo(backup), patience.Token);
+        await _client.Snapshot(new SnapshotRequest(), part => part.Blob.WriteTo(backup), timeout.Token);
         Assert.True(backup.ToArray().AsSpan().IndexOf("in the snapshot"u8) > 0);
 
         await _client.PutAsync("s", "2");

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Clients;
 
-/// <summary>Patroni's section <c>etcd3</c> works with three netcds.</summary>
+/// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster.</summary>
 [SupportedOSPlatform("linux")]
 [Trait("Takes", "Long")]
 public sealed class PatroniTests : IAsyncLifetime, IDisposable
@@ -19,8 +19,8 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_001_001); // The user postgres goes through it to its data.
-        _members = await V3Server.FoundAsync(electionMs: 1000, _directory.Child("1"), _directory.Child("2"), _directory.Child("3"));
+        File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_001_001); // The postgres user must traverse it to reach its data.
+        _members = await V3Server.StartClusterAsync(electionMs: 1000, _directory.Child("1"), _directory.Child("2"), _directory.Child("3"));
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -33,7 +33,7 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task PostgreSQL_keeps_its_leader_when_netcd_loses_its_own_and_changes_it_on_request()
+    public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request()
     {
         foreach (var name in new[] { "a", "b" })
         {
@@ -43,20 +43,20 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
         var (leader, replica) = await WaitForRolesAsync();
 
         var isLeader = await Task.WhenAll(_members.Select(static member => member.IsLeaderAsync()));
-        var lost = Array.IndexOf(isLeader, value: true);
-        await _members[lost].KillAsync();
+        var killedIndex = Array.IndexOf(isLeader, value: true);
+        await _members[killedIndex].KillAsync();
         await ChangeSettingAsync(leader);
-        var ended = _members[lost];
-        _members[lost] = await ended.StartAgainAsync();
-        ended.Dispose();
+        var killed = _members[killedIndex];
+        _members[killedIndex] = await killed.RestartAsync();
+        killed.Dispose();
 
-        Assert.Contains($"\"{Setting}\":{SettingValue}", await ReadAsync(_members[lost], "config"), StringComparison.Ordinal);
+        Assert.Contains($"\"{Setting}\":{SettingValue}", await ReadAsync(_members[killedIndex], "config"), StringComparison.Ordinal);
         Assert.Equal(1, await leader.TimelineAsync());
 
-        var answer = await leader.AskAsync(
+        var response = await leader.SendAsync(
             HttpMethod.Post, "switchover", $$"""{"leader":"{{leader.Name}}","candidate":"{{replica.Name}}"}""");
-        Assert.True(answer.Status == HttpStatusCode.OK, $"{answer}\n{Logs()}");
-        Assert.Equal($"{replica.Name}\n", await ReadAsync(_members[lost], "leader"));
+        Assert.True(response.Status == HttpStatusCode.OK, $"{response}\n{Logs()}");
+        Assert.Equal($"{replica.Name}\n", await ReadAsync(_members[killedIndex], "leader"));
     }
 
     private async Task<(Patroni Leader, Patroni Replica)> WaitForRolesAsync()
@@ -67,7 +67,7 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
             {
                 foreach (var (one, other) in new[] { (_patronis[0], _patronis[1]), (_patronis[1], _patronis[0]) })
                 {
-                    if (await one.IsAsync("leader") && await other.IsAsync("replica"))
+                    if (await one.HasRoleAsync("leader") && await other.HasRoleAsync("replica"))
                     {
                         return Tuple.Create(one, other);
                     }
@@ -80,13 +80,13 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
         return (roles.Item1, roles.Item2);
     }
 
-    /// <summary>Has Patroni write to netcd, and waits until it has.</summary>
+    /// <summary>Changes a setting through Patroni and waits until it is written to netcd.</summary>
     private async Task ChangeSettingAsync(Patroni patroni) => await Poll.UntilAsync(
         "Patroni has written a setting",
         async () =>
         {
-            var answer = await patroni.AskAsync(HttpMethod.Patch, "config", $$"""{"{{Setting}}":{{SettingValue}}}""");
-            return answer.Status == HttpStatusCode.OK ? "done" : null;
+            var response = await patroni.SendAsync(HttpMethod.Patch, "config", $$"""{"{{Setting}}":{{SettingValue}}}""");
+            return response.Status == HttpStatusCode.OK ? "done" : null;
         },
         explain: Logs);
 

@@ -13,8 +13,8 @@ public sealed class PythonEtcd3Tests
         using var directory = new TemporaryDirectory();
         using var server = await V3Server.StartNetcdAsync(directory.Child("data"), snapshotCount: 100);
 
-        // Debian's interpreter: the package is not installed for any other that may come first on PATH.
-        var ended = await ChildProcess.RunAsync(
+        // Use Debian's interpreter: another one that comes first on PATH would not have the package.
+        var result = await ChildProcess.RunAsync(
             "/usr/bin/python3",
             [Path.Combine(AppContext.BaseDirectory, "Clients", "python_etcd3_checks.py")],
             new Dictionary<string, string>
@@ -23,6 +23,6 @@ public sealed class PythonEtcd3Tests
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
             });
 
-        Assert.True(ended.Status == 0, $"{ended.Output}\n{ended.Errors}");
+        Assert.True(result.Status == 0, $"{result.Output}\n{result.Errors}");
     }
 }

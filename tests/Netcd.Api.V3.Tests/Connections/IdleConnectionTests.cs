@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Connections;
 
-/// <summary>Connections of gRPC on which nothing happens.</summary>
+/// <summary>Tests idle gRPC connections.</summary>
 [Trait("Takes", "Long")]
 public sealed class IdleConnectionTests : IDisposable
 {
@@ -11,21 +11,23 @@ public sealed class IdleConnectionTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>The server asks an idle client every second. One that did not wait for idle clients would end the connection by then.</summary>
+    /// <summary>
+    /// The server pings an idle client every second. A server with an idle timeout would close the connection during these pings.
+    /// </summary>
     [Fact]
-    public async Task They_are_kept_as_long_as_the_client_answers()
+    public async Task An_idle_connection_stays_open_while_the_client_acknowledges_pings()
     {
         using var server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100, "--grpc-keepalive-interval", "1s");
-        using var connection = await Http2Frames.ConnectAsync(server.ClientUrl);
+        using var connection = await Http2FrameConnection.ConnectAsync(server.ClientUrl);
 
         for (var pings = 0; pings < 3;)
         {
             var (type, flags, payload) = await connection.ReadAsync();
-            Assert.NotEqual(Http2Frames.GoAway, type);
-            if (type is Http2Frames.Settings or Http2Frames.Ping && flags != Http2Frames.Acknowledgement)
+            Assert.NotEqual(Http2FrameConnection.GoAway, type);
+            if (type is Http2FrameConnection.Settings or Http2FrameConnection.Ping && flags != Http2FrameConnection.Acknowledgement)
             {
-                pings += type == Http2Frames.Ping ? 1 : 0;
-                await connection.WriteAsync(type, Http2Frames.Acknowledgement, type == Http2Frames.Ping ? payload : []);
+                pings += type == Http2FrameConnection.Ping ? 1 : 0;
+                await connection.WriteAsync(type, Http2FrameConnection.Acknowledgement, type == Http2FrameConnection.Ping ? payload : []);
             }
         }
     }

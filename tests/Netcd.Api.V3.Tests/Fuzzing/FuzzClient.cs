@@ -17,7 +17,7 @@ internal sealed class FuzzClient(ServerProcess server, HeldUrls urls) : IDisposa
     private readonly HttpClient _http = new() { Timeout = Poll.Deadline };
     private readonly List<IDisposable> _streams = [];
 
-    public static (string Name, string Value) Root { get; } = Login.Header("root:root");
+    public static (string Name, string Value) Root { get; } = BasicAuth.Header("root:root");
 
     /// <summary>The request that was sent last, for the message of a failure.</summary>
     public string LastRequest { get; private set; } = "";
@@ -62,7 +62,7 @@ internal sealed class FuzzClient(ServerProcess server, HeldUrls urls) : IDisposa
     }
 
     /// <inheritdoc cref="SendGrpcAsync"/>
-    public Task<bool> SendV2Async(V2Request valid, Random random)
+    public Task<bool> SendV2Async(FuzzedV2Request valid, Random random)
     {
         var (rest, body) = (valid.Rest, valid.Body);
         var isJson = body is ['{', ..];

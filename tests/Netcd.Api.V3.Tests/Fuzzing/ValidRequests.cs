@@ -41,7 +41,7 @@ internal sealed class ValidRequests(HeldUrls urls, ulong learner, long revision)
     }
 
     /// <summary>Lists a request for each operation of the v2 API. None changes root, so that the test can always log in.</summary>
-    public V2Request[] V2(Random random)
+    public FuzzedV2Request[] V2(Random random)
     {
         var (key, directory) = ($"/d{random.Next(3)}/k{random.Next(3)}", $"/d{random.Next(3)}");
         var peerUrls = $$"""{"peerURLs":["{{urls.Pick(random)}}"]}""";
@@ -118,4 +118,4 @@ internal sealed class ValidRequests(HeldUrls urls, ulong learner, long revision)
 }
 
 /// <summary>A v2 request. The route is not mutated; the rest of the target and the body are.</summary>
-internal sealed record V2Request(string Method, string Route, string Rest = "", string? Body = null);
+internal sealed record FuzzedV2Request(string Method, string Route, string Rest = "", string? Body = null);

@@ -5,7 +5,10 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Limits;
 
-/// <summary>Requests that end an etcd 3.4.23. In the log they would end it at each start, also one that takes over the directory.</summary>
+/// <summary>
+/// Tests requests that crash etcd 3.4.23. Once in the log, they would crash it on every start, even an etcd that takes over netcd's
+/// data directory.
+/// </summary>
 [Trait("Takes", "Long")]
 public sealed class HarmfulRequestTests : IDisposable
 {
@@ -14,7 +17,7 @@ public sealed class HarmfulRequestTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task They_are_refused_before_they_get_into_the_log()
+    public async Task Requests_that_crash_etcd_are_rejected_before_they_reach_the_log()
     {
         using var server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100);
         var range = new RangeRequest
@@ -24,7 +27,7 @@ public sealed class HarmfulRequestTests : IDisposable
             SortTarget = (RangeRequest.Types.SortTarget)9,
         };
         var nested = new TxnRequest { Success = { new RequestOp { RequestRange = range } } };
-        foreach (var (request, refusal) in ((IMessage, string)[])
+        foreach (var (request, expectedError) in ((IMessage, string)[])
         [
             (range, "InvalidArgument etcdserver: invalid sort option"),
             (new TxnRequest { Failure = { new RequestOp { RequestTxn = nested } } }, "InvalidArgument etcdserver: invalid sort option"),
@@ -33,7 +36,7 @@ public sealed class HarmfulRequestTests : IDisposable
         {
             var before = await ReadAppliedAsync(server);
 
-            Assert.Equal(refusal, await server.CallAsync(request));
+            Assert.Equal(expectedError, await server.CallAsync(request));
             Assert.Equal(before, await ReadAppliedAsync(server));
         }
     }

@@ -56,7 +56,8 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
         Assert.Equal(Malformed + "the call has no request message", await _server.PostGrpcAsync(Put, []));
         Assert.Equal(Malformed + "the call has more than one request message", await _server.PostGrpcAsync(Put, [.. put, .. put]));
         Assert.Equal("200 4 context deadline exceeded", await _server.PostGrpcAsync(Put, put, ("grpc-timeout", "1n")));
-        Assert.StartsWith("504 ", await _server.PostAsync("/v3/kv/put", """{"key":"YQ=="}""", ("Grpc-Timeout", "0S")), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "504 ", await _server.PostAsync("/v3/kv/put", """{"key":"YQ=="}""", ("Grpc-Timeout", "0S")), StringComparison.Ordinal);
         Assert.Equal("415", await _server.PostGrpcAsync("/v3/kv/put", put, ("content-type", "application/json")));
         Assert.Equal("{ }", await _server.CallAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate }));
         Assert.Equal(before, await ReadAppliedAsync());
@@ -70,7 +71,7 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
         var hash = await _server.PostAsync(new HashKVRequest());
 
         await _server.KillAsync();
-        using var restarted = await _server.StartAgainAsync();
+        using var restarted = await _server.RestartAsync();
 
         Assert.Contains("\"revision\":\"2\"", hash, StringComparison.Ordinal);
         Assert.Equal(hash, await restarted.PostAsync(new HashKVRequest()));
@@ -119,7 +120,8 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
             Assert.Equal(status, await _server.PostGrpcAsync("/etcdserverpb.KV/Txn", V3Server.Frame(txn)));
         }
 
-        var json = string.Concat(Enumerable.Repeat("""{"success":[{"request_txn":""", 127)) + "{}" + string.Concat(Enumerable.Repeat("}]}", 127));
+        var json = string.Concat(Enumerable.Repeat("""{"success":[{"request_txn":""", 127)) + "{}"
+            + string.Concat(Enumerable.Repeat("}]}", 127));
         Assert.Equal(127, (await _server.PostAsync("/v3/kv/txn", json)).Split("response_txn").Length - 1);
 
         static byte[] Field(int number, byte[] content) =>
@@ -165,7 +167,8 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
         {
             using var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
             socket.Options.SetRequestHeader("Origin", origin);
-            await Record.ExceptionAsync(() => socket.ConnectAsync(new Uri($"ws{_server.ClientUrl[4..]}/v3/kv/put"), CancellationToken.None));
+            await Record.ExceptionAsync(
+                () => socket.ConnectAsync(new Uri($"ws{_server.ClientUrl[4..]}/v3/kv/put"), CancellationToken.None));
 
             Assert.Equal((origin, status), (origin, (int)socket.HttpStatusCode));
         }

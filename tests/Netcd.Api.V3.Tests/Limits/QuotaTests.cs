@@ -15,7 +15,7 @@ public sealed class QuotaTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task What_is_too_much_is_refused_until_there_is_room_again_and_the_alarm_is_ended()
+    public async Task Writes_over_quota_fail_until_space_is_freed_and_the_alarm_is_disarmed()
     {
         using var server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100, "--quota-backend-bytes", "2000000");
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[100_000]) };
@@ -27,14 +27,14 @@ public sealed class QuotaTests : IDisposable
 
         Assert.InRange(puts, 10, 25);
         Assert.Contains("NOSPACE", await server.CallAsync(new AlarmRequest()), StringComparison.Ordinal);
-        Assert.Equal(NoSpace, await server.CallAsync(new PutRequest { Key = put.Key })); // However small.
+        Assert.Equal(NoSpace, await server.CallAsync(new PutRequest { Key = put.Key })); // Even a tiny put fails.
 
         await server.CallAsync(new CompactionRequest { Revision = puts + 1 });
         await Poll.UntilAsync(
             "there is room again",
             async () =>
             {
-                await server.EndAlarmsAsync();
+                await server.DisarmAlarmsAsync();
                 return await server.CallAsync(put) is NoSpace ? null : "done";
             },
             explain: static () => "");

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Persistence;
 
-/// <summary>A real etcd goes on where netcd ended, with the same keys, and as netcd would have gone on.</summary>
+/// <summary>Tests that a real etcd can take over netcd's data directory, with the same keys, and then behaves as netcd does.</summary>
 [Trait("Takes", "Long")]
 public sealed class TakeOverTests : IDisposable
 {
@@ -21,10 +21,10 @@ public sealed class TakeOverTests : IDisposable
     [Theory]
     [InlineData(100_000, false)]
     [InlineData(20, true)]
-    public async Task Both_go_on_alike(int snapshotCount, bool isKilled)
+    public async Task Etcd_and_netcd_continue_identically_from_the_same_data(int snapshotCount, bool isKilled)
     {
         var data = _directory.Child("data");
-        var requests = new RandomRequests(Seed);
+        var requests = new RandomGrpcRequests(Seed);
         using (var first = await V3Server.StartNetcdAsync(data, snapshotCount))
         {
             await first.CallAsync(new LeaseGrantRequest { ID = Lease, TTL = 3600 });
@@ -56,8 +56,8 @@ public sealed class TakeOverTests : IDisposable
         async Task CompareAsync(IMessage request)
         {
             var expected = await etcd.CallAsync(request);
-            var found = await netcd.CallAsync(request);
-            Assert.True(expected == found, $"{request.Descriptor.Name} {request}\netcd  {expected}\nnetcd {found}");
+            var actual = await netcd.CallAsync(request);
+            Assert.True(expected == actual, $"{request.Descriptor.Name} {request}\netcd  {expected}\nnetcd {actual}");
         }
     }
 }

@@ -8,7 +8,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Rights;
 
-/// <summary>gRPC over TLS with certificates of clients, and what the audit log says of it.</summary>
+/// <summary>Tests gRPC over TLS with client certificates, and its audit log entries.</summary>
 [Trait("Takes", "Long")]
 public sealed partial class CertificateTests : IDisposable
 {
@@ -17,16 +17,18 @@ public sealed partial class CertificateTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task A_certificate_names_its_user_and_the_audit_log_names_those_that_were_refused()
+    public async Task A_certificate_identifies_its_user_and_the_audit_log_records_denied_users()
     {
         using var server = await StartAsync();
-        using var root = ChannelOf(server, "root");
-        using var alice = ChannelOf(server, "alice");
+        using var root = CreateChannel(server, "root");
+        using var alice = CreateChannel(server, "alice");
 
-        await new KV.KVClient(alice).PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8("secret") });
+        await new KV.KVClient(alice).PutAsync(
+            new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8("secret") });
         await DefragmentAsync(root, []);
         await Assert.ThrowsAsync<RpcException>(() => DefragmentAsync(alice, []));
-        await Assert.ThrowsAsync<RpcException>(() => DefragmentAsync(alice, [new("authorization", $"Basic {Convert.ToBase64String("root:a"u8)}")]));
+        await Assert.ThrowsAsync<RpcException>(
+            () => DefragmentAsync(alice, [new("authorization", $"Basic {Convert.ToBase64String("root:a"u8)}")]));
         await Assert.ThrowsAsync<RpcException>(
             async () => await new Auth.AuthClient(alice).AuthenticateAsync(new AuthenticateRequest { Name = "bob", Password = "secret" }));
         await server.StopAsync();
@@ -41,7 +43,8 @@ public sealed partial class CertificateTests : IDisposable
                 $$"""{"commonName":"alice","refusedUser":"bob",{{Path}}.Auth/Authenticate","status":400,"grpcCode":3}""",
             ],
             (await File.ReadAllLinesAsync(_tls.Child("audit")))
-                .Where(static line => line.Contains(Path, StringComparison.Ordinal)).Select(static line => TimeAndRemote().Replace(line, "")));
+                .Where(static line => line.Contains(Path, StringComparison.Ordinal)).Select(
+                    static line => TimeAndRemote().Replace(line, "")));
     }
 
     private async Task<ServerProcess> StartAsync()
@@ -61,17 +64,22 @@ public sealed partial class CertificateTests : IDisposable
             [("users/root", """{"user":"root","password":"p"}"""), ("users/alice", """{"user":"alice","password":"a"}"""), ("enable", "")])
         {
             using var content = new StringContent(json);
-            using var answer = await http.PutAsync(new Uri($"{server.Options.ClientUrl}/v2/auth/{path}"), content);
+            using var response = await http.PutAsync(new Uri($"{server.Options.ClientUrl}/v2/auth/{path}"), content);
         }
 
         return server;
     }
 
-    private GrpcChannel ChannelOf(ServerProcess server, string name) => GrpcChannel.ForAddress(server.Options.SecureClientUrl, new GrpcChannelOptions
-    {
-        HttpHandler = new SocketsHttpHandler { UseProxy = false, SslOptions = _tls.Authority.ClientOptions(_tls.Authority.Issue(name)) },
-        DisposeHttpClient = true,
-    });
+    private GrpcChannel CreateChannel(ServerProcess server, string name) =>
+        GrpcChannel.ForAddress(server.Options.SecureClientUrl, new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler
+            {
+                UseProxy = false,
+                SslOptions = _tls.Authority.ClientOptions(_tls.Authority.Issue(name)),
+            },
+            DisposeHttpClient = true,
+        });
 
     private static async Task DefragmentAsync(GrpcChannel channel, Metadata headers) =>
         await new Maintenance.MaintenanceClient(channel).DefragmentAsync(new DefragmentRequest(), headers);

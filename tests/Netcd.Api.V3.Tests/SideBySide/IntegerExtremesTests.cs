@@ -6,9 +6,10 @@ namespace Netcd.Api.V3.Tests.SideBySide;
 
 /// <summary>Sends the extremes of every 64-bit field of every request to etcd and netcd.</summary>
 [Trait("Takes", "Long")]
-public sealed class IntegerExtremesTests : EtcdAndNetcd
+public sealed class IntegerExtremesTests : EtcdComparisonTestBase
 {
-    private static readonly long[] Extremes = [long.MinValue, long.MinValue + 1, -2, -1, 1L << 31, 1L << 32, long.MaxValue - 1, long.MaxValue];
+    private static readonly long[] Extremes =
+        [long.MinValue, long.MinValue + 1, -2, -1, 1L << 31, 1L << 32, long.MaxValue - 1, long.MaxValue];
     private static readonly ByteString First = ByteString.CopyFromUtf8("a");
     private static readonly ByteString End = ByteString.CopyFromUtf8("z");
 
@@ -29,7 +30,8 @@ public sealed class IntegerExtremesTests : EtcdAndNetcd
             .. Variants(range).Select(
                 variant => new TxnRequest { Success = { new RequestOp { RequestRange = variant }, new RequestOp { RequestPut = put } } }),
             .. Enum.GetValues<Compare.Types.CompareTarget>()
-                .SelectMany(static target => Variants(new Compare { Key = First, Target = target, Result = Compare.Types.CompareResult.Less }))
+                .SelectMany(
+                    static target => Variants(new Compare { Key = First, Target = target, Result = Compare.Types.CompareResult.Less }))
                 .Select(static compare => new TxnRequest { Compare = { compare } }),
             .. Variants(new HashKVRequest()),
             .. Variants(new LeaseTimeToLiveRequest()),
@@ -66,9 +68,11 @@ public sealed class IntegerExtremesTests : EtcdAndNetcd
             string[] messages =
             [
                 $"{new WatchRequest { CreateRequest = create }}",
-                .. create.StartRevision < -1 ? [] : (string[])[$"{new WatchRequest { CancelRequest = new() { WatchId = create.WatchId } }}"],
+                .. create.StartRevision < -1
+                    ? []
+                    : (string[])[$"{new WatchRequest { CancelRequest = new() { WatchId = create.WatchId } }}"],
             ];
-            await CompareAsync($"{create}", server => server.TalkAsync("/v3/watch", messages, answers: 2));
+            await CompareAsync($"{create}", server => server.ExchangeWebSocketAsync("/v3/watch", messages, responseCount: 2));
         }
 
         Assert.True(_differences.Count == 0, string.Join('\n', _differences));

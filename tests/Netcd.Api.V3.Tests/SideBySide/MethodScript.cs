@@ -4,36 +4,42 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.SideBySide;
 
-/// <summary>Calls every method of a server of one member, with every option and into every error that such a server has.</summary>
-/// <param name="server">It.</param>
-/// <param name="coverage">Notes what was called.</param>
-internal sealed class MethodScript(V3Server server, Coverage coverage)
+/// <summary>Calls every method of a single-member server, covering every option and every error that such a server can return.</summary>
+/// <param name="server">The server to call.</param>
+/// <param name="coverage">Records the requests.</param>
+internal sealed class MethodScript(V3Server server, RequestCoverage coverage)
 {
     private const long Lease = 77;
 
-    /// <summary>Where no member ever is. Who comes back to the same place within a second has the ID of the member that was removed.</summary>
-    private static readonly string[] Elsewhere = [.. Enumerable.Range(0, 4).Select(static _ => $"http://127.0.0.1:{FreePorts.Take()}")];
+    /// <summary>
+    /// Peer URLs where no member runs. Each is used once: a member that is added again at the same URL within a second gets the removed
+    /// member's ID.
+    /// </summary>
+    private static readonly string[] UnusedPeerUrls =
+        [.. Enumerable.Range(0, 4).Select(static _ => $"http://127.0.0.1:{FreePorts.Take()}")];
 
-    private readonly List<string> _told = [];
+    private readonly List<string> _transcript = [];
 
-    /// <summary>What the server answers, one line for each call.</summary>
-    public async Task<List<string>> PlayAsync(bool asJson)
+    /// <summary>Runs the script and returns the responses, one line per call.</summary>
+    public async Task<List<string>> RunAsync(bool asJson)
     {
         var self = (await server.MembersAsync())[0].ID;
         foreach (var request in Keys().Concat(Leases()).Concat(Alarms(self)))
         {
-            await AskAsync(request, asJson);
+            await SendAsync(request, asJson);
         }
 
-        await PlayMembersAsync(self, asJson);
-        return _told;
+        await RunMemberCallsAsync(self, asJson);
+        return _transcript;
     }
 
-    private async Task AskAsync(IMessage request, bool asJson)
+    private async Task SendAsync(IMessage request, bool asJson)
     {
-        coverage.Note(request);
-        var answer = await (asJson && request is not HashKVRequest ? server.PostAsync(request) : server.CallAsync(request));
-        _told.Add($"{request.Descriptor.Name} {request}: {(request is MemberAddRequest ? answer.Split("\"members\"")[0] : answer)}"); // They stand in the order of their IDs.
+        coverage.Record(request);
+        var response = await (asJson && request is not HashKVRequest ? server.PostAsync(request) : server.CallAsync(request));
+        // Omit the member list, which is sorted by server-specific IDs.
+        _transcript.Add(
+            $"{request.Descriptor.Name} {request}: {(request is MemberAddRequest ? response.Split("\"members\"")[0] : response)}");
     }
 
     private static IEnumerable<IMessage> Keys()
@@ -70,10 +76,35 @@ internal sealed class MethodScript(V3Server server, Coverage coverage)
         {
             Compare =
             {
-                new Compare { Key = Text("a"), Result = Compare.Types.CompareResult.Greater, Target = Compare.Types.CompareTarget.Create, CreateRevision = 1 },
-                new Compare { Key = Text("a"), Result = Compare.Types.CompareResult.Less, Target = Compare.Types.CompareTarget.Mod, ModRevision = 900 },
-                new Compare { Key = Text("a"), Result = Compare.Types.CompareResult.NotEqual, Target = Compare.Types.CompareTarget.Value, Value = Text("9") },
-                new Compare { Key = Text("a"), RangeEnd = Text("b"), Result = Compare.Types.CompareResult.NotEqual, Target = Compare.Types.CompareTarget.Lease, Lease = 9 },
+                new Compare
+                {
+                    Key = Text("a"),
+                    Result = Compare.Types.CompareResult.Greater,
+                    Target = Compare.Types.CompareTarget.Create,
+                    CreateRevision = 1,
+                },
+                new Compare
+                {
+                    Key = Text("a"),
+                    Result = Compare.Types.CompareResult.Less,
+                    Target = Compare.Types.CompareTarget.Mod,
+                    ModRevision = 900,
+                },
+                new Compare
+                {
+                    Key = Text("a"),
+                    Result = Compare.Types.CompareResult.NotEqual,
+                    Target = Compare.Types.CompareTarget.Value,
+                    Value = Text("9"),
+                },
+                new Compare
+                {
+                    Key = Text("a"),
+                    RangeEnd = Text("b"),
+                    Result = Compare.Types.CompareResult.NotEqual,
+                    Target = Compare.Types.CompareTarget.Lease,
+                    Lease = 9,
+                },
                 new Compare { Key = Text("a"), Result = Compare.Types.CompareResult.Greater, Version = 900 },
             },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = Text("a") } } },
@@ -81,7 +112,10 @@ internal sealed class MethodScript(V3Server server, Coverage coverage)
             {
                 new RequestOp { RequestRange = new RangeRequest { Key = Text("a") } },
                 new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Text("c") } },
-                new RequestOp { RequestTxn = new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Text("d") } } } } },
+                new RequestOp
+                {
+                    RequestTxn = new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Text("d") } } } },
+                },
             },
         };
         yield return new TxnRequest
@@ -136,23 +170,23 @@ internal sealed class MethodScript(V3Server server, Coverage coverage)
         yield return new AuthenticateRequest { Name = "root", Password = "p" };
     }
 
-    private async Task PlayMembersAsync(ulong self, bool asJson)
+    private async Task RunMemberCallsAsync(ulong self, bool asJson)
     {
-        var elsewhere = asJson ? Elsewhere[2..] : Elsewhere;
-        await AskAsync(new MemberListRequest(), asJson);
-        await AskAsync(new MemberListRequest { Linearizable = true }, asJson);
-        await AskAsync(new MemberAddRequest(), asJson);
-        await AskAsync(new MemberAddRequest { PeerURLs = { "no URL" } }, asJson);
-        await AskAsync(new MemberAddRequest { PeerURLs = { elsewhere[0] }, IsLearner = true }, asJson);
-        await AskAsync(new MemberAddRequest { PeerURLs = { elsewhere[1] }, IsLearner = true }, asJson);
+        var peerUrls = asJson ? UnusedPeerUrls[2..] : UnusedPeerUrls;
+        await SendAsync(new MemberListRequest(), asJson);
+        await SendAsync(new MemberListRequest { Linearizable = true }, asJson);
+        await SendAsync(new MemberAddRequest(), asJson);
+        await SendAsync(new MemberAddRequest { PeerURLs = { "no URL" } }, asJson);
+        await SendAsync(new MemberAddRequest { PeerURLs = { peerUrls[0] }, IsLearner = true }, asJson);
+        await SendAsync(new MemberAddRequest { PeerURLs = { peerUrls[1] }, IsLearner = true }, asJson);
         var learner = (await server.MembersAsync()).Single(static member => member.IsLearner).ID;
-        await AskAsync(new MemberPromoteRequest { ID = learner }, asJson);
-        await AskAsync(new MemberPromoteRequest { ID = self }, asJson);
-        await AskAsync(new MemberPromoteRequest { ID = 5 }, asJson);
-        await AskAsync(new MemberUpdateRequest { ID = 5, PeerURLs = { elsewhere[0] } }, asJson);
-        await AskAsync(new MoveLeaderRequest { TargetID = learner }, asJson);
-        await AskAsync(new MemberRemoveRequest { ID = learner }, asJson);
-        await AskAsync(new MemberRemoveRequest { ID = learner }, asJson);
+        await SendAsync(new MemberPromoteRequest { ID = learner }, asJson);
+        await SendAsync(new MemberPromoteRequest { ID = self }, asJson);
+        await SendAsync(new MemberPromoteRequest { ID = 5 }, asJson);
+        await SendAsync(new MemberUpdateRequest { ID = 5, PeerURLs = { peerUrls[0] } }, asJson);
+        await SendAsync(new MoveLeaderRequest { TargetID = learner }, asJson);
+        await SendAsync(new MemberRemoveRequest { ID = learner }, asJson);
+        await SendAsync(new MemberRemoveRequest { ID = learner }, asJson);
     }
 
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);

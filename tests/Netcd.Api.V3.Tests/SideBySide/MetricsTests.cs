@@ -4,23 +4,23 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.SideBySide;
 
-/// <summary>What both servers count of the same requests.</summary>
+/// <summary>Compares the metrics of etcd and netcd after the same requests.</summary>
 [Trait("Takes", "Long")]
 public sealed class MetricsTests : IDisposable
 {
     private static readonly string[] Prefixes =
         ["etcd_mvcc_", "etcd_debugging_mvcc_", "etcd_debugging_lease_", "etcd_debugging_server_lease_", "grpc_server_", "etcd_server_"];
 
-    /// <summary>Those about how an etcd is made, or about faults that netcd does not have.</summary>
-    private static readonly string[] OfEtcdAlone =
+    /// <summary>Metrics about etcd's internals, or about faults that netcd does not have.</summary>
+    private static readonly string[] EtcdOnlyMetrics =
     [
         "etcd_server_client_requests_total", "etcd_server_go_version",
         "etcd_server_heartbeat_send_failures_total", "etcd_server_learner_promote_successes", "etcd_server_read_indexes_failed_total",
         "etcd_server_slow_apply_total", "etcd_server_slow_read_indexes_total", "etcd_server_snapshot_apply_in_progress_total",
     ];
 
-    /// <summary>Those whose value follows from the requests alone.</summary>
-    private static readonly string[] Equal =
+    /// <summary>Metrics whose values depend only on the requests.</summary>
+    private static readonly string[] DeterministicMetrics =
     [
         "etcd_mvcc_put_total", "etcd_mvcc_delete_total", "etcd_mvcc_txn_total", "etcd_debugging_mvcc_total_put_size_in_bytes",
         "etcd_debugging_mvcc_keys_total", "etcd_debugging_mvcc_current_revision", "etcd_debugging_mvcc_compact_revision",
@@ -37,24 +37,25 @@ public sealed class MetricsTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Both_count_the_same_under_the_same_names()
+    public async Task Both_report_the_same_metric_names_and_values()
     {
         string[] quota = ["--quota-backend-bytes", "123456789", "--metrics", "extensive"];
         using var etcd = await V3Server.StartEtcdAsync(_directory.Child("etcd"), quota);
         using var netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100, quota);
-        var (expected, found) = (await CountAsync(etcd), await CountAsync(netcd));
+        var (expected, actual) = (await RunAndScrapeAsync(etcd), await RunAndScrapeAsync(netcd));
 
-        Assert.Equal(OfEtcdAlone, FamiliesOf(expected).Keys.Except(FamiliesOf(found).Keys).Order(StringComparer.Ordinal));
-        foreach (var (name, description) in FamiliesOf(found))
+        Assert.Equal(EtcdOnlyMetrics, FamiliesOf(expected).Keys.Except(FamiliesOf(actual).Keys).Order(StringComparer.Ordinal));
+        foreach (var (name, description) in FamiliesOf(actual))
         {
             Assert.Equal((name, FamiliesOf(expected).GetValueOrDefault(name)), (name, description));
         }
 
-        Assert.Equal(Equal.Select(name => (name, ValueOf(expected, name))), Equal.Select(name => (name, ValueOf(found, name))));
+        Assert.Equal(DeterministicMetrics.Select(name => (name, ValueOf(expected, name))),
+            DeterministicMetrics.Select(name => (name, ValueOf(actual, name))));
     }
 
     [Fact]
-    public async Task Both_tell_of_a_client_that_does_not_take_what_its_watches_are_told()
+    public async Task Both_report_slow_watchers()
     {
         using var etcd = await V3Server.StartEtcdAsync(_directory.Child("etcd"));
         using var netcd = await V3Server.StartNetcdAsync(_directory.Child("netcd"), snapshotCount: 100);
@@ -81,33 +82,38 @@ public sealed class MetricsTests : IDisposable
             await ReadUntilAsync(server, "it is gone", static number => number == "0");
         }
 
-        static Task ReadUntilAsync(V3Server server, string what, Predicate<string?> isSo)
+        static Task ReadUntilAsync(V3Server server, string description, Predicate<string?> condition)
         {
             string?[] found = [];
             return Poll.UntilAsync(
-                what,
+                description,
                 async () =>
                 {
                     var lines = (await server.ReadMetricsAsync()).Split('\n');
-                    found = [ValueOf(lines, "etcd_debugging_mvcc_slow_watcher_total"), ValueOf(lines, "etcd_debugging_mvcc_pending_events_total")];
-                    return Array.TrueForAll(found, isSo) ? "so" : null;
+                    found = [ValueOf(lines, "etcd_debugging_mvcc_slow_watcher_total"),
+                        ValueOf(lines, "etcd_debugging_mvcc_pending_events_total")];
+                    return Array.TrueForAll(found, condition) ? "so" : null;
                 },
                 explain: () => $"{server.ClientUrl}: {string.Join(" slow watches, pending events ", found)}");
         }
     }
 
-    private static async Task<string[]> CountAsync(V3Server server)
+    private static async Task<string[]> RunAndScrapeAsync(V3Server server)
     {
         var (key, other) = (ByteString.CopyFromUtf8("k"), ByteString.CopyFromUtf8("other"));
         foreach (var request in (IMessage[])
         [
             new PutRequest { Key = key, Value = other },
             new LeaseGrantRequest { ID = 5, TTL = 60 },
-            new LeaseGrantRequest { ID = 6, TTL = 1 }, // Which is raised to 2.
+            new LeaseGrantRequest { ID = 6, TTL = 1 }, // Raised to the minimum TTL of 2.
             new PutRequest { Key = other, Lease = 5 },
             new TxnRequest
             {
-                Success = { new RequestOp { RequestPut = new PutRequest { Key = key } }, new RequestOp { RequestRange = new RangeRequest { Key = key } } },
+                Success =
+                {
+                    new RequestOp { RequestPut = new PutRequest { Key = key } },
+                    new RequestOp { RequestRange = new RangeRequest { Key = key } },
+                },
                 Failure = { new RequestOp { RequestPut = new PutRequest { Key = other, Value = other } } },
             },
             new LeaseRevokeRequest { ID = 5 },
@@ -132,9 +138,10 @@ public sealed class MetricsTests : IDisposable
             explain: static () => "");
     }
 
-    /// <summary>Type and help of those that are about the v3 API.</summary>
+    /// <summary>Returns the TYPE and HELP lines of the v3 metric families.</summary>
     private static Dictionary<string, string> FamiliesOf(string[] lines) => lines
-        .Where(static line => line.StartsWith('#') && Prefixes.Any(prefix => line.Split(' ')[2].StartsWith(prefix, StringComparison.Ordinal)))
+        .Where(
+            static line => line.StartsWith('#') && Prefixes.Any(prefix => line.Split(' ')[2].StartsWith(prefix, StringComparison.Ordinal)))
         .GroupBy(static line => line.Split(' ')[2])
         .ToDictionary(static family => family.Key, static family => string.Join('\n', family));
 

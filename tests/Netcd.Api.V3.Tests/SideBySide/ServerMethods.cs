@@ -4,7 +4,7 @@ using Netcd.Api.V3.Messages;
 
 namespace Netcd.Api.V3.Tests.SideBySide;
 
-/// <summary>All methods that a server has, by their definitions.</summary>
+/// <summary>All gRPC methods of a server, from the service descriptors.</summary>
 internal static class ServerMethods
 {
     public static IReadOnlyList<MethodDescriptor> All { get; } =

@@ -12,7 +12,9 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.SideBySide;
 
-/// <summary>A server of one member that is asked over gRPC and over its JSON gateway. Answers are text that can be compared.</summary>
+/// <summary>
+/// A server process with clients for its gRPC API and JSON gateway. Responses are returned as normalized text for comparison.
+/// </summary>
 internal sealed partial class V3Server : IDisposable
 {
     private readonly ServerProcess _process;
@@ -27,23 +29,23 @@ internal sealed partial class V3Server : IDisposable
         _maintenance = new Maintenance.MaintenanceClient(_channel);
     }
 
-    /// <summary>Where it answers clients.</summary>
+    /// <summary>The URL on which it serves clients.</summary>
     public string ClientUrl => _process.Options.ClientUrl;
 
     public static Task<V3Server> StartEtcdAsync(string dataDir, params string[] flags) =>
         StartAsync(ServerProgram.Etcd, new() { DataDir = dataDir, Extra = flags });
 
-    /// <param name="dataDir">Its data directory.</param>
-    /// <param name="snapshotCount">Entries between two snapshots; few, so that a restart begins with one.</param>
-    /// <param name="flags">More of them.</param>
+    /// <param name="dataDir">The data directory.</param>
+    /// <param name="snapshotCount">The number of entries between snapshots. Keep it small, so that a restart loads a snapshot.</param>
+    /// <param name="flags">Additional flags.</param>
     public static Task<V3Server> StartNetcdAsync(string dataDir, int snapshotCount, params string[] flags) => StartAsync(
         ServerProgram.Netcd(typeof(V3Server).Assembly),
         new() { DataDir = dataDir, SnapshotCount = snapshotCount, Extra = [.. flags] });
 
-    /// <summary>Founds a cluster of netcds.</summary>
-    /// <param name="electionMs">After how long they miss their leader.</param>
+    /// <summary>Bootstraps a netcd cluster.</summary>
+    /// <param name="electionMs">The election timeout.</param>
     /// <param name="dataDirs">The data directory of each member.</param>
-    public static async Task<V3Server[]> FoundAsync(int electionMs, params string[] dataDirs)
+    public static async Task<V3Server[]> StartClusterAsync(int electionMs, params string[] dataDirs)
     {
         ServerOptions[] members = [.. dataDirs.Select((dataDir, i) => new ServerOptions
         {
@@ -52,9 +54,9 @@ internal sealed partial class V3Server : IDisposable
             ElectionMs = electionMs,
             HeartbeatMs = 100,
         })];
-        var all = string.Join(',', members.Select(static member => $"{member.Name}={member.PeerUrl}"));
+        var initialCluster = string.Join(',', members.Select(static member => $"{member.Name}={member.PeerUrl}"));
         return await Task.WhenAll(members.Select(
-            member => StartAsync(ServerProgram.Netcd(typeof(V3Server).Assembly), member with { InitialCluster = all })));
+            member => StartAsync(ServerProgram.Netcd(typeof(V3Server).Assembly), member with { InitialCluster = initialCluster })));
     }
 
     /// <summary>Adds a learner to the cluster, and starts it.</summary>
@@ -72,20 +74,20 @@ internal sealed partial class V3Server : IDisposable
         return await StartAsync(_process.Program, added with { InitialCluster = $"{added.InitialCluster},{added.Name}={added.PeerUrl}" });
     }
 
-    /// <summary>Asks over gRPC.</summary>
+    /// <summary>Makes a gRPC call. Returns the response, or the status code and message of the error.</summary>
     public async Task<string> CallAsync(IMessage request, params (string Name, string Value)[] headers)
     {
         try
         {
-            return WithoutOwn(JsonFormatter.Default.Format(await SendAsync(request, headers)));
+            return WithoutIdsAndUrls(JsonFormatter.Default.Format(await SendAsync(request, headers)));
         }
-        catch (RpcException refused)
+        catch (RpcException error)
         {
-            return $"{refused.StatusCode} {refused.Status.Detail}";
+            return $"{error.StatusCode} {error.Status.Detail}";
         }
     }
 
-    /// <summary>Asks the JSON gateway.</summary>
+    /// <summary>Sends a request to the JSON gateway.</summary>
     public Task<string> PostAsync(IMessage request) => PostAsync(ServerMethods.PathOf(request), JsonFormatter.Default.Format(request));
 
     public Task<string> PostAsync(string path, string json, params (string Name, string Value)[] headers) =>
@@ -97,15 +99,15 @@ internal sealed partial class V3Server : IDisposable
         request.Content = new ByteArrayContent(body);
         Array.ForEach(headers, header => request.Headers.Add(header.Name, header.Value));
         using var response = await _http.SendAsync(request);
-        var answer = WithoutOwn(await response.Content.ReadAsStringAsync());
-        var others = response.Headers.Concat(response.TrailingHeaders)
+        var text = WithoutIdsAndUrls(await response.Content.ReadAsStringAsync());
+        var grpcHeaders = response.Headers.Concat(response.TrailingHeaders)
             .Where(static header => header.Key.StartsWith("Grpc-", StringComparison.Ordinal) || header.Key == "Trailer")
             .Select(static header => $" {header.Key}={string.Join(',', header.Value)}");
-        return $"{(int)response.StatusCode} {response.Content.Headers.ContentType}{string.Concat(others)} {answer}";
+        return $"{(int)response.StatusCode} {response.Content.Headers.ContentType}{string.Concat(grpcHeaders)} {text}";
     }
 
-    /// <summary>Asks the v2 API.</summary>
-    /// <returns>The status.</returns>
+    /// <summary>Sends a PUT to the v2 API.</summary>
+    /// <returns>The HTTP status code.</returns>
     public async Task<int> PutAsync(string path, string json, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Put, new Uri(ClientUrl + path));
@@ -115,41 +117,41 @@ internal sealed partial class V3Server : IDisposable
         return (int)response.StatusCode;
     }
 
-    /// <summary>Reads a page.</summary>
-    /// <returns>Its status, its type and its text.</returns>
+    /// <summary>Sends an HTTP GET.</summary>
+    /// <returns>The status code, content type and body.</returns>
     public async Task<string> GetAsync(string path)
     {
         using var response = await _http.GetAsync(new Uri(ClientUrl + path));
         return $"{(int)response.StatusCode} {response.Content.Headers.ContentType} {await response.Content.ReadAsStringAsync()}";
     }
 
-    /// <summary>Reads what <c>/metrics</c> shows.</summary>
+    /// <summary>Scrapes <c>/metrics</c>.</summary>
     public Task<string> ReadMetricsAsync() => _http.GetStringAsync(new Uri($"{ClientUrl}/metrics"));
 
-    /// <summary>Sends messages over a WebSocket, each when the one before is answered.</summary>
-    /// <param name="path">What is called.</param>
-    /// <param name="messages">What is said.</param>
-    /// <param name="answers">How many answers to wait for; the end is one, too.</param>
-    public async Task<string> TalkAsync(string path, IReadOnlyList<string> messages, int answers)
+    /// <summary>Sends messages over a WebSocket, each after the response to the previous one.</summary>
+    /// <param name="path">The path to call.</param>
+    /// <param name="messages">The messages to send.</param>
+    /// <param name="responseCount">The number of responses to wait for. The close counts as one.</param>
+    public async Task<string> ExchangeWebSocketAsync(string path, IReadOnlyList<string> messages, int responseCount)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         using var socket = new ClientWebSocket();
-        await socket.ConnectAsync(new Uri(ClientUrl.Replace("http:", "ws:", StringComparison.Ordinal) + path), patience.Token);
-        var told = new List<string>();
-        for (var i = 0; i < answers; i++)
+        await socket.ConnectAsync(new Uri(ClientUrl.Replace("http:", "ws:", StringComparison.Ordinal) + path), timeout.Token);
+        var received = new List<string>();
+        for (var i = 0; i < responseCount; i++)
         {
             if (i < messages.Count)
             {
-                await socket.SendAsync(Encoding.UTF8.GetBytes(messages[i]), WebSocketMessageType.Text, endOfMessage: true, patience.Token);
+                await socket.SendAsync(Encoding.UTF8.GetBytes(messages[i]), WebSocketMessageType.Text, endOfMessage: true, timeout.Token);
             }
 
-            told.Add(await ReadAsync(socket, patience.Token));
+            received.Add(await ReadAsync(socket, timeout.Token));
         }
 
-        return string.Join('\n', told);
+        return string.Join('\n', received);
     }
 
-    /// <summary>Calls a method that need not exist.</summary>
+    /// <summary>Calls a method by name. The method need not exist.</summary>
     public async Task<string> CallAsync(string service, string name)
     {
         var marshaller = Marshallers.Create(static (PutRequest request) => request.ToByteArray(), PutRequest.Parser.ParseFrom);
@@ -158,13 +160,13 @@ internal sealed partial class V3Server : IDisposable
         {
             return $"{await _channel.CreateCallInvoker().AsyncUnaryCall(method, host: null, new CallOptions(), new PutRequest())}";
         }
-        catch (RpcException refused)
+        catch (RpcException error)
         {
-            return $"{refused.StatusCode} {refused.Status.Detail}";
+            return $"{error.StatusCode} {error.Status.Detail}";
         }
     }
 
-    /// <summary>Gives the text of an error as it comes, since clients differ in what they unescape.</summary>
+    /// <summary>Returns the raw <c>grpc-message</c> header, because clients differ in how they unescape it.</summary>
     public async Task<string> ReadErrorAsync(string path)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, _process.Options.ClientUrl + path)
@@ -210,7 +212,7 @@ internal sealed partial class V3Server : IDisposable
         [isCompressed ? (byte)1 : (byte)0, .. BitConverter.GetBytes(IPAddress.HostToNetworkOrder(message.Length)), .. message];
 
     /// <summary>Disarms all alarms, as <c>etcdctl alarm disarm</c> does.</summary>
-    public async Task EndAlarmsAsync()
+    public async Task DisarmAlarmsAsync()
     {
         foreach (var alarm in (await _maintenance.AlarmAsync(new AlarmRequest())).Alarms)
         {
@@ -223,16 +225,18 @@ internal sealed partial class V3Server : IDisposable
         }
     }
 
-    /// <summary>Its cluster, with all that <see cref="CallAsync(IMessage, ValueTuple{string, string}[])"/> leaves out.</summary>
+    /// <summary>
+    /// Lists the members, including the IDs and URLs that <see cref="CallAsync(IMessage, ValueTuple{string, string}[])"/> masks.
+    /// </summary>
     public async Task<IReadOnlyList<Member>> MembersAsync() =>
         (await new Messages.Cluster.ClusterClient(_channel).MemberListAsync(new MemberListRequest())).Members;
 
     public WatchCall Watch() => new(new Watch.WatchClient(_channel).Watch());
 
-    /// <summary>A stream whose client insists on a leader.</summary>
-    public WatchCall WatchWithLeader() => new(new Watch.WatchClient(_channel).Watch(new Metadata { { "hasleader", "true" } }));
+    /// <summary>Opens a watch stream that requires a leader.</summary>
+    public WatchCall WatchRequiringLeader() => new(new Watch.WatchClient(_channel).Watch(new Metadata { { "hasleader", "true" } }));
 
-    /// <summary>Whether it leads its cluster.</summary>
+    /// <summary>Returns whether this member is the leader.</summary>
     public async Task<bool> IsLeaderAsync()
     {
         var status = await _maintenance.StatusAsync(new StatusRequest());
@@ -243,8 +247,8 @@ internal sealed partial class V3Server : IDisposable
 
     public Task KillAsync() => _process.KillAsync();
 
-    /// <summary>Starts it with the data that it left, once it has ended.</summary>
-    public Task<V3Server> StartAgainAsync() => StartAsync(_process.Program, _process.Options);
+    /// <summary>Restarts the stopped server on its existing data.</summary>
+    public Task<V3Server> RestartAsync() => StartAsync(_process.Program, _process.Options);
 
     public void Dispose()
     {
@@ -256,20 +260,21 @@ internal sealed partial class V3Server : IDisposable
     private static async Task<V3Server> StartAsync(ServerProgram program, ServerOptions options) =>
         new(await ServerProcess.StartAsync(program, options));
 
-    /// <summary>The method that takes a message: no two take the same.</summary>
-    private static MethodDescriptor MethodOf(IMessage request) => ServerMethods.All.Single(method => method.InputType == request.Descriptor);
+    /// <summary>Finds the method for a request. Each request type belongs to exactly one.</summary>
+    private static MethodDescriptor MethodOf(IMessage request) =>
+        ServerMethods.All.Single(method => method.InputType == request.Descriptor);
 
     private async Task<IMessage> SendAsync(IMessage request, (string Name, string Value)[] headers)
     {
         var metadata = new Metadata();
         Array.ForEach(headers, header => metadata.Add(header.Name, header.Value));
-        var called = MethodOf(request);
+        var descriptor = MethodOf(request);
         var method = new Method<IMessage, IMessage>(
             MethodType.Unary,
-            called.Service.FullName,
-            called.Name,
+            descriptor.Service.FullName,
+            descriptor.Name,
             Marshallers.Create<IMessage>(static message => message.ToByteArray(), static _ => throw new NotSupportedException()),
-            Marshallers.Create(static _ => throw new NotSupportedException(), called.OutputType.Parser.ParseFrom));
+            Marshallers.Create(static _ => throw new NotSupportedException(), descriptor.OutputType.Parser.ParseFrom));
         return await _channel.CreateCallInvoker().AsyncUnaryCall(method, host: null, new CallOptions(metadata), request);
     }
 
@@ -287,12 +292,15 @@ internal sealed partial class V3Server : IDisposable
         }
     }
 
-    private string WithoutOwn(string answer) => WithoutIds(answer)
-        .Replace(ClientUrl, "<client URL>", StringComparison.Ordinal).Replace(_process.Options.PeerUrl, "<peer URL>", StringComparison.Ordinal);
+    private string WithoutIdsAndUrls(string response) => WithoutIds(response)
+        .Replace(ClientUrl, "<client URL>", StringComparison.Ordinal).Replace(
+            _process.Options.PeerUrl, "<peer URL>", StringComparison.Ordinal);
 
-    /// <summary>Both know themselves by other IDs, and have other terms, entries and sizes.</summary>
-    public static string WithoutIds(string answer) => Ids().Replace(answer, "\"${name}\":*");
+    /// <summary>Masks the values that differ between servers: IDs, terms, indexes and sizes.</summary>
+    public static string WithoutIds(string response) => Ids().Replace(response, "\"${name}\":*");
 
-    [GeneratedRegex("\"(?<name>cluster_?[iI]d|member_?[iI]d|memberID|raft_?[tT]erm|raftIndex|raftAppliedIndex|leader|dbSize|dbSizeInUse)\": ?\"[0-9]+\"|\"(?<name>ID)\": ?\"[0-9]{15,}\"")]
+    [GeneratedRegex(
+        "\"(?<name>cluster_?[iI]d|member_?[iI]d|memberID|raft_?[tT]erm|raftIndex|raftAppliedIndex|leader|dbSize|dbSizeInUse)\": "
+            + "?\"[0-9]+\"|\"(?<name>ID)\": ?\"[0-9]{15,}\"")]
     private static partial Regex Ids();
 }

@@ -10,7 +10,7 @@ public sealed class WithoutGatewayTests
     private const string Flag = "--enable-grpc-gateway=false";
 
     [Fact]
-    public async Task Both_serve_gRPC_and_no_JSON_if_they_are_told_so()
+    public async Task Both_serve_gRPC_but_no_JSON_when_the_gateway_is_disabled()
     {
         using var directory = new TemporaryDirectory();
         using var etcd = await V3Server.StartEtcdAsync(directory.Child("etcd"), Flag);

@@ -6,7 +6,7 @@ using Netcd.Client.Services;
 
 namespace Netcd.Client.Tests.Clusters;
 
-/// <summary>What is built on keys, on real clusters.</summary>
+/// <summary>Tests the recipes (lock, election, queue, service registration) on real clusters.</summary>
 [Trait("Takes", "Long")]
 public sealed class RecipeTests
 {
@@ -18,9 +18,10 @@ public sealed class RecipeTests
         using var one = cluster.Connect();
         using var other = cluster.Connect();
 
-        // Each in a directory of its own, so they do not disturb each other.
+        // Each uses its own directory, so they do not interfere.
         await Task.WhenAll(
-            LockAsync(one, other), ExpireAsync(cluster, other), ElectAsync(one, other), QueueAsync(one, other), RegisterAsync(cluster, one, other));
+            LockAsync(one, other), ExpireAsync(cluster, other), ElectAsync(one, other), QueueAsync(one, other),
+            RegisterAsync(cluster, one, other));
     }
 
     private static async Task LockAsync(NetcdClient one, NetcdClient other)
@@ -46,13 +47,13 @@ public sealed class RecipeTests
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(1) };
         var crashing = cluster.Connect();
         var held = await new DistributedLock(crashing, "/locks/b", options).AcquireAsync();
-        crashing.Dispose(); // It can refresh nothing any more.
+        crashing.Dispose(); // Stops the TTL refreshes.
 
         await using var next = await new DistributedLock(other, "/locks/b", options).AcquireAsync();
 
         Assert.False(held.IsHeld);
         Assert.True(next.IsHeld);
-        await held.DisposeAsync(); // No member is left that could remove the key.
+        await held.DisposeAsync(); // Its client is disposed, so it cannot reach a member to delete the key.
     }
 
     private static async Task ElectAsync(NetcdClient one, NetcdClient other)
@@ -94,7 +95,7 @@ public sealed class RecipeTests
             await second.CompleteAsync();
         }
 
-        // The first was given back, so it comes again, before the third.
+        // The first item was released, so it is delivered again before the third.
         await using var again = await queue.TakeAsync();
         Assert.Equal("1", again.Value);
         await again.CompleteAsync();
@@ -109,19 +110,19 @@ public sealed class RecipeTests
         await using var seen = DirectoryContent.WatchAsync(other, "/services/a").GetAsyncEnumerator();
         Assert.True(await seen.MoveNextAsync());
         Assert.Empty(seen.Current.Keys);
-        var ends = cluster.Connect();
+        var crashingClient = cluster.Connect();
         var steady = await ServiceRegistration.StartAsync(one, "/services/a/steady", "http://a", TimeSpan.FromSeconds(5));
         Assert.True(await seen.MoveNextAsync());
-        var crashes = await ServiceRegistration.StartAsync(ends, "/services/a/crashes", "http://b", TimeSpan.FromSeconds(4));
+        var crashing = await ServiceRegistration.StartAsync(crashingClient, "/services/a/crashes", "http://b", TimeSpan.FromSeconds(4));
         Assert.True(await seen.MoveNextAsync());
         Assert.Equal(["http://b", "http://a"], seen.Current.Keys.Values.Select(key => key.Value));
 
-        // The other key is refreshed meanwhile, which is not seen. Seconds are left for that, for a machine that is busy with other tests.
-        ends.Dispose();
+        // The other key is refreshed meanwhile, without an event. Its TTL leaves several seconds of slack for a busy machine.
+        crashingClient.Dispose();
         Assert.True(await seen.MoveNextAsync());
         Assert.Equal("/services/a/steady", Assert.Single(seen.Current.Keys).Key);
 
-        await crashes.DisposeAsync();
+        await crashing.DisposeAsync();
         await steady.DisposeAsync();
         Assert.True(await seen.MoveNextAsync());
         Assert.Empty(seen.Current.Keys);

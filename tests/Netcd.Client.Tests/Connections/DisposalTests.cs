@@ -2,13 +2,13 @@ using Netcd.Client.Watching;
 
 namespace Netcd.Client.Tests.Connections;
 
-/// <summary>A client that is disposed of leaves nobody waiting.</summary>
+/// <summary>Tests that disposing a client completes all pending calls.</summary>
 public sealed class DisposalTests
 {
     [Fact]
-    public async Task Requests_and_watches_end_with_their_client()
+    public async Task Disposing_the_client_fails_pending_requests_and_watches()
     {
-        using var member = new SilentMember();
+        using var member = new UnresponsiveMember();
         var client = new NetcdClient(new NetcdClientOptions { Wrap = _ => member });
         var interruptions = 0;
         var options = new WatchOptions { AfterIndex = 1, Interrupted = _ => interruptions++ };
@@ -25,7 +25,7 @@ public sealed class DisposalTests
         client.Dispose();
     }
 
-    private sealed class SilentMember : HttpMessageHandler
+    private sealed class UnresponsiveMember : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {

@@ -2,11 +2,11 @@ using System.Net;
 
 namespace Netcd.Client.Tests.Connections;
 
-/// <summary>Which member is asked after one that failed, and what is said of a change whose fate is unknown.</summary>
+/// <summary>Tests endpoint failover, and how a write with an unknown outcome is reported.</summary>
 public sealed class FailOverTests
 {
     [Fact]
-    public async Task The_member_that_answered_is_asked_first_next_time()
+    public async Task The_last_member_that_responded_is_tried_first()
     {
         using var members = new FakeMembers(("a", FakeMembers.Refuse), ("b", FakeMembers.Found));
         using var client = members.Connect();
@@ -14,29 +14,30 @@ public sealed class FailOverTests
         await client.Keys.GetAsync("/a");
         await client.Keys.GetAsync("/a");
 
-        Assert.Equal(["a", "b", "b"], members.Asked);
+        Assert.Equal(["a", "b", "b"], members.CalledHosts);
         Assert.Equal("b", client.Endpoints[0].Host);
     }
 
     [Fact]
-    public async Task A_change_goes_to_another_member_only_if_the_first_can_not_have_seen_it()
+    public async Task A_write_fails_over_only_if_the_first_member_cannot_have_received_it()
     {
         using var members = new FakeMembers(("a", FakeMembers.Refuse), ("b", FakeMembers.Found));
         using var client = members.Connect();
         await client.Keys.SetAsync("/a", "1");
-        members["b"] = FakeMembers.HangUp;
+        members["b"] = FakeMembers.Disconnect;
 
         var failure = await Assert.ThrowsAsync<ClusterUnavailableException>(() => client.Keys.SetAsync("/a", "2"));
 
         Assert.True(failure.MayBeDone);
-        Assert.Equal(["a", "b", "b"], members.Asked);
+        Assert.Equal(["a", "b", "b"], members.CalledHosts);
     }
 
     [Fact]
-    public async Task A_read_is_tried_everywhere_and_each_failure_is_told()
+    public async Task A_read_tries_every_member_and_reports_each_failure()
     {
         using var members = new FakeMembers(
-            ("a", FakeMembers.Refuse), ("b", FakeMembers.HangUp), ("c", () => FakeMembers.Respond(HttpStatusCode.ServiceUnavailable, "During election")));
+            ("a", FakeMembers.Refuse), ("b", FakeMembers.Disconnect),
+            ("c", () => FakeMembers.Respond(HttpStatusCode.ServiceUnavailable, "During election")));
         using var client = members.Connect();
 
         var failure = await Assert.ThrowsAsync<ClusterUnavailableException>(() => client.Keys.GetAsync("/a"));
@@ -46,7 +47,7 @@ public sealed class FailOverTests
     }
 
     [Fact]
-    public async Task A_member_that_refuses_the_certificate_has_not_seen_the_change()
+    public async Task A_write_is_known_not_to_be_applied_if_the_certificate_is_rejected()
     {
         using var members = new FakeMembers(("a", () => throw new HttpRequestException(
             "An error occurred while sending the request.", new IOException("error:0A000412:SSL routines::sslv3 alert bad certificate"))));
@@ -59,10 +60,11 @@ public sealed class FailOverTests
     }
 
     [Fact]
-    public async Task Only_advertised_URLs_of_HTTP_become_endpoints()
+    public async Task Only_advertised_HTTP_URLs_become_endpoints()
     {
         using var members = new FakeMembers(("a", () => FakeMembers.Respond(
-            HttpStatusCode.OK, """{"members":[{"id":"1","clientURLs":["unix://localhost:1","http://b:1"]},{"id":"2","clientURLs":["https://c:1"]}]}""")));
+            HttpStatusCode.OK,
+            """{"members":[{"id":"1","clientURLs":["unix://localhost:1","http://b:1"]},{"id":"2","clientURLs":["https://c:1"]}]}""")));
         using var client = members.Connect();
 
         await client.SyncEndpointsAsync();
@@ -71,7 +73,7 @@ public sealed class FailOverTests
     }
 
     [Fact]
-    public async Task New_endpoints_do_not_begin_with_a_member_that_was_passed_over()
+    public async Task Synced_endpoints_do_not_start_with_a_member_that_failed()
     {
         using var members = new FakeMembers(("a", FakeMembers.Refuse), ("b", () => FakeMembers.Respond(
             HttpStatusCode.OK, """{"members":[{"id":"1","clientURLs":["http://a:1"]},{"id":"2","clientURLs":["http://b:1"]}]}""")));
@@ -85,15 +87,17 @@ public sealed class FailOverTests
     [Theory]
     [InlineData(404, """{"errorCode":100,"message":"Key not found","cause":"/a","index":7}""", NetcdErrorCode.KeyNotFound, false)]
     [InlineData(412, """{"errorCode":101,"message":"Compare failed","cause":"[1 != 2]","index":7}""", NetcdErrorCode.CompareFailed, false)]
-    [InlineData(500, """{"errorCode":300,"message":"Raft Internal Error","cause":"timed out","index":7}""", NetcdErrorCode.RaftInternal, true)]
-    public async Task A_refusal_says_why_and_whether_the_change_may_be_done(int status, string body, NetcdErrorCode code, bool mayBeDone)
+    [InlineData(
+        500, """{"errorCode":300,"message":"Raft Internal Error","cause":"timed out","index":7}""", NetcdErrorCode.RaftInternal, true)]
+    public async Task An_error_has_its_code_and_says_whether_the_write_may_have_been_applied(
+        int status, string body, NetcdErrorCode code, bool mayBeDone)
     {
         using var members = new FakeMembers(("a", () => FakeMembers.Respond((HttpStatusCode)status, body)), ("b", FakeMembers.Found));
         using var client = members.Connect();
 
-        var refusal = await Assert.ThrowsAsync<NetcdException>(() => client.Keys.SetAsync("/a", "1"));
+        var error = await Assert.ThrowsAsync<NetcdException>(() => client.Keys.SetAsync("/a", "1"));
 
-        Assert.Equal((code, 7UL, mayBeDone), (refusal.ErrorCode, refusal.Index, refusal.MayBeDone));
-        Assert.Equal(["a"], members.Asked);
+        Assert.Equal((code, 7UL, mayBeDone), (error.ErrorCode, error.Index, error.MayBeDone));
+        Assert.Equal(["a"], members.CalledHosts);
     }
 }

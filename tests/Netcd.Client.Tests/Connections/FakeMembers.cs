@@ -2,13 +2,14 @@ using System.Net;
 
 namespace Netcd.Client.Tests.Connections;
 
-/// <summary>Members that answer, or fail, as a test says; it notes who was asked.</summary>
-internal sealed class FakeMembers(params IEnumerable<(string Host, Func<HttpResponseMessage> Answer)> members) : HttpMessageHandler
+/// <summary>Fake members with scripted responses or failures. Records which hosts were called.</summary>
+internal sealed class FakeMembers(params IEnumerable<(string Host, Func<HttpResponseMessage> Response)> members) : HttpMessageHandler
 {
-    private readonly Dictionary<string, Func<HttpResponseMessage>> _members = members.ToDictionary(member => member.Host, member => member.Answer);
+    private readonly Dictionary<string, Func<HttpResponseMessage>> _members = members.ToDictionary(
+        member => member.Host, member => member.Response);
 
-    /// <summary>The hosts that were asked, in order.</summary>
-    public List<string> Asked { get; } = [];
+    /// <summary>The hosts that were called, in order.</summary>
+    public List<string> CalledHosts { get; } = [];
 
     public Func<HttpResponseMessage> this[string host]
     {
@@ -19,13 +20,13 @@ internal sealed class FakeMembers(params IEnumerable<(string Host, Func<HttpResp
 
     public static HttpResponseMessage Respond(HttpStatusCode status, string body) => new(status) { Content = new StringContent(body) };
 
-    /// <summary>A connection that was refused.</summary>
+    /// <summary>Simulates a refused connection.</summary>
     public static HttpResponseMessage Refuse() => throw new HttpRequestException(HttpRequestError.ConnectionError, "refused");
 
-    /// <summary>A connection that ended after the request was sent.</summary>
-    public static HttpResponseMessage HangUp() => throw new HttpRequestException(HttpRequestError.ResponseEnded, "ended");
+    /// <summary>Simulates a connection that closes after the request was sent.</summary>
+    public static HttpResponseMessage Disconnect() => throw new HttpRequestException(HttpRequestError.ResponseEnded, "ended");
 
-    /// <summary>A client of all of them.</summary>
+    /// <summary>Creates a client with all members as endpoints.</summary>
     public NetcdClient Connect() => new(new NetcdClientOptions
     {
         Endpoints = [.. _members.Keys.Select(host => new Uri($"http://{host}:1"))],
@@ -34,7 +35,7 @@ internal sealed class FakeMembers(params IEnumerable<(string Host, Func<HttpResp
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        Asked.Add(request.RequestUri!.Host);
+        CalledHosts.Add(request.RequestUri!.Host);
         return Task.FromResult(_members[request.RequestUri.Host]());
     }
 }

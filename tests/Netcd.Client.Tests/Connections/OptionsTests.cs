@@ -4,19 +4,20 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.Tests.Connections;
 
-/// <summary>What is wrong with options is said where the client is made, and not by its first request.</summary>
+/// <summary>Tests that the constructor validates the options, instead of the first request.</summary>
 public sealed class OptionsTests
 {
     [Theory]
     [InlineData("localhost:2379")]
     [InlineData("ftp://10.0.0.1")]
     [InlineData("/v2/keys")]
-    public void An_endpoint_is_a_URL_of_HTTP(string url)
+    public void An_endpoint_must_be_an_HTTP_URL(string url)
     {
         var endpoint = new Uri(url, UriKind.RelativeOrAbsolute);
         using var client = new NetcdClient(new Uri("http://a:1"));
 
-        Assert.Contains($"'{url}' is no client URL", Assert.Throws<ArgumentException>(() => new NetcdClient(endpoint)).Message, StringComparison.Ordinal);
+        Assert.Contains($"'{url}' is no client URL", Assert.Throws<ArgumentException>(() => new NetcdClient(endpoint)).Message,
+            StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => client.Endpoints = [endpoint]);
         Assert.Throws<ArgumentException>(() => client.Endpoints = []);
         Assert.Equal("a", Assert.Single(client.Endpoints).Host);
@@ -32,7 +33,7 @@ public sealed class OptionsTests
     }
 
     [Fact]
-    public void A_certificate_comes_with_its_key()
+    public void A_certificate_must_have_a_private_key()
     {
         using var directory = new TemporaryDirectory();
         using var authority = new TestAuthority("authority", directory.Path);

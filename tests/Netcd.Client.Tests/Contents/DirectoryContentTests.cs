@@ -6,7 +6,7 @@ namespace Netcd.Client.Tests.Contents;
 
 public sealed class DirectoryContentTests
 {
-    /// <summary>What happens to /d with /d/a, /d/s/b and /d/s/c in it, and which keys are there afterwards.</summary>
+    /// <summary>Events on /d, which holds /d/a, /d/s/b and /d/s/c, and the keys expected after each.</summary>
     public static TheoryData<KeyAction, KeyNode, string[]> Events => new()
     {
         { KeyAction.Set, new KeyNode { Key = "/d/new", Value = "x" }, ["/d/a", "/d/new", "/d/s/b", "/d/s/c"] },
@@ -16,12 +16,12 @@ public sealed class DirectoryContentTests
         { KeyAction.Expire, new KeyNode { Key = "/d", IsDirectory = true }, [] },
         { KeyAction.Expire, new KeyNode { Key = "/d/s/b" }, ["/d/a", "/d/s/c"] },
         { KeyAction.Create, new KeyNode { Key = "/d/e", IsDirectory = true }, ["/d/a", "/d/s/b", "/d/s/c"] },
-        { KeyAction.Set, new KeyNode { Key = "/d/a", IsDirectory = true }, ["/d/s/b", "/d/s/c"] }, // It takes the place of a key.
+        { KeyAction.Set, new KeyNode { Key = "/d/a", IsDirectory = true }, ["/d/s/b", "/d/s/c"] }, // A directory replaces the key.
     };
 
     [Theory]
     [MemberData(nameof(Events))]
-    public void Events_change_what_they_are_about(KeyAction action, KeyNode node, string[] expected)
+    public void Events_update_only_the_affected_keys(KeyAction action, KeyNode node, string[] expected)
     {
         var directory = new KeyNode
         {
@@ -30,7 +30,12 @@ public sealed class DirectoryContentTests
             Nodes =
             [
                 new KeyNode { Key = "/d/a", Value = "1" },
-                new KeyNode { Key = "/d/s", IsDirectory = true, Nodes = [new KeyNode { Key = "/d/s/b", Value = "2" }, new KeyNode { Key = "/d/s/c", Value = "3" }] },
+                new KeyNode
+                {
+                    Key = "/d/s",
+                    IsDirectory = true,
+                    Nodes = [new KeyNode { Key = "/d/s/b", Value = "2" }, new KeyNode { Key = "/d/s/c", Value = "3" }],
+                },
             ],
         };
         var before = DirectoryContent.Empty.After(new KeyResync(7, directory, Loss: null));

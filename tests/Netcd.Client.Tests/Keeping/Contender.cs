@@ -2,42 +2,43 @@ using Netcd.Client.Watching;
 
 namespace Netcd.Client.Tests.Keeping;
 
-/// <summary>A process that wants its turn again and again.</summary>
+/// <summary>A simulated process that repeatedly acquires the lock or leadership.</summary>
 internal sealed class Contender : IDisposable
 {
-    private readonly World _world;
-    private readonly WorldClock _clock;
-    private readonly BadNetwork _network;
+    private readonly ClientSimulation _simulation;
+    private readonly SimulatedProcessClock _clock;
+    private readonly LossyNetwork _network;
     private readonly NetcdClient _client;
     private readonly TimeSpan _timeToLive;
-    private readonly int _workMsMax;
-    private readonly bool _sleeps; // Or its wall clock is set: who does both at once is beyond help.
+    private readonly int _maxWorkMs;
+    private readonly bool _suspends; // Otherwise its wall clock jumps. No client could detect both at once.
     private Task _running = Task.CompletedTask;
 
-    public Contender(string name, World world, FakeStore store, Random random)
+    public Contender(string name, ClientSimulation simulation, FakeStore store, Random random)
     {
-        _world = world;
-        _clock = new WorldClock(world, name);
-        _network = new BadNetwork(world, _clock, store, random);
-        _workMsMax = random.Next(1, 20_000);
-        _client = new NetcdClient(new NetcdClientOptions { Endpoints = [new("http://m:1"), new("http://n:1")], Wrap = _ => _network, Time = _clock });
+        _simulation = simulation;
+        _clock = new SimulatedProcessClock(simulation, name);
+        _network = new LossyNetwork(simulation, _clock, store, random);
+        _maxWorkMs = random.Next(1, 20_000);
+        _client = new NetcdClient(
+            new NetcdClientOptions { Endpoints = [new("http://m:1"), new("http://n:1")], Wrap = _ => _network, Time = _clock });
         _timeToLive = TimeSpan.FromSeconds(random.Next(1, 10));
-        _sleeps = random.Next(2) == 0;
+        _suspends = random.Next(2) == 0;
     }
 
-    /// <summary>The last turn that it had.</summary>
-    public Turn? Last { get; private set; }
+    /// <summary>The most recent acquisition.</summary>
+    public Ownership? Last { get; private set; }
 
-    public int Taken { get; private set; }
+    public int AcquiredCount { get; private set; }
 
-    public int Lost { get; private set; }
+    public int LostCount { get; private set; }
 
-    public bool HasEnded => _running.IsCompletedSuccessfully;
+    public bool HasStopped => _running.IsCompletedSuccessfully;
 
-    public void Start(Func<NetcdClient, TimeSpan, CancellationToken, Task<Turn>> take, CancellationToken cancellationToken) =>
-        _running = RunAsync(take, cancellationToken);
+    public void Start(Func<NetcdClient, TimeSpan, CancellationToken, Task<Ownership>> acquire, CancellationToken cancellationToken) =>
+        _running = RunAsync(acquire, cancellationToken);
 
-    public void Suffer(Random random)
+    public void InjectFault(Random random)
     {
         switch (random.Next(6))
         {
@@ -45,42 +46,44 @@ internal sealed class Contender : IDisposable
                 _clock.Pause();
                 break;
             case 1:
-                _world.Resume(_clock);
+                _simulation.Resume(_clock);
                 break;
             case 2:
-                _network.IsCut = !_network.IsCut;
+                _network.IsPartitioned = !_network.IsPartitioned;
                 break;
-            case 3 when _sleeps:
-                _clock.Sleep();
+            case 3 when _suspends:
+                _clock.Suspend();
                 break;
             case 3:
-                _clock.Wrong = TimeSpan.FromSeconds(random.Next(-1_000, 1_000));
+                _clock.WallClockOffset = TimeSpan.FromSeconds(random.Next(-1_000, 1_000));
                 break;
             default:
-                break; // Time passes.
+                break; // No fault: just let time pass.
         }
     }
 
     public void Recover()
     {
-        (_network.IsCut, _network.IsGood) = (false, true);
-        _world.Resume(_clock);
+        (_network.IsPartitioned, _network.IsReliable) = (false, true);
+        _simulation.Resume(_clock);
     }
 
     public void Dispose() => _client.Dispose();
 
-    private async Task RunAsync(Func<NetcdClient, TimeSpan, CancellationToken, Task<Turn>> take, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        Func<NetcdClient, TimeSpan, CancellationToken, Task<Ownership>> acquire, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                var turn = await take(_client, _timeToLive, cancellationToken);
-                await using var right = turn.Right;
-                (Last, Taken) = (turn, Taken + 1);
-                using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, turn.Lost);
-                await Pause.WaitAsync(TimeSpan.FromMilliseconds(_workMsMax), _clock, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                Lost += turn.Lost.IsCancellationRequested ? 1 : 0;
+                var ownership = await acquire(_client, _timeToLive, cancellationToken);
+                await using var handle = ownership.Handle;
+                (Last, AcquiredCount) = (ownership, AcquiredCount + 1);
+                using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ownership.Lost);
+                await ClockDelay.WaitAsync(TimeSpan.FromMilliseconds(_maxWorkMs), _clock, linked.Token).ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing);
+                LostCount += ownership.Lost.IsCancellationRequested ? 1 : 0;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

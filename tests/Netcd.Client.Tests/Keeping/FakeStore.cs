@@ -6,27 +6,27 @@ using System.Web;
 
 namespace Netcd.Client.Tests.Keeping;
 
-/// <summary>The keys API as etcd has it, with keys that expire in virtual time, as far as locks and elections need it.</summary>
-/// <param name="world">Its time.</param>
-/// <param name="random">By how much the clock of the cluster is fast: a percent at most, so that keys expire early.</param>
-internal sealed class FakeStore(World world, Random random)
+/// <summary>The subset of etcd's v2 keys API that locks and elections need. Keys expire in virtual time.</summary>
+/// <param name="simulation">Provides the virtual time.</param>
+/// <param name="random">Draws the drift of the cluster's clock, which runs up to 1% fast, so that keys expire early.</param>
+internal sealed class FakeStore(ClientSimulation simulation, Random random)
 {
     private readonly SortedDictionary<string, FakeKey> _keys = new(StringComparer.Ordinal);
-    private readonly List<FakeEvent?> _events = []; // Null for a refresh, which nobody is shown.
+    private readonly List<FakeEvent?> _events = []; // Null for a TTL refresh, which watchers do not see.
     private readonly List<FakeWatch> _waiting = [];
 
-    /// <summary>Answers a request, now or when what it waits for has happened.</summary>
-    public void Handle(HttpMethod method, Uri target, string form, Action<HttpResponseMessage> answer)
+    /// <summary>Responds to a request: immediately, or for a watch when its event occurs.</summary>
+    public void Handle(HttpMethod method, Uri target, string form, Action<HttpResponseMessage> respond)
     {
         var key = target.AbsolutePath["/v2/keys".Length..];
         var query = HttpUtility.ParseQueryString(method == HttpMethod.Get || method == HttpMethod.Delete ? target.Query : form);
         if (query["wait"] == "true")
         {
-            Wait(int.Parse(query["waitIndex"]!, CultureInfo.InvariantCulture), new FakeWatch(key, query["recursive"] == "true", answer));
+            Wait(int.Parse(query["waitIndex"]!, CultureInfo.InvariantCulture), new FakeWatch(key, query["recursive"] == "true", respond));
             return;
         }
 
-        answer(method.Method switch
+        respond(method.Method switch
         {
             "GET" => List(key),
             "POST" => Write($"{key}/{_events.Count + 1:D20}", query),
@@ -38,9 +38,9 @@ internal sealed class FakeStore(World world, Random random)
 
     private void Wait(int since, FakeWatch watch)
     {
-        if (_events.Skip(since - 1).FirstOrDefault(watch.Wants) is { } happened)
+        if (_events.Skip(since - 1).FirstOrDefault(watch.Matches) is { } past)
         {
-            watch.Answer(Respond(HttpStatusCode.OK, happened.Json));
+            watch.Complete(Respond(HttpStatusCode.OK, past.Json));
         }
         else
         {
@@ -50,28 +50,30 @@ internal sealed class FakeStore(World world, Random random)
 
     private HttpResponseMessage List(string directory)
     {
-        var nodes = _keys.Where(key => key.Key.StartsWith($"{directory}/", StringComparison.Ordinal)).Select(key => key.Value.Json(key.Key)).ToArray();
+        var nodes = _keys.Where(key => key.Key.StartsWith($"{directory}/", StringComparison.Ordinal))
+            .Select(key => key.Value.Json(key.Key)).ToArray();
         return nodes.Length == 0
-            ? Refuse(HttpStatusCode.NotFound, 100)
-            : Respond(HttpStatusCode.OK, $$"""{"action":"get","node":{"key":"{{directory}}","dir":true,"nodes":[{{string.Join(',', nodes)}}]} }""");
+            ? Error(HttpStatusCode.NotFound, 100)
+            : Respond(HttpStatusCode.OK,
+                $$"""{"action":"get","node":{"key":"{{directory}}","dir":true,"nodes":[{{string.Join(',', nodes)}}]} }""");
     }
 
     private HttpResponseMessage Put(string key, NameValueCollection form)
     {
-        var present = _keys.GetValueOrDefault(key);
-        if (present is null && (form["prevExist"] == "true" || form["prevValue"] is not null))
+        var existing = _keys.GetValueOrDefault(key);
+        if (existing is null && (form["prevExist"] == "true" || form["prevValue"] is not null))
         {
-            return Refuse(HttpStatusCode.NotFound, 100);
+            return Error(HttpStatusCode.NotFound, 100);
         }
 
-        if (present is not null && form["prevExist"] == "false")
+        if (existing is not null && form["prevExist"] == "false")
         {
-            return Refuse(HttpStatusCode.PreconditionFailed, 105);
+            return Error(HttpStatusCode.PreconditionFailed, 105);
         }
 
-        if (form["prevValue"] is { } expected && expected != present?.Value)
+        if (form["prevValue"] is { } expected && expected != existing?.Value)
         {
-            return Refuse(HttpStatusCode.PreconditionFailed, 101);
+            return Error(HttpStatusCode.PreconditionFailed, 101);
         }
 
         return Write(key, form);
@@ -84,9 +86,9 @@ internal sealed class FakeStore(World world, Random random)
         var old = isRefresh ? _keys[key] : null;
         var written = new FakeKey(old?.Value ?? form["value"]!, old?.CreatedIndex ?? index);
         _keys[key] = written;
-        Happen(isRefresh ? null : new FakeEvent(key, $$"""{"action":"set","node":{{written.Json(key)}} }"""));
+        Publish(isRefresh ? null : new FakeEvent(key, $$"""{"action":"set","node":{{written.Json(key)}} }"""));
         var timeToLive = TimeSpan.FromSeconds(int.Parse(form["ttl"]!, CultureInfo.InvariantCulture));
-        world.In(timeToLive * (1 - (random.NextDouble() / 100)), process: null, () =>
+        simulation.Schedule(timeToLive * (1 - (random.NextDouble() / 100)), process: null, () =>
         {
             if (_keys.GetValueOrDefault(key) == written)
             {
@@ -98,14 +100,14 @@ internal sealed class FakeStore(World world, Random random)
 
     private HttpResponseMessage Delete(string key, NameValueCollection query)
     {
-        if (_keys.GetValueOrDefault(key) is not { } present)
+        if (_keys.GetValueOrDefault(key) is not { } existing)
         {
-            return Refuse(HttpStatusCode.NotFound, 100);
+            return Error(HttpStatusCode.NotFound, 100);
         }
 
-        if (query["prevValue"] is { } expected && expected != present.Value)
+        if (query["prevValue"] is { } expected && expected != existing.Value)
         {
-            return Refuse(HttpStatusCode.PreconditionFailed, 101);
+            return Error(HttpStatusCode.PreconditionFailed, 101);
         }
 
         return Respond(HttpStatusCode.OK, Remove(key).Json);
@@ -114,22 +116,23 @@ internal sealed class FakeStore(World world, Random random)
     private FakeEvent Remove(string key)
     {
         _keys.Remove(key);
-        var removal = new FakeEvent(key, $$"""{"action":"delete","node":{"key":"{{key}}","modifiedIndex":{{_events.Count + 1}},"createdIndex":1} }""");
-        Happen(removal);
+        var removal = new FakeEvent(
+            key, $$"""{"action":"delete","node":{"key":"{{key}}","modifiedIndex":{{_events.Count + 1}},"createdIndex":1} }""");
+        Publish(removal);
         return removal;
     }
 
-    private void Happen(FakeEvent? happened)
+    private void Publish(FakeEvent? change)
     {
-        _events.Add(happened);
-        foreach (var watch in _waiting.Where(watch => watch.Wants(happened)).ToArray())
+        _events.Add(change);
+        foreach (var watch in _waiting.Where(watch => watch.Matches(change)).ToArray())
         {
             _waiting.Remove(watch);
-            watch.Answer(Respond(HttpStatusCode.OK, happened!.Json));
+            watch.Complete(Respond(HttpStatusCode.OK, change!.Json));
         }
     }
 
-    private HttpResponseMessage Refuse(HttpStatusCode status, int code) =>
+    private HttpResponseMessage Error(HttpStatusCode status, int code) =>
         Respond(status, $$"""{"errorCode":{{code}},"message":"","cause":"","index":{{_events.Count}} }""");
 
     private HttpResponseMessage Respond(HttpStatusCode status, string body) => new(status)
@@ -140,10 +143,10 @@ internal sealed class FakeStore(World world, Random random)
 
     private sealed record FakeEvent(string Key, string Json);
 
-    private sealed record FakeWatch(string Key, bool IsRecursive, Action<HttpResponseMessage> Answer)
+    private sealed record FakeWatch(string Key, bool IsRecursive, Action<HttpResponseMessage> Complete)
     {
-        public bool Wants(FakeEvent? happened) => happened is not null
-            && (happened.Key == Key || (IsRecursive && happened.Key.StartsWith($"{Key}/", StringComparison.Ordinal)));
+        public bool Matches(FakeEvent? change) => change is not null
+            && (change.Key == Key || (IsRecursive && change.Key.StartsWith($"{Key}/", StringComparison.Ordinal)));
     }
 
     private sealed class FakeKey(string value, int createdIndex)
@@ -152,6 +155,7 @@ internal sealed class FakeStore(World world, Random random)
 
         public int CreatedIndex => createdIndex;
 
-        public string Json(string key) => $$"""{"key":"{{key}}","value":"{{value}}","createdIndex":{{createdIndex}},"modifiedIndex":{{createdIndex}} }""";
+        public string Json(string key) =>
+            $$"""{"key":"{{key}}","value":"{{value}}","createdIndex":{{createdIndex}},"modifiedIndex":{{createdIndex}} }""";
     }
 }

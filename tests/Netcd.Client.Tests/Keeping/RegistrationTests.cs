@@ -3,33 +3,33 @@ using Netcd.Client.Services;
 
 namespace Netcd.Client.Tests.Keeping;
 
-/// <summary>How a registration looks to those who watch the directory, in virtual time.</summary>
+/// <summary>Tests how watchers of the directory see a service registration, in virtual time.</summary>
 public sealed class RegistrationTests
 {
     [Fact]
-    public async Task A_step_of_the_clock_makes_no_service_disappear()
+    public async Task A_clock_jump_does_not_remove_a_registration()
     {
-        SynchronizationContext.SetSynchronizationContext(null); // With one, what follows would go on elsewhere and not at once.
-        var (world, random) = (new World(), new Random(1));
-        var store = new FakeStore(world, random);
-        var clock = new WorldClock(world, "service");
-        using var network = new BadNetwork(world, clock, store, random) { IsGood = true };
+        SynchronizationContext.SetSynchronizationContext(null); // With a context, continuations would be posted instead of running inline.
+        var (simulation, random) = (new ClientSimulation(), new Random(1));
+        var store = new FakeStore(simulation, random);
+        var clock = new SimulatedProcessClock(simulation, "service");
+        using var network = new LossyNetwork(simulation, clock, store, random) { IsReliable = true };
         using var client = new NetcdClient(new NetcdClientOptions { Wrap = _ => network, Time = clock });
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         var seen = new List<string>();
         var watching = WatchAsync();
-        world.Advance(TimeSpan.FromSeconds(1));
+        simulation.Advance(TimeSpan.FromSeconds(1));
         var starting = ServiceRegistration.StartAsync(client, "/services/a", "http://a", TimeSpan.FromSeconds(10));
-        world.Advance(TimeSpan.FromMinutes(1));
+        simulation.Advance(TimeSpan.FromMinutes(1));
 
-        clock.Wrong = TimeSpan.FromHours(1);
-        world.Advance(TimeSpan.FromMinutes(1));
+        clock.WallClockOffset = TimeSpan.FromHours(1);
+        simulation.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(["", "/services/a"], seen);
 
-        var ending = (await starting).DisposeAsync();
-        world.Advance(TimeSpan.FromMinutes(1));
-        await ending;
-        end.Cancel();
+        var disposing = (await starting).DisposeAsync();
+        simulation.Advance(TimeSpan.FromMinutes(1));
+        await disposing;
+        cancellation.Cancel();
         await watching;
         Assert.Equal(["", "/services/a", ""], seen);
 
@@ -37,7 +37,7 @@ public sealed class RegistrationTests
         {
             try
             {
-                await foreach (var content in DirectoryContent.WatchAsync(client, "/services", end.Token))
+                await foreach (var content in DirectoryContent.WatchAsync(client, "/services", cancellation.Token))
                 {
                     seen.Add(string.Join(',', content.Keys.Keys));
                 }

@@ -6,12 +6,12 @@ using System.Web;
 namespace Netcd.Client.Tests.Watching;
 
 /// <summary>
-/// The keys API of three members in memory, as etcd has it: each lags as it likes, forgets all but the last events, loses
-/// connections, freezes, and loses the others. Everything happens on the thread of the test.
+/// An in-memory fake of etcd's v2 keys API with three members. Each can lag, drop connections, freeze or be partitioned, and keeps only
+/// recent events. Everything runs on the test thread.
 /// </summary>
 internal sealed class FakeCluster : HttpMessageHandler
 {
-    public const int HistoryMax = 20;
+    public const int HistoryCapacity = 20;
     private const string Prefix = "/v2/keys";
 
     private readonly List<Change> _log = [];
@@ -19,10 +19,10 @@ internal sealed class FakeCluster : HttpMessageHandler
 
     public static IReadOnlyList<Uri> Endpoints { get; } = [new("http://m0:1"), new("http://m1:1"), new("http://m2:1")];
 
-    /// <summary>All that ever happened; the index of each is its place, counted from 1.</summary>
+    /// <summary>All changes. The index of each is its 1-based position.</summary>
     public IReadOnlyList<Change> Log => _log;
 
-    /// <summary>What is there after so many changes.</summary>
+    /// <summary>Returns the keys as of an index.</summary>
     public Dictionary<string, string> ContentAt(int index)
     {
         var content = new Dictionary<string, string>();
@@ -44,24 +44,24 @@ internal sealed class FakeCluster : HttpMessageHandler
     /// <summary>Writes a key, or deletes it if <paramref name="value"/> is null.</summary>
     public void Write(string key, string? value) => _log.Add(new Change(key, value));
 
-    /// <summary>Lets a member apply what was committed, up to so many changes, and answer the polls that waited for them.</summary>
-    public void Apply(int member, int changesMax)
+    /// <summary>Applies up to the given number of committed changes on a member, and completes the long polls that wait for them.</summary>
+    public void Apply(int member, int maxChanges)
     {
-        var one = _members[member];
-        for (var left = Math.Min(changesMax, _log.Count - one.Applied); left > 0 && one.IsWell; left--)
+        var target = _members[member];
+        for (var left = Math.Min(maxChanges, _log.Count - target.Applied); left > 0 && target.IsHealthy; left--)
         {
-            one.Applied++;
-            foreach (var poll in one.Polls.Where(poll => poll.Wants(_log[one.Applied - 1], one.Applied)).ToArray())
+            target.Applied++;
+            foreach (var poll in target.Polls.Where(poll => poll.Matches(_log[target.Applied - 1], target.Applied)).ToArray())
             {
-                one.Polls.Remove(poll);
-                poll.Answer.SetResult(Respond(HttpStatusCode.OK, one.Applied, EventJson(one.Applied)));
+                target.Polls.Remove(poll);
+                poll.Completion.SetResult(Respond(HttpStatusCode.OK, target.Applied, EventJson(target.Applied)));
             }
         }
     }
 
-    /// <summary>Ends all connections of a member, and takes no new ones until it is mended.</summary>
-    /// <param name="member">Which one.</param>
-    /// <param name="cleanly">Whether polls get the empty end of a member that stops, or an error.</param>
+    /// <summary>Closes all connections of a member and refuses new ones until it recovers.</summary>
+    /// <param name="member">The member's index.</param>
+    /// <param name="cleanly">Whether long polls get the empty response of a graceful stop instead of an error.</param>
     public void Fail(int member, bool cleanly)
     {
         _members[member].IsUp = false;
@@ -70,32 +70,32 @@ internal sealed class FakeCluster : HttpMessageHandler
             _members[member].Polls.Remove(poll);
             if (cleanly)
             {
-                poll.Answer.SetResult(Respond(HttpStatusCode.OK, _members[member].Applied, ""));
+                poll.Completion.SetResult(Respond(HttpStatusCode.OK, _members[member].Applied, ""));
             }
             else
             {
-                poll.Answer.SetException(new HttpRequestException(HttpRequestError.ResponseEnded));
+                poll.Completion.SetException(new HttpRequestException(HttpRequestError.ResponseEnded));
             }
         }
 
         _members[member].Wake(request => request.TrySetException(new HttpRequestException(HttpRequestError.ResponseEnded)));
     }
 
-    /// <summary>Stops a member as SIGSTOP does: it takes connections and requests, and answers none.</summary>
+    /// <summary>Freezes a member, like SIGSTOP: it accepts connections and requests but does not respond.</summary>
     public void Freeze(int member) => _members[member].IsFrozen = true;
 
-    /// <summary>Cuts a member off from the others: it still answers, but hears of no change and has no leader.</summary>
-    public void CutOff(int member) => _members[member].IsAlone = true;
+    /// <summary>Partitions a member from the others: it still responds, but receives no changes and has no leader.</summary>
+    public void Isolate(int member) => _members[member].IsIsolated = true;
 
-    public void Mend(int member)
+    public void Recover(int member)
     {
-        var one = _members[member];
-        (one.IsUp, one.IsFrozen, one.IsAlone) = (true, false, false);
-        one.Wake(request => request.TrySetResult());
+        var target = _members[member];
+        (target.IsUp, target.IsFrozen, target.IsIsolated) = (true, false, false);
+        target.Wake(request => request.TrySetResult());
     }
 
-    /// <summary>How many of the next answers from the past get lost on their way.</summary>
-    public int AnswersToLose { get; set; }
+    /// <summary>The number of upcoming watch responses from history to drop.</summary>
+    public int ResponsesToDrop { get; set; }
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -112,7 +112,8 @@ internal sealed class FakeCluster : HttpMessageHandler
 
         if (request.RequestUri.AbsolutePath == "/v2/members/leader")
         {
-            return Task.FromResult(Respond(HasQuorum(member) ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, member.Applied, "{}"));
+            return Task.FromResult(
+                Respond(HasQuorum(member) ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, member.Applied, "{}"));
         }
 
         var query = HttpUtility.ParseQueryString(request.RequestUri.Query);
@@ -122,20 +123,21 @@ internal sealed class FakeCluster : HttpMessageHandler
             : Task.FromResult(Read(member, key));
     }
 
-    private async Task<HttpResponseMessage> SendLaterAsync(FakeMember member, HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendLaterAsync(
+        FakeMember member, HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var awake = new TaskCompletionSource(); // Goes on at once, on the thread of the test.
+        var awake = new TaskCompletionSource(); // Continuations run inline, on the test thread.
         using var registration = cancellationToken.Register(() => awake.TrySetCanceled(cancellationToken));
-        member.Unread.Add(awake);
+        member.Backlog.Add(awake);
         await awake.Task;
         return await SendAsync(request, cancellationToken);
     }
 
-    private bool HasQuorum(FakeMember asked) => !asked.IsAlone && _members.Count(member => member.IsWell) >= 2;
+    private bool HasQuorum(FakeMember target) => !target.IsIsolated && _members.Count(member => member.IsHealthy) >= 2;
 
     private Task<HttpResponseMessage> Poll(FakeMember member, string key, int since, CancellationToken cancellationToken)
     {
-        var oldest = Math.Max(member.Applied - HistoryMax + 1, 1);
+        var oldest = Math.Max(member.Applied - HistoryCapacity + 1, 1);
         if (since < oldest)
         {
             return Task.FromResult(Respond(
@@ -145,9 +147,9 @@ internal sealed class FakeCluster : HttpMessageHandler
         var poll = new OpenPoll(key, since);
         for (var index = since; index <= member.Applied; index++)
         {
-            if (poll.Wants(_log[index - 1], index))
+            if (poll.Matches(_log[index - 1], index))
             {
-                return AnswersToLose-- > 0
+                return ResponsesToDrop-- > 0
                     ? throw new HttpRequestException(HttpRequestError.ResponseEnded)
                     : Task.FromResult(Respond(HttpStatusCode.OK, member.Applied, EventJson(index)));
             }
@@ -158,16 +160,16 @@ internal sealed class FakeCluster : HttpMessageHandler
         {
             if (member.Polls.Remove(poll))
             {
-                poll.Answer.SetCanceled(cancellationToken);
+                poll.Completion.SetCanceled(cancellationToken);
             }
         });
-        return poll.Answer.Task;
+        return poll.Completion.Task;
     }
 
-    /// <summary>A quorum read: what was committed, whatever the member has applied.</summary>
-    private HttpResponseMessage Read(FakeMember asked, string key)
+    /// <summary>A quorum read: returns the committed state, whatever the member has applied.</summary>
+    private HttpResponseMessage Read(FakeMember target, string key)
     {
-        if (!HasQuorum(asked))
+        if (!HasQuorum(target))
         {
             return Respond(HttpStatusCode.InternalServerError, 0, """{"errorCode":300,"message":"","cause":"","index":0}""");
         }
@@ -177,7 +179,8 @@ internal sealed class FakeCluster : HttpMessageHandler
         return nodes.Length == 0
             ? Respond(HttpStatusCode.NotFound, _log.Count, $$"""{"errorCode":100,"message":"","cause":"","index":{{_log.Count}} }""")
             : Respond(
-                HttpStatusCode.OK, _log.Count, $$"""{"action":"get","node":{"key":"{{key}}","dir":true,"nodes":[{{string.Join(',', nodes)}}]} }""");
+                HttpStatusCode.OK, _log.Count,
+                $$"""{"action":"get","node":{"key":"{{key}}","dir":true,"nodes":[{{string.Join(',', nodes)}}]} }""");
     }
 
     private string EventJson(int index) => _log[index - 1] is { Value: { } value } change
@@ -190,7 +193,7 @@ internal sealed class FakeCluster : HttpMessageHandler
         Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body)),
     };
 
-    /// <summary>A key that was written, or deleted where the value is null.</summary>
+    /// <summary>A write of a key, or a deletion if the value is null.</summary>
     internal sealed record Change(string Key, string? Value);
 
     private sealed class FakeMember
@@ -201,28 +204,28 @@ internal sealed class FakeCluster : HttpMessageHandler
 
         public bool IsFrozen { get; set; }
 
-        public bool IsAlone { get; set; }
+        public bool IsIsolated { get; set; }
 
-        public bool IsWell => IsUp && !IsFrozen && !IsAlone;
+        public bool IsHealthy => IsUp && !IsFrozen && !IsIsolated;
 
         public List<OpenPoll> Polls { get; } = [];
 
-        /// <summary>What came while it was frozen.</summary>
-        public List<TaskCompletionSource> Unread { get; } = [];
+        /// <summary>The requests that arrived while the member was frozen.</summary>
+        public List<TaskCompletionSource> Backlog { get; } = [];
 
-        public void Wake(Action<TaskCompletionSource> end)
+        public void Wake(Action<TaskCompletionSource> complete)
         {
-            TaskCompletionSource[] unread = [.. Unread];
-            Unread.Clear();
-            Array.ForEach(unread, end);
+            TaskCompletionSource[] backlog = [.. Backlog];
+            Backlog.Clear();
+            Array.ForEach(backlog, complete);
         }
     }
 
     private sealed class OpenPoll(string key, int since)
     {
-        public TaskCompletionSource<HttpResponseMessage> Answer { get; } = new(); // Goes on at once, on the thread of the test.
+        public TaskCompletionSource<HttpResponseMessage> Completion { get; } = new(); // Continuations run inline, on the test thread.
 
-        public bool Wants(Change change, int index) =>
+        public bool Matches(Change change, int index) =>
             index >= since && change.Key.StartsWith($"{key}/", StringComparison.Ordinal);
     }
 }

@@ -4,24 +4,28 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Client.Tests.Watching;
 
-/// <summary>Whatever happens to members and connections, a watch shows each event once and in order, or says that it could not.</summary>
+/// <summary>
+/// Tests that under any member or connection fault, a watch delivers each event exactly once and in order, or reports the gap.
+/// </summary>
 public sealed class WatchCompletenessTests
 {
     private const string Watched = "/w";
-    private const int StepsMax = 120;
+    private const int MaxSteps = 120;
 
     [Fact]
-    public void A_watch_is_complete_under_thousands_of_sequences_of_faults()
+    public void A_watch_misses_no_event_under_thousands_of_fault_sequences()
     {
         var first = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } seed ? int.Parse(seed) : 1;
-        var count = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } ? 1 : LongRun.Choose(inCi: 3_000, inLongRun: 300_000);
+        var count = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 }
+            ? 1
+            : LongRun.Choose(inCi: 3_000, inLongRun: 300_000);
         var resyncs = 0;
-        SynchronizationContext.SetSynchronizationContext(null); // With one, the watch would go on elsewhere and not at once.
+        SynchronizationContext.SetSynchronizationContext(null); // With a context, continuations would be posted instead of running inline.
         for (var number = first; number < first + count; number++)
         {
             try
             {
-                resyncs += Play(new Random(number));
+                resyncs += Simulate(new Random(number));
             }
             catch (Exception failure)
             {
@@ -36,35 +40,35 @@ public sealed class WatchCompletenessTests
     [Theory]
     [InlineData("is frozen", 0)]
     [InlineData("has lost the others", 0)]
-    [InlineData("has lost the others", null)] // Then it begins with the key as it is.
-    public void A_watch_leaves_a_member_that_hears_of_no_change(string fault, int? afterIndex)
+    [InlineData("has lost the others", null)] // Without an index, the watch starts by reading the current state.
+    public void A_watch_fails_over_from_a_frozen_or_partitioned_member(string fault, int? afterIndex)
     {
         SynchronizationContext.SetSynchronizationContext(null);
-        var (clock, aWhile) = (new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromMinutes(1));
+        var (clock, interval) = (new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromMinutes(1));
         using var cluster = new FakeCluster();
         using var client = new NetcdClient(new NetcdClientOptions { Endpoints = FakeCluster.Endpoints, Wrap = _ => cluster, Time = clock });
-        var shown = new List<KeyChange>();
-        using var end = new CancellationTokenSource();
+        var received = new List<KeyChange>();
+        using var cancellation = new CancellationTokenSource();
         if (afterIndex is null)
         {
-            cluster.CutOff(member: 0);
+            cluster.Isolate(member: 0);
         }
 
-        var watching = WatchAsync(client, (ulong?)afterIndex, shown, end.Token);
-        clock.Advance(aWhile); // Silence alone is no fault.
-        (fault == "is frozen" ? cluster.Freeze : (Action<int>)cluster.CutOff)(0);
+        var watching = WatchAsync(client, (ulong?)afterIndex, received, cancellation.Token);
+        clock.Advance(interval); // An idle watch is not a failure.
+        (fault == "is frozen" ? cluster.Freeze : (Action<int>)cluster.Isolate)(0);
         cluster.Write($"{Watched}/key", "x");
-        cluster.Apply(member: 1, changesMax: 1);
-        cluster.Apply(member: 2, changesMax: 1);
-        clock.Advance(aWhile);
+        cluster.Apply(member: 1, maxChanges: 1);
+        cluster.Apply(member: 2, maxChanges: 1);
+        clock.Advance(interval);
 
-        Assert.Equal(1UL, shown[^1].Index);
-        end.Cancel();
+        Assert.Equal(1UL, received[^1].Index);
+        cancellation.Cancel();
         Assert.True(watching.IsCompleted);
     }
 
-    /// <summary>Plays one sequence and gives how often history was lost.</summary>
-    private static int Play(Random random)
+    /// <summary>Runs one random fault sequence. Returns how often history was lost.</summary>
+    private static int Simulate(Random random)
     {
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         using var cluster = new FakeCluster();
@@ -74,32 +78,32 @@ public sealed class WatchCompletenessTests
             Wrap = _ => cluster,
             Time = clock,
         });
-        var shown = new List<KeyChange>();
-        using var end = new CancellationTokenSource();
-        var watching = WatchAsync(client, random.Next(2) == 0 ? 0 : null, shown, end.Token);
+        var received = new List<KeyChange>();
+        using var cancellation = new CancellationTokenSource();
+        var watching = WatchAsync(client, random.Next(2) == 0 ? 0 : null, received, cancellation.Token);
 
-        for (var step = random.Next(StepsMax); step > 0; step--)
+        for (var step = random.Next(MaxSteps); step > 0; step--)
         {
             Step(random, cluster, clock);
         }
 
-        cluster.AnswersToLose = 0;
+        cluster.ResponsesToDrop = 0;
         cluster.Write($"{Watched}/last", "x");
-        for (var turn = 0; !shown.Any(change => change.Index == (ulong)cluster.Log.Count); turn++)
+        for (var attempt = 0; !received.Any(change => change.Index == (ulong)cluster.Log.Count); attempt++)
         {
-            Assert.True(turn < 100, $"The watch does not go on after everything is mended. {watching.Exception}");
+            Assert.True(attempt < 100, $"The watch does not go on after everything is mended. {watching.Exception}");
             for (var member = 0; member < 3; member++)
             {
-                cluster.Mend(member);
+                cluster.Recover(member);
                 cluster.Apply(member, int.MaxValue);
             }
 
             clock.Advance(TimeSpan.FromSeconds(10));
         }
 
-        end.Cancel();
+        cancellation.Cancel();
         Assert.True(watching.IsCompleted, "The watch does not end when it is cancelled.");
-        return Check(cluster, shown);
+        return Check(cluster, received);
     }
 
     private static void Step(Random random, FakeCluster cluster, TestClock clock)
@@ -116,10 +120,10 @@ public sealed class WatchCompletenessTests
                 cluster.Fail(member, cleanly: random.Next(2) == 0);
                 break;
             case 6:
-                cluster.Mend(member);
+                cluster.Recover(member);
                 break;
             case 7:
-                cluster.AnswersToLose = random.Next(3);
+                cluster.ResponsesToDrop = random.Next(3);
                 break;
             case 8:
                 cluster.Apply(member, int.MaxValue);
@@ -128,7 +132,7 @@ public sealed class WatchCompletenessTests
                 cluster.Freeze(member);
                 break;
             case 10:
-                cluster.CutOff(member);
+                cluster.Isolate(member);
                 break;
             default:
                 clock.Advance(TimeSpan.FromMilliseconds(random.Next(3_000)));
@@ -136,14 +140,15 @@ public sealed class WatchCompletenessTests
         }
     }
 
-    private static async Task WatchAsync(NetcdClient client, ulong? afterIndex, List<KeyChange> shown, CancellationToken cancellationToken)
+    private static async Task WatchAsync(
+        NetcdClient client, ulong? afterIndex, List<KeyChange> received, CancellationToken cancellationToken)
     {
         try
         {
             var options = new WatchOptions { Recursive = true, AfterIndex = afterIndex };
             await foreach (var change in client.Keys.WatchAsync(Watched, options, cancellationToken))
             {
-                shown.Add(change);
+                received.Add(change);
             }
         }
         catch (OperationCanceledException)
@@ -151,18 +156,19 @@ public sealed class WatchCompletenessTests
         }
     }
 
-    private static int Check(FakeCluster cluster, List<KeyChange> shown)
+    private static int Check(FakeCluster cluster, List<KeyChange> received)
     {
-        var next = 1; // The first index of which nothing is known yet.
+        var next = 1; // The first index that has not been checked yet.
         var resyncs = 0;
-        foreach (var change in shown)
+        foreach (var change in received)
         {
             if (change is KeyResync resync)
             {
                 resyncs += resync.IsHistoryLost ? 1 : 0;
                 Assert.True((int)resync.Index >= next - 1, "A resync goes back.");
                 Assert.Equal(
-                    cluster.ContentAt((int)resync.Index).Where(pair => pair.Key.StartsWith($"{Watched}/", StringComparison.Ordinal)).OrderBy(pair => pair.Key),
+                    cluster.ContentAt((int)resync.Index)
+                        .Where(pair => pair.Key.StartsWith($"{Watched}/", StringComparison.Ordinal)).OrderBy(pair => pair.Key),
                     (resync.Node?.Nodes ?? []).Select(node => KeyValuePair.Create(node.Key, node.Value!)).OrderBy(pair => pair.Key));
                 next = (int)resync.Index + 1;
                 continue;

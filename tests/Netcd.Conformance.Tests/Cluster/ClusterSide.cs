@@ -7,8 +7,8 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Conformance.Tests.Cluster;
 
 /// <summary>
-/// Three members of one kind, each known by its role: <c>L</c> was the leader when the test began, <c>F</c> and <c>G</c>
-/// were its followers.
+/// One side of the comparison: a three-member cluster of etcd or netcd. Members are identified by role: <c>L</c> was the leader when
+/// the test began, <c>F</c> and <c>G</c> its followers.
 /// </summary>
 internal sealed partial class ClusterSide : IDisposable
 {
@@ -16,10 +16,10 @@ internal sealed partial class ClusterSide : IDisposable
     private readonly ServerProcess[] _servers;
     private readonly Dictionary<string, ServerProcess> _byRole = [];
 
-    /// <summary>What differs from cluster to cluster, and what it is called instead.</summary>
-    private readonly List<(string Text, string Name)> _names = [];
+    /// <summary>Cluster-specific values and the placeholders that replace them.</summary>
+    private readonly List<(string Text, string Name)> _placeholders = [];
 
-    /// <summary>The store index after the start, which counts retries that a slow machine makes.</summary>
+    /// <summary>The store index after startup. It varies, because a slow machine causes retries.</summary>
     private long _firstIndex;
 
     private ClusterSide(TemporaryDirectory directory, ServerProcess[] servers)
@@ -59,30 +59,32 @@ internal sealed partial class ClusterSide : IDisposable
         }
     }
 
-    /// <summary>Sends a step's request to the member it is for and gives the answer in names that both sides share.</summary>
-    public async Task<Answer> TakeAsync(ClusterStep step)
+    /// <summary>Sends a step's request to its member. Returns the response with cluster-specific values replaced by placeholders.</summary>
+    public async Task<ObservedResponse> RunStepAsync(ClusterStep step)
     {
         var server = _byRole[step.Role];
         if (step.ChangesMembers && !_byRole["L"].HasExited)
         {
-            // An etcd that leads never answers a change that comes before it has applied the last one: this read follows that in the log.
+            // An etcd leader never responds to a membership change that arrives before it has applied the previous one. This read goes
+            // through the log, so it waits for that.
             await _byRole["L"].GetAsync("/v2/keys/none?quorum=true");
         }
 
         var port = step.IsForPeerPort ? server.Options.PeerPort : server.Options.ClientPort;
         var headers = step.Body is null ? [] : new[] { ("Content-Type", step.ContentType) };
-        var request = RawRequest.Create(step.Method, ToOwn(step.Target), headers, step.Body is null ? null : ToOwn(step.Body));
+        var request = RawRequest.Create(
+            step.Method, ExpandPlaceholders(step.Target), headers, step.Body is null ? null : ExpandPlaceholders(step.Body));
         var raw = await Poll.UntilAsync(
             $"{server.Program.Name} answers '{step.Until}' to {step.Method} {step.Target}",
-            async () => await SendAsync(port, request) is var response && IsAwaited(response, step.Until) ? response : null,
+            async () => await SendAsync(port, request) is var response && Satisfies(response, step.Until) ? response : null,
             explain: () => Logs);
-        if (raw.Status == 201 && Added().Match(raw.Body) is { Success: true } added)
+        if (raw.Status == 201 && AddedMemberId().Match(raw.Body) is { Success: true } added)
         {
-            _names.RemoveAll(name => name.Name == "added");
-            _names.Insert(0, (added.Groups[1].Value, "added"));
+            _placeholders.RemoveAll(name => name.Name == "added");
+            _placeholders.Insert(0, (added.Groups[1].Value, "added"));
         }
 
-        return ToShared(Answer.Of(raw));
+        return Normalize(ObservedResponse.From(raw));
     }
 
     public Task KillAsync(string role) => _byRole[role].KillAsync();
@@ -97,7 +99,7 @@ internal sealed partial class ClusterSide : IDisposable
         _directory.Dispose();
     }
 
-    private static bool IsAwaited(RawResponse response, string? until) =>
+    private static bool Satisfies(RawResponse response, string? until) =>
         until is null || response.Head.StatusLine.Contains(until, StringComparison.Ordinal)
         || response.Body.Contains(until, StringComparison.Ordinal);
 
@@ -116,14 +118,14 @@ internal sealed partial class ClusterSide : IDisposable
                 var lists = await Task.WhenAll(_servers.Select(server => server.GetAsync("/v2/members")));
                 var leaders = await Task.WhenAll(_servers.Select(server => server.GetAsync("/v2/members/leader")));
                 return lists.All(list => !list.Body.Contains("\"clientURLs\":[]", StringComparison.Ordinal))
-                    && leaders.Select(answer => answer.Body).Distinct().Count() == 1 && leaders[0].Status == 200
+                    && leaders.Select(response => response.Body).Distinct().Count() == 1 && leaders[0].Status == 200
                     ? leaders[0].Body
                     : null;
             },
             explain: () => Logs);
         var list = await _servers[0].GetAsync("/v2/members");
         _firstIndex = (long)(await _servers[0].GetAsync("/v2/keys/none?quorum=true")).EtcdIndex;
-        _names.Add((list.Header("X-Etcd-Cluster-Id") ?? "", "cluster"));
+        _placeholders.Add((list.Header("X-Etcd-Cluster-Id") ?? "", "cluster"));
         var followers = new Queue<string>(["F", "G"]);
         foreach (var server in _servers)
         {
@@ -132,35 +134,35 @@ internal sealed partial class ClusterSide : IDisposable
             var id = Regex.Match(list.Body, $"\"id\":\"([0-9a-f]+)\",\"name\":\"{server.Options.Name}\"").Groups[1].Value;
             var number = ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
             _byRole.Add(role, server);
-            _names.Add((server.Options.ClientUrl, $"client-{role}"));
-            _names.Add((server.Options.PeerUrl, $"peer-{role}"));
-            _names.Add((number.ToString(CultureInfo.InvariantCulture), $"number-{role}"));
-            _names.Add((id, $"id-{role}"));
-            _names.Add((server.Options.Name, $"name-{role}"));
+            _placeholders.Add((server.Options.ClientUrl, $"client-{role}"));
+            _placeholders.Add((server.Options.PeerUrl, $"peer-{role}"));
+            _placeholders.Add((number.ToString(CultureInfo.InvariantCulture), $"number-{role}"));
+            _placeholders.Add((id, $"id-{role}"));
+            _placeholders.Add((server.Options.Name, $"name-{role}"));
         }
     }
 
-    private string ToOwn(string text) =>
-        _names.Aggregate(text, (result, name) => result.Replace($"{{{name.Name}}}", name.Text, StringComparison.Ordinal));
+    private string ExpandPlaceholders(string text) =>
+        _placeholders.Aggregate(text, (result, name) => result.Replace($"{{{name.Name}}}", name.Text, StringComparison.Ordinal));
 
-    private string Rename(string text) =>
-        _names.Aggregate(text, (result, name) => result.Replace(name.Text, $"<{name.Name}>", StringComparison.Ordinal));
+    private string InsertPlaceholders(string text) =>
+        _placeholders.Aggregate(text, (result, name) => result.Replace(name.Text, $"<{name.Name}>", StringComparison.Ordinal));
 
-    private Answer ToShared(Answer answer) => answer with
+    private ObservedResponse Normalize(ObservedResponse response) => response with
     {
-        // Texts vary in length, clocks and elections in number.
-        Headers = [.. answer.Headers
+        // Drop what varies between runs: content lengths, clocks and election counts.
+        Headers = [.. response.Headers
             .Where(header => header.Name is not ("Content-Length" or "Date"))
-            .Select(header => (header.Name, ToShared(header.Name, header.Value)))],
+            .Select(header => (header.Name, Normalize(header.Name, header.Value)))],
         Body = SortMachines(SortObjects(Index().Replace(
-            Figure().Replace(Rate().Replace(Rename(answer.Body), ""), "$1#"), match => SinceStart(match.Value)))),
+            VariableStatistic().Replace(Rate().Replace(InsertPlaceholders(response.Body), ""), "$1#"), match => SinceStart(match.Value)))),
     };
 
-    private string ToShared(string header, string value) => header switch
+    private string Normalize(string header, string value) => header switch
     {
         "X-Raft-Index" or "X-Raft-Term" => "#",
         "X-Etcd-Index" => SinceStart(value),
-        _ => Rename(value),
+        _ => InsertPlaceholders(value),
     };
 
     private string SinceStart(string index) =>
@@ -168,12 +170,12 @@ internal sealed partial class ClusterSide : IDisposable
             ? $"start+{number - _firstIndex}"
             : "0";
 
-    // Members and followers come by ID, and so in another order on either side.
+    // Members and followers are listed by ID, so their order differs between the clusters.
     private static string SortObjects(string json)
     {
-        var objects = ByIdentity().Matches(json).Select(match => match.Value).Order(StringComparer.Ordinal).ToList();
+        var objects = MemberObject().Matches(json).Select(match => match.Value).Order(StringComparer.Ordinal).ToList();
         var next = 0;
-        return ByIdentity().Replace(json, _ => objects[next++]);
+        return MemberObject().Replace(json, _ => objects[next++]);
     }
 
     private static string SortMachines(string text) => text.StartsWith("<client-", StringComparison.Ordinal)
@@ -181,19 +183,20 @@ internal sealed partial class ClusterSide : IDisposable
         : text;
 
     [GeneratedRegex("""^\{"id":"([0-9a-f]+)","name":"",""")]
-    private static partial Regex Added();
+    private static partial Regex AddedMemberId();
 
-    // A member of a list, or a follower in the statistics of the leader.
+    // Matches a member in a list, or a follower in the leader statistics.
     [GeneratedRegex("""(?<=[\[,])\{"id":[^{}]*\}|(?<=[{,])"<id-.>":\{"latency":\{[^{}]*\},"counts":\{[^{}]*\}\}""")]
-    private static partial Regex ByIdentity();
+    private static partial Regex MemberObject();
 
     [GeneratedRegex(""","(?:recv|send)(?:Pkg|Bandwidth)Rate":[0-9.e+-]+""")]
     private static partial Regex Rate();
 
-    [GeneratedRegex("""("(?:current|average|standardDeviation|minimum|maximum|success|fail|recvAppendRequestCnt|sendAppendRequestCnt|startTime|uptime)":)(?:[0-9.e+-]+|"[^"]*")""")]
-    private static partial Regex Figure();
+    [GeneratedRegex(
+        """("(?:current|average|standardDeviation|minimum|maximum|success|fail|recvAppendRequestCnt|sendAppendRequestCnt|startTime|uptime)":)(?:[0-9.e+-]+|"[^"]*")""")]
+    private static partial Regex VariableStatistic();
 
-    // A field, or the name of a key that was made in order.
+    // Matches an index field, or the name of an in-order key.
     [GeneratedRegex("""(?<="(?:modifiedIndex|createdIndex|index)":)[0-9]+|(?<=/)[0-9]{20}(?=[/"])""")]
     private static partial Regex Index();
 }

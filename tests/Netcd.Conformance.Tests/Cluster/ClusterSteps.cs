@@ -1,11 +1,11 @@
 namespace Netcd.Conformance.Tests.Cluster;
 
-/// <summary>The requests that are compared, by what they are about.</summary>
+/// <summary>The requests to compare, grouped by topic.</summary>
 internal static class ClusterSteps
 {
     private const string Form = "application/x-www-form-urlencoded";
 
-    /// <summary>Everything that tells of the cluster.</summary>
+    /// <summary>Reads every endpoint that describes the cluster.</summary>
     public static IEnumerable<ClusterStep> Reads(string role) =>
     [
         new(role, "GET", "/v2/members"),
@@ -18,7 +18,7 @@ internal static class ClusterSteps
         new(role, "GET", "/version"),
     ];
 
-    /// <summary>Keys through one member, whether it leads or not.</summary>
+    /// <summary>Key operations through one member, leader or follower.</summary>
     public static IEnumerable<ClusterStep> Keys(string role) =>
     [
         Write(role, "PUT", $"/v2/keys/{role}", "value=1"),
@@ -34,7 +34,7 @@ internal static class ClusterSteps
         new(role, "GET", "/v2/keys/?recursive=true&sorted=true"),
     ];
 
-    /// <summary>The peer port, for a client that is no member.</summary>
+    /// <summary>Requests to the peer port from a client that is not a member.</summary>
     public static IEnumerable<ClusterStep> PeerPort(string role)
     {
         ClusterStep[] steps =
@@ -69,27 +69,27 @@ internal static class ClusterSteps
         return steps.Select(step => step with { IsForPeerPort = true });
     }
 
-    public static IEnumerable<ClusterStep> RefusedChanges(string role) =>
+    public static IEnumerable<ClusterStep> RejectedChanges(string role) =>
     [
-        Add(role, "{peer-L}") with { Until = "409" }, // Until all have been connected for five seconds.
+        Add(role, "{peer-L}") with { Until = "409" }, // Retry until all members have been connected for five seconds.
         Add(role, "http://127.0.0.1:1\",\"{peer-G}"),
         Add(role, "nonsense"),
-        Move(role, "{id-F}", "{peer-G}"),
-        Move(role, "1234", "http://127.0.0.1:1"),
-        Move(role, "1234", "{peer-G}"),
-        Move(role, "zz", "{peer-G}"),
+        Update(role, "{id-F}", "{peer-G}"),
+        Update(role, "1234", "http://127.0.0.1:1"),
+        Update(role, "1234", "{peer-G}"),
+        Update(role, "zz", "{peer-G}"),
         new(role, "DELETE", "/v2/members/1234"),
         new(role, "DELETE", "/v2/members/zz"),
         new(role, "DELETE", "/v2/members"),
     ];
 
-    public static IEnumerable<ClusterStep> Moving(string role) =>
+    public static IEnumerable<ClusterStep> PeerUrlUpdates(string role) =>
     [
-        Move(role, "{id-L}", "{peer-L}"),
-        Move(role, "{id-L}", "{peer-L}\",\"http://127.0.0.1:1"),
+        Update(role, "{id-L}", "{peer-L}"),
+        Update(role, "{id-L}", "{peer-L}\",\"http://127.0.0.1:1"),
         new(role, "GET", "/v2/members"),
         new(role, "GET", "/v2/keys/none"),
-        Move(role, "{id-L}", "{peer-L}"),
+        Update(role, "{id-L}", "{peer-L}"),
         new(role, "GET", "/v2/members"),
         new(role, "GET", "/v2/keys/none"),
     ];
@@ -100,17 +100,18 @@ internal static class ClusterSteps
         new(role, "GET", "/v2/members"),
         new(role, "GET", "/v2/machines"),
         new(role, "GET", "/v2/keys/none"),
-        Add(role, "http://127.0.0.1:2") with { Accepted = "refusal-tells-why" }, // One that does not run is enough.
-        Move(role, "{added}", "http://127.0.0.1:3"),
+        // One unstarted member is enough to block further additions.
+        Add(role, "http://127.0.0.1:2") with { Accepted = "refusal-tells-why" },
+        Update(role, "{added}", "http://127.0.0.1:3"),
         new(role, "GET", "/v2/members"),
         new(role, "DELETE", "/v2/members/{added}"),
         new(role, "DELETE", "/v2/members/{added}"),
-        Move(role, "{added}", "http://127.0.0.1:3"),
+        Update(role, "{added}", "http://127.0.0.1:3"),
         new(role, "GET", "/v2/members"),
         new(role, "GET", "/v2/keys/none"),
     ];
 
-    /// <summary>The last member of three that runs.</summary>
+    /// <summary>Requests to the only running member of three.</summary>
     public static IEnumerable<ClusterStep> WithoutQuorum(string role) =>
     [
         new(role, "GET", "/v2/members/leader") { Until = "During election" },
@@ -125,14 +126,14 @@ internal static class ClusterSteps
         new(role, "DELETE", "/v2/members/{id-F}") { Accepted = "refusal-tells-why" },
     ];
 
-    /// <summary>Requests to that member which only time ends.</summary>
-    public static IEnumerable<ClusterStep> TooLate(string role) =>
+    /// <summary>Requests that time out on a member without quorum.</summary>
+    public static IEnumerable<ClusterStep> TimingOut(string role) =>
     [
         new(role, "GET", "/v2/keys/none?quorum=true"),
         Write(role, "PUT", "/v2/keys/x", "value=1"),
         Write(role, "POST", "/v2/keys/x", "value=1"),
         new(role, "DELETE", "/v2/keys/x"),
-        Move(role, "{id-L}", "http://127.0.0.1:2"),
+        Update(role, "{id-L}", "http://127.0.0.1:2"),
         new(role, "DELETE", "/v2/members/1234"),
     ];
 
@@ -142,7 +143,7 @@ internal static class ClusterSteps
     private static ClusterStep Add(string role, string urls) =>
         new(role, "POST", "/v2/members") { Body = Urls(urls) };
 
-    private static ClusterStep Move(string role, string id, string urls) =>
+    private static ClusterStep Update(string role, string id, string urls) =>
         new(role, "PUT", "/v2/members/" + id) { Body = Urls(urls) };
 
     private static string Urls(string urls) => "{\"peerURLs\":[\"" + urls + "\"]}";

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Netcd.Conformance.Tests.Comparison;
 
-/// <summary>Sorts a list of members as text, for when the order of their IDs is not the same on both sides.</summary>
+/// <summary>Sorts a JSON list of members by text, for when ID order differs between the two servers.</summary>
 internal static partial class MemberOrder
 {
     public static string Sort(string json)
@@ -12,7 +12,7 @@ internal static partial class MemberOrder
         return Member().Replace(json, _ => members[next++]);
     }
 
-    // A member has lists of texts inside, but no other object.
+    // A member contains string arrays but no nested objects.
     [GeneratedRegex("""\{"id":[^{}]*\}|\{"id":"\{added\}"[^{}]*\}""")]
     private static partial Regex Member();
 }

@@ -1,8 +1,8 @@
 namespace Netcd.Conformance.Tests.Comparison;
 
 /// <summary>
-/// Sorts the <c>nodes</c> arrays of a listing without touching any other byte: etcd lists a directory in random order
-/// unless asked for <c>sorted=true</c>.
+/// Sorts the <c>nodes</c> arrays of a listing and leaves all other bytes unchanged. etcd lists a directory in random order unless
+/// <c>sorted=true</c> is set.
 /// </summary>
 internal static class NodeOrder
 {

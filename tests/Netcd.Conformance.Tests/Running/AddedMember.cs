@@ -6,37 +6,39 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Conformance.Tests.Running;
 
 /// <summary>
-/// The member that a server added last. Its ID depends on the time, so requests and comparisons call it
+/// Tracks the member that a server added last. Its ID depends on the time, so requests and comparisons use the placeholder
 /// <c>{added}</c>.
 /// </summary>
 internal sealed partial class AddedMember
 {
-    private const string Name = "{added}";
+    private const string Placeholder = "{added}";
 
     private string? _id;
 
-    /// <summary>The request with the ID in place of its name.</summary>
-    public RawRequest Fill(RawRequest request) => _id is null ? request : request with
+    /// <summary>Replaces the placeholder in a request with the ID.</summary>
+    public RawRequest Expand(RawRequest request) => _id is null ? request : request with
     {
         Bytes = Encoding.Latin1.GetBytes(
-            Encoding.Latin1.GetString(request.Bytes).Replace(Name, _id, StringComparison.Ordinal)),
+            Encoding.Latin1.GetString(request.Bytes).Replace(Placeholder, _id, StringComparison.Ordinal)),
     };
 
-    /// <summary>The answer with the name in place of the ID, and lists of members in an order that does not depend on it.</summary>
-    public Answer Hide(Answer answer)
+    /// <summary>
+    /// Replaces the ID in a response with the placeholder, and sorts member lists so that their order does not depend on the ID.
+    /// </summary>
+    public ObservedResponse Normalize(ObservedResponse response)
     {
-        if (answer.Outcome.Contains(" 201 ", StringComparison.Ordinal) && Added().Match(answer.Body) is { Success: true } match)
+        if (response.Outcome.Contains(" 201 ", StringComparison.Ordinal) && AddedMemberId().Match(response.Body) is { Success: true } match)
         {
             _id = match.Groups[1].Value;
         }
 
-        return _id is null || !answer.Body.Contains(_id, StringComparison.Ordinal) ? answer : answer with
+        return _id is null || !response.Body.Contains(_id, StringComparison.Ordinal) ? response : response with
         {
-            Body = MemberOrder.Sort(answer.Body.Replace(_id, Name, StringComparison.Ordinal)),
-            Headers = [.. answer.Headers.Where(header => header.Name != "Content-Length")], // IDs vary in length.
+            Body = MemberOrder.Sort(response.Body.Replace(_id, Placeholder, StringComparison.Ordinal)),
+            Headers = [.. response.Headers.Where(header => header.Name != "Content-Length")], // IDs vary in length.
         };
     }
 
     [GeneratedRegex("""^\{"id":"([0-9a-f]+)","name":"",""")]
-    private static partial Regex Added();
+    private static partial Regex AddedMemberId();
 }

@@ -10,7 +10,7 @@ public sealed class CorpusFile
 {
     private readonly string _name;
     private readonly string[] _lines;
-    private readonly List<Step> _steps = [];
+    private readonly List<CorpusStep> _steps = [];
     private readonly List<string> _serverFlags = [];
     private string _title = string.Empty;
     private string? _accepted;
@@ -24,21 +24,21 @@ public sealed class CorpusFile
 
     public static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "Corpus");
 
-    public IReadOnlyList<Step> Steps => _steps;
+    public IReadOnlyList<CorpusStep> Steps => _steps;
 
-    /// <summary>Flags with which both servers are started.</summary>
+    /// <summary>The flags for both servers.</summary>
     public IReadOnlyList<string> ServerFlags => _serverFlags;
 
-    /// <summary>The servers propose by themselves when time passes, so that their raft indexes drift apart.</summary>
+    /// <summary>Whether the servers make their own time-driven proposals, so that their Raft indexes drift apart.</summary>
     public bool RaftIndexDrifts { get; private set; }
 
-    /// <summary>The servers speak TLS and want certificates of their clients.</summary>
-    public bool WantsCertificates { get; private set; }
+    /// <summary>Whether the servers use TLS and require client certificates.</summary>
+    public bool RequiresCertificates { get; private set; }
 
     public static IEnumerable<string> Names() =>
         Directory.GetFiles(Folder, "*.txt").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal);
 
-    /// <exception cref="FormatException">Names the file and line that are wrong.</exception>
+    /// <exception cref="FormatException">The file is malformed. The message gives the file and line.</exception>
     public static CorpusFile Load(string name)
     {
         var file = new CorpusFile(name, File.ReadAllLines(Path.Combine(Folder, name)));
@@ -70,40 +70,40 @@ public sealed class CorpusFile
                 RaftIndexDrifts = true;
                 break;
             case "client-certificates":
-                WantsCertificates = true;
+                RequiresCertificates = true;
                 break;
             case "certificate":
-                Add(new Step.Certificate(rest) { Place = Place() });
+                Add(new CorpusStep.Certificate(rest) { Location = CurrentLocation() });
                 break;
             case "accept":
                 _accepted = rest;
                 break;
             case "watch":
-                Add(new Step.Watch(Split(rest).Word, Unescape(Split(rest).Tail)) { Place = Place() });
+                Add(new CorpusStep.Watch(Split(rest).Word, Unescape(Split(rest).Tail)) { Location = CurrentLocation() });
                 break;
             case "events":
-                Add(new Step.Events(Split(rest).Word, Number(Split(rest).Tail)) { Place = Place() });
+                Add(new CorpusStep.Events(Split(rest).Word, ParseInt(Split(rest).Tail)) { Location = CurrentLocation() });
                 break;
             case "until":
-                Add(new Step.Until(Split(rest).Word, Split(rest).Tail) { Place = Place() });
+                Add(new CorpusStep.Until(Split(rest).Word, Split(rest).Tail) { Location = CurrentLocation() });
                 break;
             case "rest":
-                Add(new Step.Rest(rest) { Place = Place() });
+                Add(new CorpusStep.Rest(rest) { Location = CurrentLocation() });
                 break;
             case "end":
-                Add(new Step.End(rest) { Place = Place() });
+                Add(new CorpusStep.End(rest) { Location = CurrentLocation() });
                 break;
             case "drop":
-                Add(new Step.Drop(rest) { Place = Place() });
+                Add(new CorpusStep.Drop(rest) { Location = CurrentLocation() });
                 break;
             case "await":
-                Add(new Step.Await(Unescape(Split(rest).Word), Split(rest).Tail) { Place = Place() });
+                Add(new CorpusStep.Await(Unescape(Split(rest).Word), Split(rest).Tail) { Location = CurrentLocation() });
                 break;
             case "raw":
                 Add(ReadRaw());
                 break;
             case "times":
-                Add(ReadRequest(Split(rest).Tail, Number(Split(rest).Word)));
+                Add(ReadRequest(Split(rest).Tail, ParseInt(Split(rest).Word)));
                 break;
             default:
                 Add(ReadRequest(line, times: 1));
@@ -111,26 +111,26 @@ public sealed class CorpusFile
         }
     }
 
-    private void Add(Step step)
+    private void Add(CorpusStep step)
     {
         _steps.Add(step with { Accepted = _accepted });
         _accepted = null;
     }
 
-    private Step.Raw ReadRaw()
+    private CorpusStep.Raw ReadRaw()
     {
-        var place = Place();
-        var text = ReadBody() ?? throw Wrong("'raw' needs lines that begin with '>'");
-        return new Step.Raw(new RawRequest(Split(text).Word, Encoding.Latin1.GetBytes(text))) { Place = place };
+        var location = CurrentLocation();
+        var text = ReadBody() ?? throw SyntaxError("'raw' needs lines that begin with '>'");
+        return new CorpusStep.Raw(new RawRequest(Split(text).Word, Encoding.Latin1.GetBytes(text))) { Location = location };
     }
 
-    private Step.Exchange ReadRequest(string requestLine, int times)
+    private CorpusStep.Exchange ReadRequest(string requestLine, int times)
     {
-        var place = Place();
+        var location = CurrentLocation();
         var (method, target) = Split(requestLine);
         if (!target.StartsWith('/') && target != "*")
         {
-            throw Wrong($"'{requestLine}' is no request");
+            throw SyntaxError($"'{requestLine}' is no request");
         }
 
         List<(string Name, string Value)> headers = [];
@@ -146,11 +146,11 @@ public sealed class CorpusFile
             headers.Add(("Content-Type", RawRequest.Form));
         }
 
-        // An empty value stands for "not sent at all", to take a default away.
+        // An empty value omits the header, which removes a default.
         headers.RemoveAll(header => header.Value.Length == 0);
         RawRequest Request(int round) =>
-            RawRequest.Create(method, Round(Unescape(target), round), headers, body is null ? null : Round(body, round));
-        return new Step.Exchange(Request, requestLine, times) { Place = place };
+            RawRequest.Create(method, ExpandRound(Unescape(target), round), headers, body is null ? null : ExpandRound(body, round));
+        return new CorpusStep.Exchange(Request, requestLine, times) { Location = location };
     }
 
     private string? ReadBody()
@@ -163,7 +163,7 @@ public sealed class CorpusFile
             if (line.StartsWith(">* ", StringComparison.Ordinal))
             {
                 var (count, text) = Split(line[3..]);
-                body.Insert(body.Length, text, Number(count));
+                body.Insert(body.Length, text, ParseInt(count));
             }
             else
             {
@@ -180,15 +180,16 @@ public sealed class CorpusFile
         return match.Success ? (match.Groups[1].Value, WithCredentials(Unescape(match.Groups[2].Value))) : null;
     }
 
-    /// <summary>A value <c>as name:password</c> is written as HTTP Basic has it.</summary>
+    /// <summary>Converts a value of the form <c>as name:password</c> to HTTP Basic credentials.</summary>
     private static string WithCredentials(string value) => value.StartsWith("as ", StringComparison.Ordinal)
         ? $"Basic {Convert.ToBase64String(Encoding.Latin1.GetBytes(value["as ".Length..]))}"
         : value;
 
-    private static string Round(string text, int round) =>
+    private static string ExpandRound(string text, int round) =>
         text.Replace("{i}", round.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
 
-    // UTF-8 bytes as Latin-1 characters, with \r \n \t \\ and \xHH for the bytes that an editor cannot show.
+    // Returns the UTF-8 bytes as Latin-1 characters, and decodes \r \n \t \\ and \xHH, which stand for bytes that an editor cannot
+    // show.
     private static string Unescape(string text) => Regex.Replace(
         Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text)),
         @"\\(?:x([0-9a-fA-F]{2})|(.))",
@@ -199,12 +200,12 @@ public sealed class CorpusFile
     private static (string Word, string Tail) Split(string text) =>
         text.Split(' ', 2) is [var word, var rest] ? (word, rest) : (text, string.Empty);
 
-    private int Number(string text) =>
+    private int ParseInt(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw Wrong($"'{text}' is no number");
+            : throw SyntaxError($"'{text}' is no number");
 
-    private string Place() => $"{_name}:{_next} {_title}";
+    private string CurrentLocation() => $"{_name}:{_next} {_title}";
 
-    private FormatException Wrong(string what) => new($"{Place()}: {what}.");
+    private FormatException SyntaxError(string message) => new($"{CurrentLocation()}: {message}.");
 }

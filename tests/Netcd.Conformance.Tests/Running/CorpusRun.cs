@@ -4,17 +4,17 @@ using Netcd.Conformance.Tests.Comparison;
 
 namespace Netcd.Conformance.Tests.Running;
 
-/// <summary>Takes both servers through the same steps and notes where they differ.</summary>
+/// <summary>Runs the same steps against both servers and records their differences.</summary>
 internal sealed class CorpusRun : IDisposable
 {
-    private const string Silence = "no answer";
+    private const string NoResponse = "no answer";
 
     private readonly PairCertificates? _certificates;
-    private readonly AnswerComparer _comparer;
-    private readonly Side _reference;
-    private readonly Side _subject;
+    private readonly ResponseComparer _comparer;
+    private readonly ConformanceClient _reference;
+    private readonly ConformanceClient _subject;
     private readonly List<string> _differences = [];
-    private bool _differed; // In the present step.
+    private bool _differed; // In the current step.
 
     public CorpusRun(ServerPair servers, bool raftIndexDrifts)
         : this(servers, raftIndexDrifts, certificates: null)
@@ -24,24 +24,24 @@ internal sealed class CorpusRun : IDisposable
     public CorpusRun(ServerPair servers, bool raftIndexDrifts, PairCertificates? certificates)
     {
         _certificates = certificates;
-        _reference = new Side(servers.Reference);
-        _subject = new Side(servers.Subject);
-        _comparer = new AnswerComparer(raftIndexDrifts);
+        _reference = new ConformanceClient(servers.Reference);
+        _subject = new ConformanceClient(servers.Subject);
+        _comparer = new ResponseComparer(raftIndexDrifts);
     }
 
-    /// <summary>A readable text per step in which the servers differ without being allowed to, or do not although it says so.</summary>
+    /// <summary>A description of each step that shows an unexpected difference, or lacks an expected one.</summary>
     public IReadOnlyList<string> Differences => _differences;
 
-    /// <summary>The store index in etcd's last answer that had one.</summary>
+    /// <summary>The store index from etcd's most recent response that had one.</summary>
     public ulong LastIndex { get; private set; }
 
-    public async Task TakeAsync(Step step)
+    public async Task RunStepAsync(CorpusStep step)
     {
         _differed = false;
         await CompareAsync(step);
-        if (step.Accepted is { } name && !_differed && !ServerPair.ProvesCorpus)
+        if (step.Accepted is { } name && !_differed && !ServerPair.IsSelfCheck)
         {
-            _differences.Add($"{step.Place}\n  both answer alike: take out 'accept {name}'\n");
+            _differences.Add($"{step.Location}\n  both answer alike: take out 'accept {name}'\n");
         }
     }
 
@@ -51,47 +51,47 @@ internal sealed class CorpusRun : IDisposable
         _subject.Dispose();
     }
 
-    private async Task CompareAsync(Step step)
+    private async Task CompareAsync(CorpusStep step)
     {
         switch (step)
         {
-            case Step.Exchange exchange:
+            case CorpusStep.Exchange exchange:
                 for (var round = 1; round <= exchange.Times; round++)
                 {
                     var request = exchange.Request(round);
-                    await CompareAsync(step, exchange.Shown, side => side.ExchangeAsync(request));
+                    await CompareAsync(step, exchange.Description, side => side.ExchangeAsync(request));
                 }
 
                 break;
-            case Step.Raw(var raw):
-                var shown = Encoding.Latin1.GetString(raw.Bytes).ReplaceLineEndings("\\r\\n");
-                await CompareAsync(step, $"raw {shown}", side => side.ExchangeAloneAsync(raw));
+            case CorpusStep.Raw(var raw):
+                var description = Encoding.Latin1.GetString(raw.Bytes).ReplaceLineEndings("\\r\\n");
+                await CompareAsync(step, $"raw {description}", side => side.ExchangeOnNewConnectionAsync(raw));
                 break;
-            case Step.Certificate(var commonName):
-                var client = _certificates?.OfClient(commonName)
-                    ?? throw new InvalidOperationException($"{step.Place}: the file lacks 'client-certificates'.");
-                _reference.BeClient(client);
-                _subject.BeClient(client);
+            case CorpusStep.Certificate(var commonName):
+                var client = _certificates?.ForClient(commonName)
+                    ?? throw new InvalidOperationException($"{step.Location}: the file lacks 'client-certificates'.");
+                _reference.SwitchIdentity(client);
+                _subject.SwitchIdentity(client);
                 break;
-            case Step.Await(var target, var text):
-                await CompareAsync(step, $"GET {target}", side => side.AwaitAsync(target, text));
+            case CorpusStep.Await(var target, var text):
+                await CompareAsync(step, $"GET {target}", side => side.PollAsync(target, text));
                 break;
-            case Step.Watch(var name, var target):
+            case CorpusStep.Watch(var name, var target):
                 await CompareAsync(step, $"watch {name} {target}", side => side.WatchAsync(name, target));
                 break;
-            case Step.Events(var name, var count):
-                await CompareAsync(step, $"events {name}", side => side.EventsAsync(name, count));
+            case CorpusStep.Events(var name, var count):
+                await CompareAsync(step, $"events {name}", side => side.ReadEventsAsync(name, count));
                 break;
-            case Step.Until(var name, var text):
-                await CompareAsync(step, $"until {name}", side => side.UntilAsync(name, text));
+            case CorpusStep.Until(var name, var text):
+                await CompareAsync(step, $"until {name}", side => side.ReadUntilAsync(name, text));
                 break;
-            case Step.Rest(var name):
-                await CompareAsync(step, $"rest {name}", side => side.RestAsync(name));
+            case CorpusStep.Rest(var name):
+                await CompareAsync(step, $"rest {name}", side => side.DrainAsync(name));
                 break;
-            case Step.End(var name):
-                await CompareAsync(step, $"end {name}", side => side.EndAsync(name));
+            case CorpusStep.End(var name):
+                await CompareAsync(step, $"end {name}", side => side.ReadToEndAsync(name));
                 break;
-            case Step.Drop(var name):
+            case CorpusStep.Drop(var name):
                 _reference.Drop(name);
                 _subject.Drop(name);
                 break;
@@ -100,46 +100,46 @@ internal sealed class CorpusRun : IDisposable
         }
     }
 
-    private async Task CompareAsync(Step step, string shown, Func<Side, Task<Answer>> act)
+    private async Task CompareAsync(CorpusStep step, string description, Func<ConformanceClient, Task<ObservedResponse>> act)
     {
-        var answers = await Task.WhenAll(AnswerAsync(act(_reference)), AnswerAsync(act(_subject)));
-        if (answers[0].Headers.FirstOrDefault(header => header.Name == "X-Etcd-Index").Value is { } index and not "0")
+        var responses = await Task.WhenAll(CatchTimeoutAsync(act(_reference)), CatchTimeoutAsync(act(_subject)));
+        if (responses[0].Headers.FirstOrDefault(header => header.Name == "X-Etcd-Index").Value is { } index and not "0")
         {
             LastIndex = ulong.Parse(index, CultureInfo.InvariantCulture);
         }
 
-        var sorted = shown.Contains("sorted=true", StringComparison.Ordinal);
-        var differences = string.Join(", ", _comparer.Differences(answers[0], answers[1], sorted));
+        var sorted = description.Contains("sorted=true", StringComparison.Ordinal);
+        var differences = string.Join(", ", _comparer.Differences(responses[0], responses[1], sorted));
         _differed |= differences.Length > 0;
-        var silent = answers.Any(answer => answer.Outcome == Silence);
-        if (silent || (differences.Length > 0 && step.Accepted is null))
+        var timedOut = responses.Any(response => response.Outcome == NoResponse);
+        if (timedOut || (differences.Length > 0 && step.Accepted is null))
         {
-            var both = Show("etcd", answers[0]) + Show("this", answers[1]);
-            _differences.Add($"{step.Place}\n  {shown}\n  differ in: {differences}\n{both}");
+            var both = Format("etcd", responses[0]) + Format("this", responses[1]);
+            _differences.Add($"{step.Location}\n  {description}\n  differ in: {differences}\n{both}");
         }
     }
 
-    private static async Task<Answer> AnswerAsync(Task<Answer> answering)
+    private static async Task<ObservedResponse> CatchTimeoutAsync(Task<ObservedResponse> pending)
     {
         try
         {
-            return await answering;
+            return await pending;
         }
         catch (TimeoutException failure)
         {
-            return Answer.Lost(failure.Message) with { Outcome = Silence };
+            return ObservedResponse.ConnectionLost(failure.Message) with { Outcome = NoResponse };
         }
     }
 
-    private static string Show(string name, Answer answer)
+    private static string Format(string name, ObservedResponse response)
     {
-        var text = new StringBuilder($"  {name} {answer.Outcome} {answer.Note} [{answer.Ending}]");
-        foreach (var (header, value) in answer.Headers)
+        var text = new StringBuilder($"  {name} {response.Outcome} {response.Note} [{response.Framing}]");
+        foreach (var (header, value) in response.Headers)
         {
             text.Append(" | ").Append(header).Append(": ").Append(value);
         }
 
-        var body = answer.Body.Length > 2000 ? $"{answer.Body[..2000]}... ({answer.Body.Length} bytes)" : answer.Body;
+        var body = response.Body.Length > 2000 ? $"{response.Body[..2000]}... ({response.Body.Length} bytes)" : response.Body;
         var readable = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(body)).TrimEnd('\n');
         return text.Append("\n       ").Append(readable).Append('\n').ToString();
     }

@@ -3,32 +3,32 @@ using Netcd.TestKit.Certificates;
 
 namespace Netcd.Conformance.Tests.Running;
 
-/// <summary>What two servers and their clients show each other.</summary>
+/// <summary>The TLS certificates of a server pair and its clients.</summary>
 internal sealed class PairCertificates : IDisposable
 {
     private readonly CertificateFolder _directory = new();
     private readonly Dictionary<string, SslClientAuthenticationOptions> _clients = [];
-    private readonly TestAuthority _authority;
+    private readonly TestAuthority _ca;
 
-    /// <param name="ofClients">Whether clients need one.</param>
-    public PairCertificates(bool ofClients)
+    /// <param name="requireClientCerts">Whether the servers require client certificates.</param>
+    public PairCertificates(bool requireClientCerts)
     {
-        _authority = _directory.NewAuthority("authority");
-        var server = _authority.Issue("server");
-        string[] trusted = ofClients ? ["--trusted-ca-file", _authority.File] : [];
+        _ca = _directory.NewAuthority("authority");
+        var server = _ca.Issue("server");
+        string[] trusted = requireClientCerts ? ["--trusted-ca-file", _ca.File] : [];
         ServerFlags = ["--cert-file", server.CertFile, "--key-file", server.KeyFile, .. trusted];
     }
 
     /// <summary>The flags of both servers.</summary>
     public IReadOnlyList<string> ServerFlags { get; }
 
-    /// <summary>What a client with that common name connects with.</summary>
-    public SslClientAuthenticationOptions OfClient(string commonName)
+    /// <summary>Returns the TLS options for a client with the given common name.</summary>
+    public SslClientAuthenticationOptions ForClient(string commonName)
     {
         if (!_clients.TryGetValue(commonName, out var client))
         {
-            var wishes = new CertificateWishes { CommonName = commonName };
-            client = _authority.ClientOptions(_authority.Issue($"client-{_clients.Count}", wishes));
+            var options = new CertificateSpec { CommonName = commonName };
+            client = _ca.ClientOptions(_ca.Issue($"client-{_clients.Count}", options));
             _clients.Add(commonName, client);
         }
 

@@ -4,49 +4,49 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.Conformance.Tests.Running;
 
 /// <summary>
-/// Every request of the <see cref="PermissionMatrix"/> by every user. Users come with certificates, which say who they
-/// are as passwords do but cost etcd no time; only who has none of a user's comes with a password.
+/// Generates every request of the <see cref="PermissionMatrix"/> for every user. Known users authenticate with certificates, which
+/// identify them as passwords do but are fast in etcd. Only the other logins use a password.
 /// </summary>
 internal static class PermissionSteps
 {
     private const string Root = "root";
     private const string Stranger = "stranger";
 
-    /// <summary>All keys lie in one of these.</summary>
-    private static readonly string[] Tops = ["/a", "/ab", "/b", "/_top", "/A", "/a*"];
+    /// <summary>The top-level paths that contain all keys.</summary>
+    private static readonly string[] TopLevelPaths = ["/a", "/ab", "/b", "/_top", "/A", "/a*"];
 
-    /// <summary>For wrong passwords, which are slow.</summary>
+    /// <summary>A short list for wrong passwords, which are slow to verify.</summary>
     private static readonly string[] FewKeys = ["/", "/a/x"];
 
-    public static IEnumerable<Step> All()
+    public static IEnumerable<CorpusStep> All()
     {
         var (known, unknown) = (PermissionMatrix.Users.Where(user => user.IsKnown), PermissionMatrix.Users.Where(user => !user.IsKnown));
         return
         [
             Certificate(Root),
             .. SetUp(),
-            .. known.SelectMany(user => OfCertificate(user.Name, mayRead: user.Read.Count > 0, mayWrite: user.Write.Count > 0)),
-            .. OfCertificate(Root, mayRead: true, mayWrite: true),
-            .. OfCertificate(Stranger, mayRead: false, mayWrite: false),
-            .. unknown.Where(user => user.Login.Length > 0).SelectMany(user => OfPassword(user.Login)),
+            .. known.SelectMany(user => StepsWithCertificate(user.Name, mayRead: user.Read.Count > 0, mayWrite: user.Write.Count > 0)),
+            .. StepsWithCertificate(Root, mayRead: true, mayWrite: true),
+            .. StepsWithCertificate(Stranger, mayRead: false, mayWrite: false),
+            .. unknown.Where(user => user.Login.Length > 0).SelectMany(user => StepsWithPassword(user.Login)),
         ];
     }
 
-    private static IEnumerable<Step> SetUp() =>
+    private static IEnumerable<CorpusStep> SetUp() =>
     [
-        .. Existing(),
+        .. CreateExistingKeys(),
         .. PermissionMatrix.SetUp().Select(request => Request("PUT", request.Path, login: "", request.Json)),
     ];
 
-    private static IEnumerable<Step> OfCertificate(string name, bool mayRead, bool mayWrite) =>
-        RowsOf(name, mayRead, mayWrite).Select(step => step with { Place = $"with the certificate of {name}" });
+    private static IEnumerable<CorpusStep> StepsWithCertificate(string name, bool mayRead, bool mayWrite) =>
+        RowsOf(name, mayRead, mayWrite).Select(step => step with { Location = $"with the certificate of {name}" });
 
-    private static IEnumerable<Step> RowsOf(string name, bool mayRead, bool mayWrite)
+    private static IEnumerable<CorpusStep> RowsOf(string name, bool mayRead, bool mayWrite)
     {
         yield return Certificate(name);
         foreach (var request in PermissionMatrix.Requests)
         {
-            foreach (var step in PermissionMatrix.Keys.SelectMany(key => Ask(request, key, login: "", mayRead)))
+            foreach (var step in PermissionMatrix.Keys.SelectMany(key => StepsFor(request, key, login: "", mayRead)))
             {
                 yield return step;
             }
@@ -54,8 +54,8 @@ internal static class PermissionSteps
             if (mayWrite && !request.IsRead)
             {
                 yield return Certificate(Root);
-                foreach (var step in Tops.Select(top => Request("DELETE", $"/v2/keys{top}?recursive=true", login: "", body: null))
-                    .Concat(Existing()))
+                foreach (var step in TopLevelPaths.Select(top => Request("DELETE", $"/v2/keys{top}?recursive=true", login: "", body: null))
+                    .Concat(CreateExistingKeys()))
                 {
                     yield return step;
                 }
@@ -70,33 +70,34 @@ internal static class PermissionSteps
             yield return Request(method, path, login: "", body: null);
         }
 
-        // Looking for a user called like the authority is counted at etcd.
+        // etcd's statistics count its lookup of a user named after the CA.
         foreach (var path in PermissionMatrix.ForAll.Where(path => name != Stranger || path != "/v2/stats/store"))
         {
             yield return Request("GET", path, login: "", body: null);
         }
     }
 
-    private static IEnumerable<Step> OfPassword(string login) =>
+    private static IEnumerable<CorpusStep> StepsWithPassword(string login) =>
     [
-        .. PermissionMatrix.Requests.SelectMany(request => FewKeys.SelectMany(key => Ask(request, key, login, mayRead: false))),
+        .. PermissionMatrix.Requests.SelectMany(request => FewKeys.SelectMany(key => StepsFor(request, key, login, mayRead: false))),
         .. PermissionMatrix.ForRoot.Select(request => Request(request.Method, request.Path, login, body: null)),
     ];
 
-    private static IEnumerable<Step> Existing() => PermissionMatrix.ExistingKeys
+    private static IEnumerable<CorpusStep> CreateExistingKeys() => PermissionMatrix.ExistingKeys
         .Select(key => Request("PUT", $"/v2/keys{key}", login: "", "value=1"));
 
-    /// <summary>A watch that is let in may never have an event: its head says that it was.</summary>
-    private static IEnumerable<Step> Ask(MatrixRequest request, string key, string login, bool mayRead) =>
+    /// <summary>An allowed watch may never get an event, so only its response headers are compared.</summary>
+    private static IEnumerable<CorpusStep> StepsFor(MatrixRequest request, string key, string login, bool mayRead) =>
         request.IsWatch && mayRead
-            ? [new Step.Watch("watch", request.Target(key)) { Place = "set up" }, new Step.Drop("watch") { Place = "set up" }]
+            ? [new CorpusStep.Watch("watch", request.Target(key)) { Location = "set up" },
+                new CorpusStep.Drop("watch") { Location = "set up" }]
             : [Request(request.Method, request.Target(key), login, request.Form.Length > 0 ? request.Form : null)];
 
-    private static Step.Certificate Certificate(string name) => new(name) { Place = "set up" };
+    private static CorpusStep.Certificate Certificate(string name) => new(name) { Location = "set up" };
 
-    private static Step.Exchange Request(string method, string target, string login, string? body)
+    private static CorpusStep.Exchange Request(string method, string target, string login, string? body)
     {
-        var request = Login.Request(method, target, login, body);
-        return new Step.Exchange(_ => request, string.Join(' ', method, target, login, body), Times: 1) { Place = "set up" };
+        var request = BasicAuth.Request(method, target, login, body);
+        return new CorpusStep.Exchange(_ => request, string.Join(' ', method, target, login, body), Times: 1) { Location = "set up" };
     }
 }

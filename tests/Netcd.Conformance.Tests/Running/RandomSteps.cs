@@ -2,8 +2,8 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Conformance.Tests.Running;
 
-/// <summary>Endless requests over a few keys, so that operations meet each other; the same seed gives the same ones.</summary>
-/// <remarks>Indexes in requests are chosen around <paramref name="lastIndex"/>, the store index at that moment.</remarks>
+/// <summary>Generates an endless, seeded sequence of requests on a few keys, so that operations conflict.</summary>
+/// <remarks>Indexes in requests are chosen near <paramref name="lastIndex"/>, the current store index.</remarks>
 internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
 {
     private static readonly string[] Names = ["a", "b", "c", "_h", "a%ff"];
@@ -13,8 +13,8 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
     private readonly List<(string Name, string Path, bool Stream)> _watches = [];
     private int _count;
 
-    /// <summary>The next step: mostly a request, now and then a watch.</summary>
-    public Step Next() => _random.Next(100) switch
+    /// <summary>Returns the next step: usually a request, occasionally a watch.</summary>
+    public CorpusStep Next() => _random.Next(100) switch
     {
         < 6 => Watch(),
         < 46 => Put(),
@@ -26,8 +26,8 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
             [.. Maybe(40, "recursive=true"), .. Maybe(40, "sorted=true"), .. Maybe(10, "quorum=true")])),
     };
 
-    /// <summary>Lets every open watch see a last event, and reads them all.</summary>
-    public IEnumerable<Step> Finish()
+    /// <summary>Triggers a final event for every open watch and reads them all.</summary>
+    public IEnumerable<CorpusStep> Finish()
     {
         foreach (var (name, path, stream) in _watches)
         {
@@ -35,16 +35,16 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
             yield return Request("DELETE", top + "?recursive=true", form: null);
             yield return Request("PUT", path, "value=last-" + name);
             yield return stream
-                ? new Step.Until(name, "last-" + name) { Place = Place() }
-                : new Step.End(name) { Place = Place() };
+                ? new CorpusStep.Until(name, "last-" + name) { Location = NextLocation() }
+                : new CorpusStep.End(name) { Location = NextLocation() };
             if (stream)
             {
-                yield return new Step.Drop(name) { Place = Place() };
+                yield return new CorpusStep.Drop(name) { Location = NextLocation() };
             }
         }
     }
 
-    private Step.Watch Watch()
+    private CorpusStep.Watch Watch()
     {
         var stream = _random.Next(3) == 0;
         var path = Path();
@@ -56,10 +56,10 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
             .. Maybe(50, "recursive=true"),
             .. stream ? ["stream=true"] : Maybe(60, $"waitIndex={IndexNear(-20, 5)}"),
         ];
-        return new Step.Watch(name, path + Query(parameters)) { Place = Place() };
+        return new CorpusStep.Watch(name, path + Query(parameters)) { Location = NextLocation() };
     }
 
-    private Step.Exchange Put() => Request("PUT", Path(), Form(
+    private CorpusStep.Exchange Put() => Request("PUT", Path(), Form(
     [
         .. Maybe(80, "value=" + Value()),
         .. Maybe(15, "dir=true"),
@@ -70,17 +70,17 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
         .. Maybe(5, "noValueOnSuccess=true"),
     ]));
 
-    private Step.Exchange Request(string method, string target) => Request(method, target, form: null);
+    private CorpusStep.Exchange Request(string method, string target) => Request(method, target, form: null);
 
-    private Step.Exchange Request(string method, string target, string? form)
+    private CorpusStep.Exchange Request(string method, string target, string? form)
     {
         var request = form is null
             ? RawRequest.Create(method, target, headers: [], body: null)
             : RawRequest.WithForm(method, target, form);
-        return new Step.Exchange(_ => request, $"{method} {target} {form}", Times: 1) { Place = Place() };
+        return new CorpusStep.Exchange(_ => request, $"{method} {target} {form}", Times: 1) { Location = NextLocation() };
     }
 
-    private string Place() => $"seed {seed}, step {++_count}";
+    private string NextLocation() => $"seed {seed}, step {++_count}";
 
     private string Path()
     {
@@ -90,7 +90,7 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
 
     private string Value() => Pick(Values);
 
-    // Long enough never to run out during a test.
+    // Long enough not to expire during a test.
     private string Ttl() => $"ttl={_random.Next(1000, 9000)}";
 
     private IEnumerable<string> Compare(int percent) =>
@@ -100,7 +100,7 @@ internal sealed class RandomSteps(int seed, Func<ulong> lastIndex)
 
     private IEnumerable<string> Maybe(int percent, string parameter) => _random.Next(100) < percent ? [parameter] : [];
 
-    private string Pick(string[] from) => from[_random.Next(from.Length)];
+    private string Pick(string[] choices) => choices[_random.Next(choices.Length)];
 
     private static string Form(IEnumerable<string> parameters) => string.Join('&', parameters);
 

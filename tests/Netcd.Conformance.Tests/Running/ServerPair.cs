@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Conformance.Tests.Running;
 
-/// <summary>Two fresh servers that advertise the same URLs, so that their IDs and indexes are the same.</summary>
+/// <summary>Two fresh servers that advertise the same URLs, so that their IDs and indexes match.</summary>
 public sealed class ServerPair : IDisposable
 {
     private readonly TemporaryDirectory _directory;
@@ -19,17 +19,19 @@ public sealed class ServerPair : IDisposable
     /// <summary>The real etcd.</summary>
     public ServerProcess Reference { get; }
 
-    /// <summary>netcd, or whatever NETCD_CONFORMANCE_SUBJECT names: <c>etcd</c> proves the corpus itself.</summary>
+    /// <summary>
+    /// The server under test: netcd, or etcd if NETCD_CONFORMANCE_SUBJECT is <c>etcd</c>, which validates the corpus itself.
+    /// </summary>
     public ServerProcess Subject { get; }
 
-    /// <summary>What the environment asks to be compared.</summary>
+    /// <summary>Returns the program under test, as selected by the environment.</summary>
     public static ServerProgram SubjectProgram() =>
         Environment.GetEnvironmentVariable("NETCD_CONFORMANCE_SUBJECT") == "etcd"
             ? ServerProgram.Etcd
             : ServerProgram.Netcd(typeof(ServerPair).Assembly);
 
-    /// <summary>Whether etcd is compared with itself, so that nothing may differ.</summary>
-    public static bool ProvesCorpus { get; } = SubjectProgram() == ReferenceProgram;
+    /// <summary>Whether etcd is compared with itself, in which case nothing may differ.</summary>
+    public static bool IsSelfCheck { get; } = SubjectProgram() == ReferenceProgram;
 
     public static Task<ServerPair> StartAsync(IReadOnlyList<string> flags) => StartAsync(flags, tls: null);
 
@@ -43,7 +45,7 @@ public sealed class ServerPair : IDisposable
             Options(directory.Child("subject"), flags, tls));
     }
 
-    /// <summary>Stops both servers as an operator does and starts them again; this pair is then used up.</summary>
+    /// <summary>Stops both servers gracefully and restarts them as a new pair. This pair must not be used afterwards.</summary>
     public async Task<ServerPair> RestartAsync()
     {
         await Task.WhenAll(Reference.StopAsync(), Subject.StopAsync());
@@ -85,6 +87,6 @@ public sealed class ServerPair : IDisposable
         AdvertisedPeerUrl = "http://127.0.0.1:24380",
         AdvertisedClientUrl = "http://127.0.0.1:24379",
         Extra = [.. flags, .. tls?.ServerFlags ?? []],
-        ClientTls = tls?.OfClient("prober"),
+        ClientTls = tls?.ForClient("prober"),
     };
 }

@@ -4,7 +4,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Console.Tests.Browsing;
 
-/// <summary>Members with a console each, as processes on the loopback address.</summary>
+/// <summary>A cluster of member processes on the loopback address, each serving the console.</summary>
 internal sealed class ConsoleCluster : IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -30,8 +30,8 @@ internal sealed class ConsoleCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Where the console of a member is.</summary>
-    public string ConsoleOf(ServerProcess member) => $"http://127.0.0.1:{_consolePorts[_members.IndexOf(member)]}/console/";
+    /// <summary>Returns the URL of a member's console.</summary>
+    public string ConsoleUrl(ServerProcess member) => $"http://127.0.0.1:{_consolePorts[_members.IndexOf(member)]}/console/";
 
     public async Task<ServerProcess> LeaderAsync()
     {
@@ -39,29 +39,31 @@ internal sealed class ConsoleCluster : IAsyncDisposable
         return _members.Single(member => member.Options.Name == $"{leader["name"]}");
     }
 
-    /// <summary>Writes a key as another client does.</summary>
+    /// <summary>Writes a key as another client would.</summary>
     public async Task PutAsync(string key, string value)
     {
-        var response = await Running.First().SendAsync(RawRequest.WithForm("PUT", $"/v2/keys{key}", $"value={Uri.EscapeDataString(value)}"));
+        var response = await Running.First().SendAsync(
+            RawRequest.WithForm("PUT", $"/v2/keys{key}", $"value={Uri.EscapeDataString(value)}"));
         Assert.True(response.Status is 200 or 201, $"{key}: {response.Status} {response.Body}");
     }
 
-    /// <summary>Writes many keys as fast as a member takes them.</summary>
+    /// <summary>Writes many keys as fast as the member accepts them.</summary>
     public async Task FillAsync(IReadOnlyList<string> keys)
     {
         const int Writers = 64;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async writer =>
         {
             using var connection = await Running.First().ConnectAsync();
-            for (var place = writer; place < keys.Count; place += Writers)
+            for (var index = writer; index < keys.Count; index += Writers)
             {
-                var response = await connection.ExchangeAsync(RawRequest.WithForm("PUT", $"/v2/keys{keys[place]}?noValueOnSuccess=true", $"value=value-{place}"));
-                Assert.True(response.Status is 200 or 201, $"{keys[place]}: {response.Status} {response.Body}");
+                var response = await connection.ExchangeAsync(
+                    RawRequest.WithForm("PUT", $"/v2/keys{keys[index]}?noValueOnSuccess=true", $"value=value-{index}"));
+                Assert.True(response.Status is 200 or 201, $"{keys[index]}: {response.Status} {response.Body}");
             }
         }));
     }
 
-    /// <summary>Deletes all keys, and the hidden ones that are not at the top.</summary>
+    /// <summary>Deletes all keys except hidden ones at the top level.</summary>
     public async Task ClearAsync()
     {
         var top = await ReadAsync("/v2/keys/");
@@ -75,10 +77,11 @@ internal sealed class ConsoleCluster : IAsyncDisposable
 
     public async Task<RawResponse> SendAsync(RawRequest request) => await Running.First().SendAsync(request);
 
-    /// <summary>The value of a key; null if there is none.</summary>
-    public async Task<string?> ValueAsync(string key) => (await ReadAsync($"/v2/keys{key}?quorum=true"))?["node"]?["value"]?.GetValue<string>();
+    /// <summary>Returns the value of a key, or null if it does not exist.</summary>
+    public async Task<string?> ValueAsync(string key) =>
+        (await ReadAsync($"/v2/keys{key}?quorum=true"))?["node"]?["value"]?.GetValue<string>();
 
-    /// <summary>Starts a killed member again, on its data and ports, and waits until it is healthy.</summary>
+    /// <summary>Restarts a killed member with its data and ports, and waits until it is healthy.</summary>
     public async Task RestartAsync(ServerProcess killed)
     {
         var member = ServerProcess.Launch(killed.Program, killed.Options);
@@ -101,15 +104,16 @@ internal sealed class ConsoleCluster : IAsyncDisposable
 
     private async Task LaunchAsync(int memberCount)
     {
-        var places = Enumerable.Range(1, memberCount)
-            .Select(number => new ServerOptions { Name = $"n{number}", DataDir = _directory.Child($"n{number}"), HeartbeatMs = 50, ElectionMs = 500 })
+        var memberOptions = Enumerable.Range(1, memberCount)
+            .Select(number =>
+                new ServerOptions { Name = $"n{number}", DataDir = _directory.Child($"n{number}"), HeartbeatMs = 50, ElectionMs = 500 })
             .ToArray();
-        foreach (var place in places)
+        foreach (var options in memberOptions)
         {
             _consolePorts.Add(FreePorts.Take());
-            _members.Add(ServerProcess.Launch(ServerProgram.Netcd(typeof(ConsoleCluster).Assembly), place with
+            _members.Add(ServerProcess.Launch(ServerProgram.Netcd(typeof(ConsoleCluster).Assembly), options with
             {
-                InitialCluster = string.Join(',', places.Select(other => $"{other.Name}={other.PeerUrl}")),
+                InitialCluster = string.Join(',', memberOptions.Select(other => $"{other.Name}={other.PeerUrl}")),
                 Extra = ["--console-urls", $"http://127.0.0.1:{_consolePorts[^1]}"],
             }));
         }
@@ -124,7 +128,7 @@ internal sealed class ConsoleCluster : IAsyncDisposable
     {
         if (member.HasExited)
         {
-            throw new ServerEndedException(member.Log);
+            throw new ServerExitedException(member.Log);
         }
 
         try

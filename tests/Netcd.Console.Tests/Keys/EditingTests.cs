@@ -6,171 +6,172 @@ using static Microsoft.Playwright.Assertions;
 namespace Netcd.Console.Tests.Keys;
 
 [Collection(BrowserCollection.Name)]
-public sealed class EditingTests(Browser browser)
+public sealed class EditingTests(BrowserFixture browser)
 {
     [Fact]
-    public Task A_key_is_created_edited_and_deleted() => browser.VisitAsync(async visit =>
+    public Task A_key_is_created_edited_and_deleted() => browser.VisitAsync(async session =>
     {
-        await visit.OpenAsync("keys/");
-        await visit.Page.Locator(".side").GetByRole(AriaRole.Button, new() { Name = "New" }).ClickAsync();
-        await visit.FillAsync("Path", "/app/colour");
-        await visit.FillAsync("Value", "red");
-        await visit.FillAsync("Expires after seconds", "3600");
-        await visit.ConfirmAsync("Create");
-        await visit.SeesAsync("in 5"); // Some 50 minutes.
+        await session.OpenAsync("keys/");
+        await session.Page.Locator(".side").GetByRole(AriaRole.Button, new() { Name = "New" }).ClickAsync();
+        await session.FillAsync("Path", "/app/colour");
+        await session.FillAsync("Value", "red");
+        await session.FillAsync("Expires after seconds", "3600");
+        await session.ConfirmAsync("Create");
+        await session.ExpectTextAsync("in 5"); // Matches "in 5x minutes".
 
-        await visit.PressAsync("Edit");
-        await visit.Page.Locator("main").GetByLabel("Value").FillAsync("green");
-        await visit.PressAsync("Save");
-        await Expect(visit.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("green");
-        Assert.Equal("green", await visit.Cluster.ValueAsync("/app/colour"));
-        await visit.SeesAsync("in 5"); // Saving does not make it permanent.
-        await Expect(visit.Page.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToBeFocusedAsync();
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").FillAsync("green");
+        await session.ClickButtonAsync("Save");
+        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("green");
+        Assert.Equal("green", await session.Cluster.ValueAsync("/app/colour"));
+        await session.ExpectTextAsync("in 5"); // Saving keeps the TTL.
+        await Expect(session.Page.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToBeFocusedAsync();
 
-        await visit.Page.GetByRole(AriaRole.Tab, new() { Name = "History" }).ClickAsync();
-        await visit.SeesAsync("created");
-        await visit.SeesAsync("swapped");
+        await session.Page.GetByRole(AriaRole.Tab, new() { Name = "History" }).ClickAsync();
+        await session.ExpectTextAsync("created");
+        await session.ExpectTextAsync("swapped");
 
-        await visit.PressAsync("Delete");
-        await visit.FillAsync("To confirm", "color");
-        await visit.ConfirmAsync("Delete");
-        await visit.SeesAsync("This is another name.");
-        await visit.FillAsync("To confirm", "colour");
-        await visit.ConfirmAsync("Delete");
-        await visit.ClosedAsync();
-        Assert.Null(await visit.Cluster.ValueAsync("/app/colour"));
+        await session.ClickButtonAsync("Delete");
+        await session.FillAsync("To confirm", "color");
+        await session.ConfirmAsync("Delete");
+        await session.ExpectTextAsync("This is another name.");
+        await session.FillAsync("To confirm", "colour");
+        await session.ConfirmAsync("Delete");
+        await session.ExpectDialogClosedAsync();
+        Assert.Null(await session.Cluster.ValueAsync("/app/colour"));
     });
 
     [Fact]
-    public Task The_slower_of_two_users_sees_both_versions_and_merges_them() => browser.VisitAsync(async visit =>
+    public Task A_conflicting_save_shows_both_versions_and_merges_them() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/app/config", "host=a\nport=1\nlevel=info");
-        await visit.OpenAsync("keys/app/config");
-        await visit.PressAsync("Edit");
-        await visit.Page.Locator("main").GetByLabel("Value").FillAsync("host=b\nport=1\nlevel=info");
+        await session.Cluster.PutAsync("/app/config", "host=a\nport=1\nlevel=info");
+        await session.OpenAsync("keys/app/config");
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").FillAsync("host=b\nport=1\nlevel=info");
 
-        await visit.Cluster.PutAsync("/app/config", "host=a\nport=1\nlevel=debug");
-        await visit.SeesAsync("Somebody else has changed this key meanwhile.");
-        await visit.PressAsync("Save");
+        await session.Cluster.PutAsync("/app/config", "host=a\nport=1\nlevel=debug");
+        await session.ExpectTextAsync("Somebody else has changed this key meanwhile.");
+        await session.ClickButtonAsync("Save");
 
-        await visit.SeesAsync("Both changes fit together.");
-        await Expect(visit.Dialog.GetByRole(AriaRole.Cell, new() { Name = "level=debug" })).ToBeVisibleAsync();
-        await visit.ConfirmAsync("Save this text");
-        await visit.ClosedAsync();
-        Assert.Equal("host=b\nport=1\nlevel=debug", await visit.Cluster.ValueAsync("/app/config"));
+        await session.ExpectTextAsync("Both changes fit together.");
+        await Expect(session.Dialog.GetByRole(AriaRole.Cell, new() { Name = "level=debug" })).ToBeVisibleAsync();
+        await session.ConfirmAsync("Save this text");
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal("host=b\nport=1\nlevel=debug", await session.Cluster.ValueAsync("/app/config"));
     });
 
     [Fact]
-    public Task Where_both_changed_one_line_the_reader_decides() => browser.VisitAsync(async visit =>
+    public Task The_user_resolves_a_conflict_on_the_same_line() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/colour", "red");
-        await visit.OpenAsync("keys/colour");
-        await visit.PressAsync("Edit");
-        await visit.Page.Locator("main").GetByLabel("Value").FillAsync("green");
-        await visit.Cluster.PutAsync("/colour", "blue");
-        await visit.PressAsync("Save");
+        await session.Cluster.PutAsync("/colour", "red");
+        await session.OpenAsync("keys/colour");
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").FillAsync("green");
+        await session.Cluster.PutAsync("/colour", "blue");
+        await session.ClickButtonAsync("Save");
 
-        await visit.SeesAsync("Both changed the same lines in 1 place.");
-        await Expect(visit.Dialog.GetByLabel("What will be saved")).ToHaveValueAsync("<<<<<<<\ngreen\n=======\nblue\n>>>>>>>");
-        await visit.ConfirmAsync("Start from mine");
-        await visit.ConfirmAsync("Save this text");
-        await visit.ClosedAsync();
-        Assert.Equal("green", await visit.Cluster.ValueAsync("/colour"));
+        await session.ExpectTextAsync("Both changed the same lines in 1 place.");
+        await Expect(session.Dialog.GetByLabel("What will be saved")).ToHaveValueAsync("<<<<<<<\ngreen\n=======\nblue\n>>>>>>>");
+        await session.ConfirmAsync("Start from mine");
+        await session.ConfirmAsync("Save this text");
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal("green", await session.Cluster.ValueAsync("/colour"));
     });
 
     [Fact]
-    public Task Text_that_was_not_saved_is_not_lost_by_a_click() => browser.VisitAsync(async visit =>
+    public Task Navigating_away_from_unsaved_text_asks_for_confirmation() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/colour", "red");
-        await visit.Cluster.PutAsync("/port", "8080");
-        await visit.OpenAsync("keys/colour");
-        await visit.PressAsync("Edit");
-        var value = visit.Page.Locator("main").GetByLabel("Value");
+        await session.Cluster.PutAsync("/colour", "red");
+        await session.Cluster.PutAsync("/port", "8080");
+        await session.OpenAsync("keys/colour");
+        await session.ClickButtonAsync("Edit");
+        var value = session.Page.Locator("main").GetByLabel("Value");
         await value.FillAsync("green");
-        List<string> questions = [];
-        visit.Page.Dialog += async (_, dialog) =>
+        List<string> prompts = [];
+        session.Page.Dialog += async (_, dialog) =>
         {
-            questions.Add(dialog.Message);
-            await (questions.Count == 1 ? dialog.DismissAsync() : dialog.AcceptAsync());
+            prompts.Add(dialog.Message);
+            await (prompts.Count == 1 ? dialog.DismissAsync() : dialog.AcceptAsync());
         };
 
-        await visit.Row("port").ClickAsync();
+        await session.Row("port").ClickAsync();
         await Expect(value).ToHaveValueAsync("green");
-        await visit.Row("port").ClickAsync();
-        await Expect(visit.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("8080");
-        Assert.Equal(2, questions.Count);
+        await session.Row("port").ClickAsync();
+        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("8080");
+        Assert.Equal(2, prompts.Count);
     });
 
     [Fact]
-    public Task A_directory_goes_only_after_its_keys_were_counted() => browser.VisitAsync(async visit =>
+    public Task Deleting_a_directory_first_shows_its_key_count() => browser.VisitAsync(async session =>
     {
         foreach (var key in (string[])["a", "b", "sub/c"])
         {
-            await visit.Cluster.PutAsync($"/old/{key}", "\"value\":\"");
+            await session.Cluster.PutAsync($"/old/{key}", "\"value\":\"");
         }
 
-        await visit.OpenAsync("keys/old");
-        await visit.PressAsync("Delete");
-        await visit.SeesAsync("3 keys will be deleted,");
-        await visit.SeesAsync("with 1 directory below");
-        await visit.FillAsync("To confirm", "old");
-        await visit.ConfirmAsync("Delete");
+        await session.OpenAsync("keys/old");
+        await session.ClickButtonAsync("Delete");
+        await session.ExpectTextAsync("3 keys will be deleted,");
+        await session.ExpectTextAsync("with 1 directory below");
+        await session.FillAsync("To confirm", "old");
+        await session.ConfirmAsync("Delete");
 
-        await visit.ClosedAsync();
-        await Expect(visit.Row("old")).ToHaveCountAsync(0);
-        Assert.Equal(404, (await visit.Cluster.SendAsync(RawRequest.Get("/v2/keys/old"))).Status);
+        await session.ExpectDialogClosedAsync();
+        await Expect(session.Row("old")).ToHaveCountAsync(0);
+        Assert.Equal(404, (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/old"))).Status);
     });
 
     [Fact]
-    public Task A_value_is_shown_in_each_form() => browser.VisitAsync(async visit =>
+    public Task A_value_is_shown_in_each_format() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/config", """{"port":8080,"hosts":["a","b"],"id":9372538179322589801}""");
-        await visit.OpenAsync("keys/config");
-        var shown = visit.Page.GetByRole(AriaRole.Tabpanel);
+        await session.Cluster.PutAsync("/config", """{"port":8080,"hosts":["a","b"],"id":9372538179322589801}""");
+        await session.OpenAsync("keys/config");
+        var panel = session.Page.GetByRole(AriaRole.Tabpanel);
 
-        const string Indented = "{\n  \"port\": 8080,\n  \"hosts\": [\n    \"a\",\n    \"b\"\n  ],\n  \"id\": 9372538179322589801\n}"; // No number is rounded.
-        Assert.Equal(Indented, await shown.InnerTextAsync()); // JSON is recognized.
-        await visit.Page.GetByRole(AriaRole.Tab, new() { Name = "YAML" }).ClickAsync();
-        await Expect(shown).ToContainTextAsync("port: 8080\nhosts:\n  - a\n  - b\nid: 9372538179322589801");
-        await visit.Page.GetByRole(AriaRole.Tab, new() { Name = "Bytes" }).ClickAsync();
-        await Expect(shown).ToContainTextAsync("000000  7b 22 70 6f 72 74");
-        await visit.Page.GetByRole(AriaRole.Tab, new() { Name = "Text" }).ClickAsync();
-        await Expect(shown).ToHaveTextAsync("""{"port":8080,"hosts":["a","b"],"id":9372538179322589801}""");
+        // Large numbers are not rounded.
+        const string Indented = "{\n  \"port\": 8080,\n  \"hosts\": [\n    \"a\",\n    \"b\"\n  ],\n  \"id\": 9372538179322589801\n}";
+        Assert.Equal(Indented, await panel.InnerTextAsync()); // JSON is detected automatically.
+        await session.Page.GetByRole(AriaRole.Tab, new() { Name = "YAML" }).ClickAsync();
+        await Expect(panel).ToContainTextAsync("port: 8080\nhosts:\n  - a\n  - b\nid: 9372538179322589801");
+        await session.Page.GetByRole(AriaRole.Tab, new() { Name = "Bytes" }).ClickAsync();
+        await Expect(panel).ToContainTextAsync("000000  7b 22 70 6f 72 74");
+        await session.Page.GetByRole(AriaRole.Tab, new() { Name = "Text" }).ClickAsync();
+        await Expect(panel).ToHaveTextAsync("""{"port":8080,"hosts":["a","b"],"id":9372538179322589801}""");
 
-        await visit.PressAsync("Edit");
-        await visit.PressAsync("Format as JSON");
-        await Expect(visit.Page.Locator("main").GetByLabel("Value")).ToHaveValueAsync(Indented);
+        await session.ClickButtonAsync("Edit");
+        await session.ClickButtonAsync("Format as JSON");
+        await Expect(session.Page.Locator("main").GetByLabel("Value")).ToHaveValueAsync(Indented);
     });
 
     [Fact]
-    public Task Line_ends_stay_as_they_are() => browser.VisitAsync(async visit =>
+    public Task Line_endings_are_preserved() => browser.VisitAsync(async session =>
     {
-        await visit.Cluster.PutAsync("/script", "one\r\ntwo");
-        await visit.OpenAsync("keys/script");
-        await visit.PressAsync("Edit");
-        await visit.Page.Locator("main").GetByLabel("Value").PressAsync("Control+End");
-        await visit.Page.Keyboard.TypeAsync("\nthree");
-        await visit.PressAsync("Save");
+        await session.Cluster.PutAsync("/script", "one\r\ntwo");
+        await session.OpenAsync("keys/script");
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").PressAsync("Control+End");
+        await session.Page.Keyboard.TypeAsync("\nthree");
+        await session.ClickButtonAsync("Save");
 
-        await visit.SeesAsync("three");
-        Assert.Equal("one\r\ntwo\r\nthree", await visit.Cluster.ValueAsync("/script"));
+        await session.ExpectTextAsync("three");
+        Assert.Equal("one\r\ntwo\r\nthree", await session.Cluster.ValueAsync("/script"));
     });
 
-    /// <summary>The page works out when a key expires, and sends it with what was edited.</summary>
+    /// <summary>The page computes the remaining TTL and sends it with the edited value.</summary>
     [Fact]
-    public Task A_device_whose_clock_is_wrong_lets_no_key_expire() => browser.VisitAsync(new BrowserNewContextOptions(), async visit =>
+    public Task A_wrong_browser_clock_does_not_expire_an_edited_key() => browser.VisitAsync(new BrowserNewContextOptions(), async session =>
     {
-        await visit.SendFormAsync("/v2/keys/session", "value=open&ttl=3600");
-        await visit.Page.Clock.SetSystemTimeAsync(DateTime.UtcNow.AddHours(2));
-        await visit.OpenAsync("keys/session");
-        await visit.SeesAsync("in 5");
-        await visit.PressAsync("Edit");
-        await visit.Page.Locator("main").GetByLabel("Value").FillAsync("closed");
-        await visit.PressAsync("Save");
-        await Expect(visit.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("closed");
-        await visit.SeesAsync("in 5");
+        await session.SendFormAsync("/v2/keys/session", "value=open&ttl=3600");
+        await session.Page.Clock.SetSystemTimeAsync(DateTime.UtcNow.AddHours(2));
+        await session.OpenAsync("keys/session");
+        await session.ExpectTextAsync("in 5");
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").FillAsync("closed");
+        await session.ClickButtonAsync("Save");
+        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("closed");
+        await session.ExpectTextAsync("in 5");
 
-        await visit.Page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
-        await Expect(visit.Page.GetByText("in step")).ToHaveCountAsync(3);
+        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
+        await Expect(session.Page.GetByText("in step")).ToHaveCountAsync(3);
     });
 }

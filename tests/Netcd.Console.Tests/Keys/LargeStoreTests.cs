@@ -7,46 +7,49 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests.Keys;
 
-/// <summary>The page before many keys: with <c>NETCD_LONG=1</c> before a million, 100,000 of them in one directory.</summary>
+/// <summary>Tests the console with many keys. With <c>NETCD_LONG=1</c> there are a million, 100,000 of them in one directory.</summary>
 [Collection(BrowserCollection.Name)]
-public sealed class LargeStoreTests(Browser browser, ITestOutputHelper output)
+public sealed class LargeStoreTests(BrowserFixture browser, ITestOutputHelper output)
 {
     private const int KeysInDirectory = 1000;
 
     private static readonly int KeyCount = LongRun.Choose(inCi: 20_000, inLongRun: 1_000_000);
 
-    /// <summary>What the tab may hold; a directory of 100,000 keys alone takes some 30 MB.</summary>
-    private static readonly double HeapMbMax = LongRun.Choose(inCi: 40, inLongRun: 120);
+    /// <summary>The tab's heap limit. A directory of 100,000 keys alone takes about 30 MB.</summary>
+    private static readonly double MaxHeapMb = LongRun.Choose(inCi: 40, inLongRun: 120);
 
     [Fact]
-    public Task Only_what_is_looked_at_is_loaded_and_only_what_is_visible_is_drawn() => browser.VisitNewAsync(new BrowserNewContextOptions(), memberCount: 1, async visit =>
+    public Task Directories_load_lazily_and_only_visible_rows_are_rendered() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
     {
         var wide = KeyCount / 10;
-        await visit.Cluster.FillAsync([
+        await session.Cluster.FillAsync([
             .. Enumerable.Range(0, wide).Select(number => $"/wide/k{number:d6}"),
-            .. Enumerable.Range(0, KeyCount - wide).Select(number => $"/deep/d{number / KeysInDirectory:d4}/k{number % KeysInDirectory:d4}")]);
+            .. Enumerable.Range(0, KeyCount - wide).Select(
+                number => $"/deep/d{number / KeysInDirectory:d4}/k{number % KeysInDirectory:d4}")]);
 
         var clock = Stopwatch.StartNew();
-        await visit.OpenAsync("keys/");
-        await Expect(visit.Row("deep")).ToBeVisibleAsync();
+        await session.OpenAsync("keys/");
+        await Expect(session.Row("deep")).ToBeVisibleAsync();
         var first = clock.Elapsed;
         clock.Restart();
-        await visit.Row("wide").ClickAsync();
-        await Expect(visit.Row("k000000")).ToBeVisibleAsync(new() { Timeout = 15_000 });
+        await session.Row("wide").ClickAsync();
+        await Expect(session.Row("k000000")).ToBeVisibleAsync(new() { Timeout = 15_000 });
         var opened = clock.Elapsed;
         clock.Restart();
-        await visit.Tree.FocusAsync();
-        await visit.Tree.PressAsync("End");
-        await Expect(visit.Row($"k{wide - 1:d6}")).ToBeVisibleAsync();
+        await session.Tree.FocusAsync();
+        await session.Tree.PressAsync("End");
+        await Expect(session.Row($"k{wide - 1:d6}")).ToBeVisibleAsync();
         var scrolled = clock.Elapsed;
-        var heapMb = await HeapMbAsync(visit.Page);
+        var heapMb = await HeapMbAsync(session.Page);
 
         output.WriteLine(
-            $"{KeyCount:n0} keys: first view after {first.TotalMilliseconds:n0} ms; {wide:n0} children open after {opened.TotalMilliseconds:n0} ms, "
+            $"{KeyCount:n0} keys: first view after {first.TotalMilliseconds:n0} ms; {wide:n0} children open "
+                + $"after {opened.TotalMilliseconds:n0} ms, "
             + $"their end shown after {scrolled.TotalMilliseconds:n0} ms; {heapMb:n0} MB of JavaScript");
-        await Expect(visit.Row("k000000")).ToHaveCountAsync(0);
-        Assert.InRange(await visit.Tree.GetByRole(AriaRole.Treeitem).CountAsync(), 10, 100);
-        Assert.InRange(heapMb, 0, HeapMbMax);
+        await Expect(session.Row("k000000")).ToHaveCountAsync(0);
+        Assert.InRange(await session.Tree.GetByRole(AriaRole.Treeitem).CountAsync(), 10, 100);
+        Assert.InRange(heapMb, 0, MaxHeapMb);
     });
 
     private static async Task<double> HeapMbAsync(IPage page)
@@ -55,6 +58,7 @@ public sealed class LargeStoreTests(Browser browser, ITestOutputHelper output)
         await session.SendAsync("HeapProfiler.collectGarbage");
         await session.SendAsync("Performance.enable");
         var metrics = (await session.SendAsync("Performance.getMetrics"))!.Value.GetProperty("metrics");
-        return metrics.EnumerateArray().Single(metric => metric.GetProperty("name").GetString() == "JSHeapUsedSize").GetProperty("value").GetDouble() / 1e6;
+        return metrics.EnumerateArray()
+            .Single(metric => metric.GetProperty("name").GetString() == "JSHeapUsedSize").GetProperty("value").GetDouble() / 1e6;
     }
 }

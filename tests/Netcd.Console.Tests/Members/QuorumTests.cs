@@ -6,81 +6,83 @@ using static Microsoft.Playwright.Assertions;
 namespace Netcd.Console.Tests.Members;
 
 [Collection(BrowserCollection.Name)]
-public sealed class QuorumTests(Browser browser)
+public sealed class QuorumTests(BrowserFixture browser)
 {
     [Fact]
-    public Task A_killed_leader_and_then_a_lost_quorum_are_told() => browser.VisitNewAsync(new BrowserNewContextOptions(), memberCount: 3, async visit =>
+    public Task A_killed_leader_and_a_lost_quorum_are_reported() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 3, async session =>
     {
-        var leader = await visit.Cluster.LeaderAsync();
-        var watched = visit.Cluster.Members.First(member => member != leader);
-        await visit.Page.GotoAsync($"{visit.Cluster.ConsoleOf(watched)}#/members/");
-        await Expect(visit.Page.Locator(".large")).ToHaveTextAsync("1");
-        await visit.SeesAsync("3 of 3 voting members are there");
+        var leader = await session.Cluster.LeaderAsync();
+        var watched = session.Cluster.Members.First(member => member != leader);
+        await session.Page.GotoAsync($"{session.Cluster.ConsoleUrl(watched)}#/members/");
+        await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
+        await session.ExpectTextAsync("3 of 3 voting members are there");
         var version = typeof(QuorumTests).Assembly.GetName().Version!.ToString(fieldCount: 3);
-        await Expect(visit.Page.GetByRole(AriaRole.Row, new() { Name = watched.Options.Name })).ToContainTextAsync($"netcd {version}");
+        await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = watched.Options.Name })).ToContainTextAsync($"netcd {version}");
 
         await leader.KillAsync();
-        await visit.SeesAsync("2 of 3 voting members are there");
-        await Expect(visit.Page.Locator(".large")).ToHaveTextAsync("0");
-        await Expect(visit.Page.GetByRole(AriaRole.Row, new() { Name = leader.Options.Name })).ToContainTextAsync("away");
+        await session.ExpectTextAsync("2 of 3 voting members are there");
+        await Expect(session.Page.Locator(".large")).ToHaveTextAsync("0");
+        await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = leader.Options.Name })).ToContainTextAsync("away");
 
-        await visit.Cluster.Running.First(member => member != watched).KillAsync();
-        await visit.SeesAsync("Nothing can be written");
-        await visit.SeesAsync("No quorum: a write needs 2 members, and 1 can be reached.");
+        await session.Cluster.Running.First(member => member != watched).KillAsync();
+        await session.ExpectTextAsync("Nothing can be written");
+        await session.ExpectTextAsync("No quorum: a write needs 2 members, and 1 can be reached.");
     });
 
     [Fact]
-    public Task A_member_that_takes_its_time_is_called_slow() => browser.VisitAsync(new BrowserNewContextOptions(), async visit =>
+    public Task A_slow_member_is_reported() => browser.VisitAsync(new BrowserNewContextOptions(), async session =>
     {
-        var isHeld = new TaskCompletionSource();
-        await visit.Page.Clock.InstallAsync();
-        await visit.OpenAsync("keys/");
-        await visit.SeesAsync("leads");
-        await visit.Page.RouteAsync("**/v2/members", async route =>
+        var release = new TaskCompletionSource();
+        await session.Page.Clock.InstallAsync();
+        await session.OpenAsync("keys/");
+        await session.ExpectTextAsync("leads");
+        await session.Page.RouteAsync("**/v2/members", async route =>
         {
-            await isHeld.Task;
+            await release.Task;
             await route.ContinueAsync();
         });
 
-        await visit.Page.RunAndWaitForRequestAsync(() => visit.Page.Clock.RunForAsync(3000), "**/v2/members"); // The page looks every three seconds.
-        await visit.Page.Clock.RunForAsync(3000);
-        await visit.SeesAsync("This member answers slowly.");
-        isHeld.SetResult();
-        await Expect(visit.Page.GetByText("This member answers slowly.")).ToBeHiddenAsync();
+        // The page polls every three seconds.
+        await session.Page.RunAndWaitForRequestAsync(() => session.Page.Clock.RunForAsync(3000), "**/v2/members");
+        await session.Page.Clock.RunForAsync(3000);
+        await session.ExpectTextAsync("This member answers slowly.");
+        release.SetResult();
+        await Expect(session.Page.GetByText("This member answers slowly.")).ToBeHiddenAsync();
     });
 
     [Fact]
-    public Task Adding_and_removing_say_first_what_they_mean() => browser.VisitAsync(async visit =>
+    public Task Membership_changes_explain_their_effect_first() => browser.VisitAsync(async session =>
     {
-        await visit.OpenAsync("members/");
-        await Expect(visit.Page.Locator(".large")).ToHaveTextAsync("1");
+        await session.OpenAsync("members/");
+        await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
 
-        await visit.PressAsync("Move n2");
-        await visit.SeesAsync("Until then 0 more members may be lost.");
-        await visit.ConfirmAsync("Cancel");
+        await session.ClickButtonAsync("Move n2");
+        await session.ExpectTextAsync("Until then 0 more members may be lost.");
+        await session.ConfirmAsync("Cancel");
 
-        await visit.PressAsync("Add a member");
-        await visit.SeesAsync("Then 4 members vote, a write needs 3, and 1 may be lost.");
+        await session.ClickButtonAsync("Add a member");
+        await session.ExpectTextAsync("Then 4 members vote, a write needs 3, and 1 may be lost.");
         var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
-        await visit.FillAsync("Peer URLs", peerUrl);
-        await visit.ConfirmAsync("Add");
-        await Expect(visit.Dialog.Last).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");
-        await visit.ConfirmAsync("Close");
+        await session.FillAsync("Peer URLs", peerUrl);
+        await session.ConfirmAsync("Add");
+        await Expect(session.Dialog.Last).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");
+        await session.ConfirmAsync("Close");
 
-        await visit.PressAsync("Add a member");
-        await visit.FillAsync("Peer URLs", $"http://127.0.0.1:{FreePorts.Take()}");
-        await visit.ConfirmAsync("Add");
-        await Expect(visit.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("learner"); // The server's own check.
-        await visit.ConfirmAsync("Cancel");
+        await session.ClickButtonAsync("Add a member");
+        await session.FillAsync("Peer URLs", $"http://127.0.0.1:{FreePorts.Take()}");
+        await session.ConfirmAsync("Add");
+        await Expect(session.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("learner"); // Rejected by the server.
+        await session.ConfirmAsync("Cancel");
 
-        var added = visit.Page.GetByRole(AriaRole.Row, new() { Name = "never started" });
+        var added = session.Page.GetByRole(AriaRole.Row, new() { Name = "never started" });
         await added.GetByRole(AriaRole.Button, new() { NameRegex = new("^Remove") }).ClickAsync();
-        await visit.SeesAsync("its data can never come back");
-        var id = await visit.Dialog.GetByRole(AriaRole.Heading).TextContentAsync();
-        await visit.FillAsync("To confirm", id!.Split(' ')[^1]);
-        await visit.ConfirmAsync("Remove");
+        await session.ExpectTextAsync("its data can never come back");
+        var id = await session.Dialog.GetByRole(AriaRole.Heading).TextContentAsync();
+        await session.FillAsync("To confirm", id!.Split(' ')[^1]);
+        await session.ConfirmAsync("Remove");
 
-        await visit.ClosedAsync();
+        await session.ExpectDialogClosedAsync();
         await Expect(added).ToHaveCountAsync(0);
     });
 }

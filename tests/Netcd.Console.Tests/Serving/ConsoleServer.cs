@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Console.Tests.Serving;
 
-/// <summary>A member with both places for its console. Tests only read from it.</summary>
+/// <summary>A member that serves the console on both its own port and the client port. Tests only read from it.</summary>
 public sealed class ConsoleServer : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -17,7 +17,8 @@ public sealed class ConsoleServer : IAsyncLifetime, IDisposable
         new ServerOptions
         {
             DataDir = _directory.Child("data"),
-            Extra = ["--console-urls", $"http://127.0.0.1:{ConsolePort}", "--enable-console", "--host-whitelist", "127.0.0.1,store.example"],
+            Extra = ["--console-urls", $"http://127.0.0.1:{ConsolePort}", "--enable-console", "--host-whitelist",
+                "127.0.0.1,store.example"],
         });
 
     public void Dispose()

@@ -3,27 +3,27 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Console.Tests.Serving;
 
-/// <summary>How the page is served, and to which clients, by a member with <c>--console-urls</c> and <c>--enable-console</c>.</summary>
+/// <summary>Tests how, and to which clients, a member with <c>--console-urls</c> and <c>--enable-console</c> serves the page.</summary>
 public sealed class PageTests(ConsoleServer server) : IClassFixture<ConsoleServer>
 {
     [Fact]
-    public async Task A_file_comes_compressed_typed_and_only_if_it_changed()
+    public async Task A_file_is_served_with_content_type_compression_and_ETag()
     {
-        var plain = await AskAsync("GET", "/console/start.js");
-        var compressed = await AskAsync("GET", "/console/start.js", ("Accept-Encoding", "gzip, br"));
-        var known = await AskAsync("GET", "/console/start.js", ("If-None-Match", plain.Header("Etag")!));
+        var plain = await SendAsync("GET", "/console/start.js");
+        var compressed = await SendAsync("GET", "/console/start.js", ("Accept-Encoding", "gzip, br"));
+        var notModified = await SendAsync("GET", "/console/start.js", ("If-None-Match", plain.Header("Etag")!));
 
         Assert.Equal("text/javascript; charset=utf-8", plain.Header("Content-Type"));
         Assert.Equal("gzip", compressed.Header("Content-Encoding"));
         Assert.InRange(compressed.Body.Length, 1, plain.Body.Length / 2);
-        Assert.Equal(304, known.Status);
-        Assert.Equal("", known.Body);
+        Assert.Equal(304, notModified.Status);
+        Assert.Equal("", notModified.Body);
     }
 
     [Fact]
-    public async Task The_policy_lets_the_page_ask_the_members_and_nobody_else()
+    public async Task The_content_security_policy_allows_connections_only_to_members()
     {
-        var policy = (await AskAsync("GET", "/console/")).Header("Content-Security-Policy");
+        var policy = (await SendAsync("GET", "/console/")).Header("Content-Security-Policy");
 
         Assert.Contains("default-src 'none'; script-src 'self'; style-src 'self';", policy);
         Assert.Contains($"connect-src 'self' {server.Process.Options.ClientUrl};", policy);
@@ -38,28 +38,29 @@ public sealed class PageTests(ConsoleServer server) : IClassFixture<ConsoleServe
     [InlineData("GET", "/console/../start.js", 404)]
     [InlineData("PUT", "/console/", 405)]
     [InlineData("GET", "/v2/keys/", 200)]
-    public async Task Each_path_has_its_answer(string method, string path, int status) =>
-        Assert.Equal(status, (await AskAsync(method, path)).Status);
+    public async Task Each_path_returns_the_expected_status(string method, string path, int status) =>
+        Assert.Equal(status, (await SendAsync(method, path)).Status);
 
     [Theory]
     [InlineData("Origin", "http://evil.example", 403)]
     [InlineData("Origin", "null", 403)]
-    [InlineData("Origin", "http://127.0.0.1:2379", 200)] // The host that RawRequest names.
+    [InlineData("Origin", "http://127.0.0.1:2379", 200)] // The Host that RawRequest sends.
     [InlineData("Sec-Fetch-Site", "cross-site", 403)]
     [InlineData("Sec-Fetch-Site", "same-site", 403)]
     [InlineData("Sec-Fetch-Site", "same-origin", 200)]
-    [InlineData("Host", "evil.example", 403)] // Its owner had the name lead here.
+    [InlineData("Host", "evil.example", 403)] // DNS rebinding.
     [InlineData("Host", "store.example:80", 200)]
-    public async Task Pages_of_other_sites_get_nothing_from_the_console_s_port(string header, string value, int status) =>
-        Assert.Equal(status, (await AskAsync("GET", "/v2/keys/", (header, value))).Status);
+    public async Task The_console_port_rejects_cross_site_requests(string header, string value, int status) =>
+        Assert.Equal(status, (await SendAsync("GET", "/v2/keys/", (header, value))).Status);
 
     [Fact]
-    public async Task A_link_on_another_site_may_lead_to_the_page() => Assert.Equal(
+    public async Task Cross_site_navigation_to_the_page_is_allowed() => Assert.Equal(
         200,
-        (await AskAsync("GET", "/console/", ("Sec-Fetch-Site", "cross-site"), ("Sec-Fetch-Mode", "navigate"), ("Sec-Fetch-Dest", "document"))).Status);
+        (await SendAsync("GET", "/console/", ("Sec-Fetch-Site", "cross-site"), ("Sec-Fetch-Mode", "navigate"),
+            ("Sec-Fetch-Dest", "document"))).Status);
 
     [Fact]
-    public async Task The_client_port_has_the_page_only_when_it_is_switched_on()
+    public async Task The_client_port_serves_the_page_only_when_enabled()
     {
         using var directory = new TemporaryDirectory();
         using var without = await ServerProcess.StartAsync(server.Process.Program, new ServerOptions { DataDir = directory.Child("data") });
@@ -68,7 +69,7 @@ public sealed class PageTests(ConsoleServer server) : IClassFixture<ConsoleServe
         Assert.Equal(404, (await without.GetAsync("/console/")).Status);
     }
 
-    private async Task<RawResponse> AskAsync(string method, string path, params (string Name, string Value)[] headers)
+    private async Task<RawResponse> SendAsync(string method, string path, params (string Name, string Value)[] headers)
     {
         using var connection = await RawConnection.OpenAsync(server.ConsolePort);
         return await connection.ExchangeAsync(RawRequest.Create(method, path, headers, body: null));

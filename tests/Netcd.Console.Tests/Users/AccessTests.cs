@@ -7,82 +7,87 @@ using static Microsoft.Playwright.Assertions;
 namespace Netcd.Console.Tests.Users;
 
 [Collection(BrowserCollection.Name)]
-public sealed class AccessTests(Browser browser)
+public sealed class AccessTests(BrowserFixture browser)
 {
     [Fact]
-    public Task Root_lets_alice_in_and_alice_sees_what_she_may() => browser.VisitNewAsync(new BrowserNewContextOptions(), memberCount: 3, async visit =>
+    public Task A_user_created_by_root_sees_only_permitted_keys() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 3, async session =>
     {
-        await visit.Cluster.PutAsync("/app/colour", "red");
-        await visit.Cluster.PutAsync("/secret", "gold");
-        await visit.OpenAsync("users/");
-        await visit.PressAsync("Turn on");
-        await visit.FillAsync("Password of root", "r00t");
-        await visit.ConfirmAsync("Turn on");
-        await visit.SeesAsync("Authentication is on");
-        await Expect(visit.Page.Locator(".quorum.warn")).ToContainTextAsync("all v3 keys. To close the v3 API, start every member with");
+        await session.Cluster.PutAsync("/app/colour", "red");
+        await session.Cluster.PutAsync("/secret", "gold");
+        await session.OpenAsync("users/");
+        await session.ClickButtonAsync("Turn on");
+        await session.FillAsync("Password of root", "r00t");
+        await session.ConfirmAsync("Turn on");
+        await session.ExpectTextAsync("Authentication is on");
+        await Expect(session.Page.Locator(".quorum.warn")).ToContainTextAsync("all v3 keys. To close the v3 API, start every member with");
 
-        await visit.PressAsync("New role");
-        await visit.FillAsync("Name", "app");
-        await visit.FillAsync("May read", "/app\n/app/*");
-        await visit.ConfirmAsync("Save");
-        await visit.ClosedAsync();
-        await visit.PressAsync("Edit: guest");
-        await visit.FillAsync("May read", "");
-        await visit.FillAsync("May write", "");
-        await visit.ConfirmAsync("Save");
-        await visit.ClosedAsync();
-        await visit.PressAsync("New user");
-        await visit.FillAsync("Name", "alice");
-        await visit.FillAsync("Password", "wonder");
-        await visit.Dialog.GetByLabel("app").CheckAsync();
-        await visit.ConfirmAsync("Save");
-        await visit.ClosedAsync();
+        await session.ClickButtonAsync("New role");
+        await session.FillAsync("Name", "app");
+        await session.FillAsync("May read", "/app\n/app/*");
+        await session.ConfirmAsync("Save");
+        await session.ExpectDialogClosedAsync();
+        await session.ClickButtonAsync("Edit: guest");
+        await session.FillAsync("May read", "");
+        await session.FillAsync("May write", "");
+        await session.ConfirmAsync("Save");
+        await session.ExpectDialogClosedAsync();
+        await session.ClickButtonAsync("New user");
+        await session.FillAsync("Name", "alice");
+        await session.FillAsync("Password", "wonder");
+        await session.Dialog.GetByLabel("app").CheckAsync();
+        await session.ConfirmAsync("Save");
+        await session.ExpectDialogClosedAsync();
 
-        await visit.Page.Locator(".question [name=user]").SelectOptionAsync("alice");
-        await visit.Page.GetByPlaceholder("/app/x").FillAsync("/app/colour");
-        await visit.SeesAsync("Yes: the role app allows /app/*.");
-        await visit.Page.Locator(".question [name=kind]").SelectOptionAsync("write");
-        await visit.SeesAsync("No. Roles: app.");
+        await session.Page.Locator(".question [name=user]").SelectOptionAsync("alice");
+        await session.Page.GetByPlaceholder("/app/x").FillAsync("/app/colour");
+        await session.ExpectTextAsync("Yes: the role app allows /app/*.");
+        await session.Page.Locator(".question [name=kind]").SelectOptionAsync("write");
+        await session.ExpectTextAsync("No. Roles: app.");
 
-        await visit.Page.GetByRole(AriaRole.Button, new() { Name = "Log out root" }).ClickAsync();
-        await visit.SeesAsync("Only root sees users and roles.");
-        await visit.Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
-        await visit.FillAsync("Name", "alice");
-        await visit.FillAsync("Password", "wonder");
-        await visit.ConfirmAsync("Log in");
-        await visit.ClosedAsync();
+        await session.Page.GetByRole(AriaRole.Button, new() { Name = "Log out root" }).ClickAsync();
+        await session.ExpectTextAsync("Only root sees users and roles.");
+        await session.Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
+        await session.FillAsync("Name", "alice");
+        await session.FillAsync("Password", "wonder");
+        await session.ConfirmAsync("Log in");
+        await session.ExpectDialogClosedAsync();
 
-        await visit.Page.GetByRole(AriaRole.Link, new() { Name = "Keys" }).ClickAsync();
-        await visit.SeesAsync("alice may not do this");
-        await visit.SeesAsync("Search for the beginning of a path that alice may see");
-        await visit.Page.GetByRole(AriaRole.Searchbox).FillAsync("/app/");
-        await visit.Row("colour").ClickAsync();
-        await Expect(visit.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("red");
-        Assert.DoesNotContain("wonder", await visit.Page.EvaluateAsync<string>("JSON.stringify([localStorage, sessionStorage, document.cookie, location.href])"));
+        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Keys" }).ClickAsync();
+        await session.ExpectTextAsync("alice may not do this");
+        await session.ExpectTextAsync("Search for the beginning of a path that alice may see");
+        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("/app/");
+        await session.Row("colour").ClickAsync();
+        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("red");
+        Assert.DoesNotContain("wonder",
+            await session.Page.EvaluateAsync<string>("JSON.stringify([localStorage, sessionStorage, document.cookie, location.href])"));
     });
 
-    /// <summary>The page decides "may alice read this?" by itself, so it must decide as the server does.</summary>
+    /// <summary>The page evaluates permissions locally, so its result must match the server's.</summary>
     [Fact]
-    public Task The_page_and_the_server_agree_on_what_a_role_allows() => browser.VisitNewAsync(new BrowserNewContextOptions(), memberCount: 1, async visit =>
+    public Task The_page_and_the_server_agree_on_what_a_role_allows() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
     {
         string[] patterns = ["/app/*", "/pre*", "/one", "/dir/"];
         string[] keys = ["/app", "/app/x", "/apple", "/pre", "/prefix/x", "/one", "/one/x", "/dir", "/dir/", "/other"];
-        var role = JsonSerializer.Serialize(new { role = "r", permissions = new { kv = new { read = patterns, write = Array.Empty<string>() } } });
-        await visit.SendAsync("PUT", "/v2/auth/roles/r", role);
-        await visit.SendAsync("PUT", "/v2/auth/users/alice", """{"user":"alice","password":"x","roles":["r"]}""");
-        await visit.SendAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}""");
-        await visit.SendAsync("PUT", "/v2/auth/enable");
-        await visit.OpenAsync("users/");
+        var role = JsonSerializer.Serialize(
+            new { role = "r", permissions = new { kv = new { read = patterns, write = Array.Empty<string>() } } });
+        await session.SendAsync("PUT", "/v2/auth/roles/r", role);
+        await session.SendAsync("PUT", "/v2/auth/users/alice", """{"user":"alice","password":"x","roles":["r"]}""");
+        await session.SendAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}""");
+        await session.SendAsync("PUT", "/v2/auth/enable");
+        await session.OpenAsync("users/");
 
         foreach (var (key, isRecursive) in keys.SelectMany(key => new[] { (key, false), (key, true) }))
         {
-            const string Question = "async ([role, key, isRecursive]) => (await import('./users/permission.js')).permits([JSON.parse(role)], { kind: 'read', key, isRecursive }) !== null";
+            const string PermitsScript = "async ([role, key, isRecursive]) => (await "
+                + "import('./users/permission.js')).permits([JSON.parse(role)], { kind: 'read', key, isRecursive }) !== null";
             var target = $"/v2/keys{key}?recursive={(isRecursive ? "true" : "false")}";
-            var answer = await visit.Cluster.SendAsync(Login.Request("GET", target, "alice:x"));
+            var response = await session.Cluster.SendAsync(BasicAuth.Request("GET", target, "alice:x"));
 
             Assert.True(
-                await visit.Page.EvaluateAsync<bool>(Question, new object[] { role, key, isRecursive }) == (answer.Status != 401),
-                $"{key}, recursive {isRecursive}: the server answers {answer.Status}");
+                await session.Page.EvaluateAsync<bool>(PermitsScript, new object[] { role, key, isRecursive }) == (response.Status != 401),
+                $"{key}, recursive {isRecursive}: the server answers {response.Status}");
         }
     });
 }

@@ -39,7 +39,7 @@ public sealed class EncodingTests : IDisposable
     {
         var file = Write((CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode).GetBytes(text));
 
-        var refused = await Netcdctl.AskAsync(_member.Url, "import", file);
+        var refused = await Netcdctl.RunAtAsync(_member.Url, "import", file);
 
         Assert.Equal(1, refused.ExitCode);
         Assert.StartsWith($"{file} can't be imported: {reason}", refused.Errors, StringComparison.Ordinal);
@@ -58,7 +58,7 @@ public sealed class EncodingTests : IDisposable
         var arguments = command.Split(' ').Select(word => word
             .Replace("FILE", file, StringComparison.Ordinal).Replace("ARGUMENT", ArgumentBytes.Decode(password), StringComparison.Ordinal));
 
-        var refused = await Netcdctl.AskAsync(_member.Url, [.. arguments]);
+        var refused = await Netcdctl.RunAtAsync(_member.Url, [.. arguments]);
 
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("is not UTF-8; it looks like Windows-1252", refused.Errors, StringComparison.Ordinal);

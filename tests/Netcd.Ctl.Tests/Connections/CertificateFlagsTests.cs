@@ -7,7 +7,7 @@ namespace Netcd.Ctl.Tests.Connections;
 public sealed class CertificateFlagsTests
 {
     [Fact]
-    public async Task Who_names_authorities_does_not_wait_for_those_of_the_machine()
+    public async Task A_CA_file_avoids_loading_the_system_trust_store()
     {
         using var directory = new TemporaryDirectory();
         using var certificates = new CertificateFolder();
@@ -19,14 +19,14 @@ public sealed class CertificateFlagsTests
         };
         using var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(CertificateFlagsTests).Assembly), options);
 
-        // Who reads this pipe waits for ever.
+        // Reading this FIFO would block forever.
         var run = await NetcdctlProcess.ShellAsync(
             $"""
             mkdir {directory.Child("authorities")} && mkfifo {directory.Child("authorities")}/one.pem
             export SSL_CERT_DIR={directory.Child("authorities")}
-            netcdctl {string.Join(' ', Netcdctl.Patience)} --no-sync --endpoints {options.SecureClientUrl} --ca-file {certificates.Authority.File} set /key value
+            netcdctl {string.Join(' ', Netcdctl.TimeoutFlags)} --no-sync --endpoints {options.SecureClientUrl} --ca-file {certificates.Authority.File} set /key value
             """);
 
-        Assert.Equal(new ChildProcess.Finished(0, "value\n", ""), run);
+        Assert.Equal(new ChildProcess.ExitResult(0, "value\n", ""), run);
     }
 }

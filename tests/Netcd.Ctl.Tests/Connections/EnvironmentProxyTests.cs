@@ -4,7 +4,7 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tests.Connections;
 
-/// <summary>For which endpoints the proxy of the environment is used. The expectations are Go's.</summary>
+/// <summary>Tests which endpoints use the proxy from the environment. The expected results are Go's.</summary>
 public sealed class EnvironmentProxyTests
 {
     [Theory]
@@ -21,18 +21,18 @@ public sealed class EnvironmentProxyTests
     [InlineData("http://member.example:2379", "member.example:2379", false)]
     [InlineData("http://member.example:2379", "member.example:4001,ber.example", true)]
     [InlineData("http://member.example:2379", "*", false)]
-    public void It_is_used_where_etcdctl_uses_it(string endpoint, string exceptions, bool isUsed)
+    public void The_proxy_is_used_where_etcdctl_uses_it(string endpoint, string noProxy, bool isUsed)
     {
-        var proxy = EnvironmentProxy.Find(CallWith(("http_proxy", "proxy.example:3128"), ("NO_PROXY", exceptions)))!;
+        var proxy = EnvironmentProxy.Find(InvocationWith(("http_proxy", "proxy.example:3128"), ("NO_PROXY", noProxy)))!;
 
         Assert.Equal(isUsed, !proxy.IsBypassed(new Uri(endpoint)));
         Assert.Equal(new Uri("http://proxy.example:3128"), proxy.GetProxy(new Uri("http://member.example")));
     }
 
     [Fact]
-    public void Without_a_variable_there_is_none() => Assert.Null(EnvironmentProxy.Find(CallWith(("no_proxy", "*"))));
+    public void No_proxy_is_used_without_a_proxy_variable() => Assert.Null(EnvironmentProxy.Find(InvocationWith(("no_proxy", "*"))));
 
-    private static Invocation CallWith(params (string Name, string Value)[] variables) => new(
+    private static Invocation InvocationWith(params (string Name, string Value)[] variables) => new(
         new ParsedFlags([]),
         new ParsedFlags([]),
         new Terminal(Stream.Null, TextWriter.Null, TextWriter.Null),

@@ -19,66 +19,72 @@ public sealed class FailureTests
     {
         var (one, two) = ($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
 
-        var told = await Netcdctl.AskAsync($"http://{one},http://{two}", command);
+        var result = await Netcdctl.RunAtAsync($"http://{one},http://{two}", command);
 
-        Assert.NotEqual(0, told.ExitCode);
-        Assert.All([one, two], endpoint => Assert.Contains(endpoint, told.Output + told.Errors, StringComparison.Ordinal));
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.All([one, two], endpoint => Assert.Contains(endpoint, result.Output + result.Errors, StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task A_name_that_nobody_knows_is_told_as_by_etcdctl() => Assert.Contains(
+    public async Task An_unknown_host_is_reported_as_in_etcdctl() => Assert.Contains(
         "error #0: http://no-such-host.invalid:1: dial tcp: lookup no-such-host.invalid: no such host\n",
-        (await Netcdctl.AskAsync("http://no-such-host.invalid:1", "ls")).Errors,
+        (await Netcdctl.RunAtAsync("http://no-such-host.invalid:1", "ls")).Errors,
         StringComparison.Ordinal);
 
     [Fact]
-    public async Task Machines_that_are_gone_are_named_with_what_is_known_of_each()
+    public async Task Each_unreachable_host_is_reported_with_its_error()
     {
-        using var one = await LostHost.StartAsync();
-        using var two = await LostHost.StartAsync();
-        using var three = await LostHost.StartAsync();
+        using var one = await BlackHoleHost.StartAsync();
+        using var two = await BlackHoleHost.StartAsync();
+        using var three = await BlackHoleHost.StartAsync();
 
-        // Less time than all three take. On a busy machine the first may be late as a request, and not as a connection.
-        var told = await Netcdctl.AskAsync($"{one.Url},{two.Url},{three.Url}", "--timeout", "1s", "--total-timeout", "1500ms", "get", "/x");
+        // The total timeout is too short for all three. On a busy machine the first may fail with a request timeout instead of a
+        // connect timeout.
+        var result = await Netcdctl.RunAtAsync(
+            $"{one.Url},{two.Url},{three.Url}", "--timeout", "1s", "--total-timeout", "1500ms", "get", "/x");
 
-        Assert.Equal(2, told.ExitCode);
-        Assert.All([one, two, three], lost => Assert.Matches($"error #[0-2]: .*{lost.Url["http://".Length..]}(:| exceeded) [a-z]", told.Errors));
+        Assert.Equal(2, result.ExitCode);
+        Assert.All(
+            [one, two, three], lost => Assert.Matches($"error #[0-2]: .*{lost.Url["http://".Length..]}(:| exceeded) [a-z]", result.Errors));
     }
 
     [Fact]
     [Trait("Takes", "Long")]
-    public async Task A_change_is_made_though_the_first_machine_is_gone()
+    public async Task A_write_succeeds_when_the_first_host_is_unreachable()
     {
-        using var lost = await LostHost.StartAsync();
+        using var lost = await BlackHoleHost.StartAsync();
         using var directory = new TemporaryDirectory();
         using var server = await ServerProcess.StartAsync(
             ServerProgram.Netcd(typeof(FailureTests).Assembly), new ServerOptions { DataDir = directory.Path });
 
-        // With a comma at the end, as scripts that join a list leave it.
-        var told = await Netcdctl.AskAsync($"{lost.Url},{server.Options.ClientUrl},", "--timeout", "3s", "--no-sync", "set", "/x", "y");
+        // With a trailing comma, as scripts that join a list often leave.
+        var result = await Netcdctl.RunAtAsync($"{lost.Url},{server.Options.ClientUrl},", "--timeout", "3s", "--no-sync", "set", "/x", "y");
 
-        Assert.Equal((0, "y\n", ""), (told.ExitCode, told.Output, told.Errors));
+        Assert.Equal((0, "y\n", ""), (result.ExitCode, result.Output, result.Errors));
     }
 
     [Fact]
     [Trait("Takes", "Long")]
-    public async Task A_member_is_reached_by_its_socket_file()
+    public async Task A_member_is_reachable_over_a_Unix_socket()
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Path };
-        var name = $"netcd-test:{FreePorts.Take()}"; // In the working directory, as with etcd.
+        var name = $"netcd-test:{FreePorts.Take()}"; // Relative to the working directory, as in etcd.
         using var server = await ServerProcess.StartAsync(
-            ServerProgram.Netcd(typeof(FailureTests).Assembly), options with { Extra = ["--listen-client-urls", $"{options.ClientUrl},unix://{name}"] });
+            ServerProgram.Netcd(typeof(FailureTests).Assembly),
+            options with { Extra = ["--listen-client-urls", $"{options.ClientUrl},unix://{name}"] });
 
-        var written = await Netcdctl.AskAsync($"unix://{name}", "set", "/x", "y");
-        var read = await Netcdctl.AskAsync($"unix://{Path.GetFullPath(name)}", "--debug", "get", "/x");
-        var missing = await Netcdctl.AskAsync("unix:///run/none.sock", "get", "/x");
+        var written = await Netcdctl.RunAtAsync($"unix://{name}", "set", "/x", "y");
+        var read = await Netcdctl.RunAtAsync($"unix://{Path.GetFullPath(name)}", "--debug", "get", "/x");
+        var missing = await Netcdctl.RunAtAsync("unix:///run/none.sock", "get", "/x");
 
         Assert.Equal((0, "y\n", ""), (written.ExitCode, written.Output, written.Errors));
         Assert.Equal((0, "y\n"), (read.ExitCode, read.Output));
-        Assert.Contains($"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x ", read.Errors, StringComparison.Ordinal);
-        Assert.Contains("error #0: unix:///run/none.sock: there is no socket file /run/none.sock", missing.Errors, StringComparison.Ordinal);
-        await server.StopAsync(); // It takes the file away.
+        Assert.Contains(
+            $"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x ", read.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "error #0: unix:///run/none.sock: there is no socket file /run/none.sock", missing.Errors, StringComparison.Ordinal);
+        await server.StopAsync(); // A graceful stop removes the socket file.
     }
 
     [Theory]
@@ -87,6 +93,6 @@ public sealed class FailureTests
     [InlineData("http:")]
     [InlineData("ftp://127.0.0.1")]
     [InlineData("a b")]
-    public async Task What_is_no_endpoint_is_refused_before_anybody_is_asked(string endpoint) =>
-        Assert.Contains($"\"{endpoint}\" is no endpoint", (await Netcdctl.AskAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
+    public async Task An_invalid_endpoint_is_rejected_before_any_request(string endpoint) =>
+        Assert.Contains($"\"{endpoint}\" is no endpoint", (await Netcdctl.RunAtAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
 }

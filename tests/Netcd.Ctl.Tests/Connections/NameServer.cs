@@ -6,11 +6,11 @@ using DnsClient;
 
 namespace Netcd.Ctl.Tests.Connections;
 
-/// <summary>A name server on this machine that knows some SRV records (RFC 1035 §4, RFC 2782).</summary>
+/// <summary>A local DNS server that serves the given SRV records (RFC 1035 §4, RFC 2782).</summary>
 internal sealed class NameServer : IDisposable
 {
     private const int HeaderLength = 12;
-    private const ushort ServiceType = 33;
+    private const ushort SrvRecordType = 33;
 
     private readonly UdpClient _socket = new(new IPEndPoint(IPAddress.Loopback, 0));
     private readonly Dictionary<string, (ushort Priority, ushort Port, string Target)[]> _records;
@@ -22,7 +22,7 @@ internal sealed class NameServer : IDisposable
         _serving = ServeAsync();
     }
 
-    /// <summary>A resolver that asks it, and nobody else.</summary>
+    /// <summary>Creates a resolver that queries only this server.</summary>
     public ILookupClient Resolver() => new LookupClient(
         new LookupClientOptions((IPEndPoint)_socket.Client.LocalEndPoint!) { Timeout = TimeSpan.FromSeconds(30), UseCache = false });
 
@@ -39,40 +39,40 @@ internal sealed class NameServer : IDisposable
             while (true)
             {
                 var request = await _socket.ReceiveAsync();
-                await _socket.SendAsync(Answer(request.Buffer), request.RemoteEndPoint);
+                await _socket.SendAsync(BuildResponse(request.Buffer), request.RemoteEndPoint);
             }
         }
-        catch (Exception end) when (end is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
         }
     }
 
-    private byte[] Answer(byte[] request)
+    private byte[] BuildResponse(byte[] request)
     {
-        var (labels, place) = (new List<string>(), HeaderLength);
-        while (request[place] is > 0 and var length)
+        var (labels, offset) = (new List<string>(), HeaderLength);
+        while (request[offset] is > 0 and var length)
         {
-            labels.Add(Encoding.ASCII.GetString(request, place + 1, length));
-            place += length + 1;
+            labels.Add(Encoding.ASCII.GetString(request, offset + 1, length));
+            offset += length + 1;
         }
 
-        var question = request[HeaderLength..(place + 5)]; // The name, its end, a type and a class.
+        var questionSection = request[HeaderLength..(offset + 5)]; // The name, its terminator, the type and the class.
         var records = _records.GetValueOrDefault(string.Join('.', labels).ToLowerInvariant(), []);
-        var answer = new List<byte>(request[..2]);
-        answer.AddRange([0x84, (byte)(records.Length > 0 ? 0 : 3), 0, 1, 0, (byte)records.Length, 0, 0, 0, 0]); // 3: no such name.
-        answer.AddRange(question);
+        var response = new List<byte>(request[..2]);
+        response.AddRange([0x84, (byte)(records.Length > 0 ? 0 : 3), 0, 1, 0, (byte)records.Length, 0, 0, 0, 0]); // RCODE 3: no such name.
+        response.AddRange(questionSection);
         foreach (var (priority, port, target) in records)
         {
             byte[] name = [.. target.Split('.').SelectMany(label => Encoding.ASCII.GetBytes(label).Prepend((byte)label.Length)), 0];
-            answer.AddRange([0xc0, HeaderLength]); // The name of the question.
-            answer.AddRange([.. Short(ServiceType), .. Short(1), 0, 0, 0, 60, .. Short((ushort)(6 + name.Length))]);
-            answer.AddRange([.. Short(priority), 0, 0, .. Short(port), .. name]);
+            response.AddRange([0xc0, HeaderLength]); // A pointer to the name in the question.
+            response.AddRange([.. BigEndian16(SrvRecordType), .. BigEndian16(1), 0, 0, 0, 60, .. BigEndian16((ushort)(6 + name.Length))]);
+            response.AddRange([.. BigEndian16(priority), 0, 0, .. BigEndian16(port), .. name]);
         }
 
-        return [.. answer];
+        return [.. response];
     }
 
-    private static byte[] Short(ushort number)
+    private static byte[] BigEndian16(ushort number)
     {
         var bytes = new byte[2];
         BinaryPrimitives.WriteUInt16BigEndian(bytes, number);

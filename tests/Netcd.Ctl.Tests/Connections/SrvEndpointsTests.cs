@@ -4,10 +4,10 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tests.Connections;
 
-/// <summary><c>--discovery-srv</c> finds client URLs as etcdctl does.</summary>
+/// <summary>Tests that <c>--discovery-srv</c> finds client URLs as etcdctl does.</summary>
 public sealed class SrvEndpointsTests : IDisposable
 {
-    private readonly NameServer _names = new(new()
+    private readonly NameServer _dns = new(new()
     {
         ["_etcd-client-ssl._tcp.both.test"] = [(20, 2379, "second.both.test"), (10, 4001, "first.both.test")],
         ["_etcd-client._tcp.both.test"] = [(0, 2379, "open.both.test")],
@@ -19,17 +19,19 @@ public sealed class SrvEndpointsTests : IDisposable
 
     [Theory]
     [InlineData("both.test", "", "https://first.both.test:4001 https://second.both.test:2379")]
-    [InlineData("both.test", "--insecure-discovery", "https://first.both.test:4001 https://second.both.test:2379 http://open.both.test:2379")]
+    [InlineData(
+        "both.test", "--insecure-discovery", "https://first.both.test:4001 https://second.both.test:2379 http://open.both.test:2379")]
     [InlineData("open.test", "--insecure-discovery", "http://one.open.test:2379")]
-    public void Secure_endpoints_come_first_and_others_only_if_they_are_welcome(string domain, string flag, string expected) =>
+    public void Secure_endpoints_come_first_and_insecure_ones_only_if_allowed(string domain, string flag, string expected) =>
         Assert.Equal(expected, Find(domain, flag, []));
 
     [Fact]
-    public void A_cluster_among_several_is_found_by_its_name() =>
-        Assert.Equal("http://blue.open.test:2379", Find("open.test", "--insecure-discovery", new() { ["ETCDCTL_DISCOVERY_SRV_NAME"] = "blue" }));
+    public void The_SRV_name_selects_one_of_several_clusters() =>
+        Assert.Equal(
+            "http://blue.open.test:2379", Find("open.test", "--insecure-discovery", new() { ["ETCDCTL_DISCOVERY_SRV_NAME"] = "blue" }));
 
     [Fact]
-    public void What_is_passed_over_is_told()
+    public void Ignored_insecure_endpoints_are_reported()
     {
         Find("both.test", flag: "", []);
 
@@ -44,16 +46,16 @@ public sealed class SrvEndpointsTests : IDisposable
 
     public void Dispose()
     {
-        _names.Dispose();
+        _dns.Dispose();
         _errors.Dispose();
     }
 
     private string Find(string domain, string flag, Dictionary<string, string> variables)
     {
-        var flags = new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.More]);
+        var flags = new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.Extra]);
         Assert.Null(FlagParser.Parse(["--discovery-srv", domain, .. flag.Length > 0 ? [flag] : Array.Empty<string>()], flags));
         using var console = new Terminal(new MemoryStream(), TextWriter.Null, _errors);
         var call = new Invocation(new ParsedFlags([]), flags, console, variables);
-        return string.Join(' ', SrvEndpoints.Find(call, _names.Resolver).Select(url => url.OriginalString));
+        return string.Join(' ', SrvEndpoints.Find(call, _dns.Resolver).Select(url => url.OriginalString));
     }
 }

@@ -6,16 +6,16 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Diagnosis;
 
-/// <summary>A member that says what a test wants it to say.</summary>
+/// <summary>A mock member with responses that the test configures.</summary>
 internal sealed class MockMember : IDisposable
 {
     private const byte TlsHandshake = 22; // RFC 8446 §5.1
 
     private readonly TcpListener _listener;
-    private readonly CancellationTokenSource _end = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly Task _serving;
 
-    /// <param name="id">Its ID.</param>
+    /// <param name="id">The member ID.</param>
     public MockMember(string id = "a1")
     {
         var port = FreePorts.Take();
@@ -30,35 +30,35 @@ internal sealed class MockMember : IDisposable
 
     public string Url { get; }
 
-    /// <summary>Who belongs to the cluster; by itself this member alone.</summary>
+    /// <summary>The cluster's member list. If empty, only this member is listed.</summary>
     public IReadOnlyList<string> Members { get; set; } = [];
 
-    /// <summary>The ID of a member without a vote; empty if there is none.</summary>
+    /// <summary>The ID of a learner, or empty if there is none.</summary>
     public string Learner { get; set; } = "";
 
     public bool IsHealthy { get; set; } = true;
 
-    /// <summary>Whether the alarm NOSPACE of the v3 API stands.</summary>
+    /// <summary>Whether the v3 NOSPACE alarm is active.</summary>
     public bool HasSpaceAlarm { get; set; }
 
     public string Version { get; set; } = "3.4.23";
 
-    /// <summary>What <c>/metrics</c> says; empty where there is none.</summary>
+    /// <summary>The body of <c>/metrics</c>. If empty, the path returns 404.</summary>
     public string Metrics { get; set; } = "";
 
-    /// <summary>How far its clock is ahead.</summary>
-    public TimeSpan ClockAhead { get; set; }
+    /// <summary>How far the member's clock is ahead.</summary>
+    public TimeSpan ClockSkew { get; set; }
 
-    /// <summary>A member as it is listed.</summary>
+    /// <summary>Returns the JSON of an entry in the member list.</summary>
     public static string Member(string id, string name, string clientUrl, string peerUrl = "http://127.0.0.1:2380") =>
         $$"""{"id":"{{id}}","name":"{{name}}","peerURLs":["{{peerUrl}}"],"clientURLs":[{{(clientUrl.Length > 0 ? $"\"{clientUrl}\"" : "")}}]}""";
 
     public void Dispose()
     {
-        _end.Cancel();
+        _stopping.Cancel();
         _listener.Dispose();
         _serving.Wait();
-        _end.Dispose();
+        _stopping.Dispose();
     }
 
     private async Task ServeAsync()
@@ -67,18 +67,18 @@ internal sealed class MockMember : IDisposable
         {
             while (true)
             {
-                using var client = await _listener.AcceptTcpClientAsync(_end.Token);
+                using var client = await _listener.AcceptTcpClientAsync(_stopping.Token);
                 try
                 {
                     await ServeAsync(client.GetStream());
                 }
                 catch (IOException)
                 {
-                    // The client hung up.
+                    // The client disconnected.
                 }
             }
         }
-        catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException or SocketException)
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException or SocketException)
         {
         }
     }
@@ -86,28 +86,29 @@ internal sealed class MockMember : IDisposable
     private async Task ServeAsync(NetworkStream stream)
     {
         var first = new byte[1];
-        await stream.ReadExactlyAsync(first, _end.Token);
+        await stream.ReadExactlyAsync(first, _stopping.Token);
         if (first[0] == TlsHandshake)
         {
-            await stream.WriteAsync("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"u8.ToArray(), _end.Token);
+            await stream.WriteAsync("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"u8.ToArray(), _stopping.Token);
             return;
         }
 
         using var reader = new StreamReader(stream, Encoding.ASCII);
-        var request = await reader.ReadLineAsync(_end.Token) ?? "";
-        while (await reader.ReadLineAsync(_end.Token) is { Length: > 0 })
+        var request = await reader.ReadLineAsync(_stopping.Token) ?? "";
+        while (await reader.ReadLineAsync(_stopping.Token) is { Length: > 0 })
         {
         }
 
-        await stream.WriteAsync(Encoding.ASCII.GetBytes(Answer(request.Split(' ').ElementAtOrDefault(1) ?? "")), _end.Token);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(BuildResponse(request.Split(' ').ElementAtOrDefault(1) ?? "")), _stopping.Token);
     }
 
-    private string Answer(string path)
+    private string BuildResponse(string path)
     {
         var body = path switch
         {
             "/v2/members" => $$"""{"members":[{{string.Join(',', Members.Count > 0 ? Members : [Member(Id, "one", Url)])}}]}""",
-            "/netcd/members" when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
+            "/netcd/members"
+                when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
             "/v2/stats/self" => $$"""{"name":"one","id":"{{Id}}","startTime":"{{Url}}"}""",
             "/version" => $$"""{"etcdserver":"{{Version}}","etcdcluster":"3.4.0"}""",
             "/metrics" when Metrics.Length > 0 => Metrics,
@@ -115,7 +116,7 @@ internal sealed class MockMember : IDisposable
             "/health" or "/health?exclude=NOSPACE" => $$"""{"health":"{{(IsHealthy ? "true" : "false")}}"}""",
             _ => null,
         };
-        var date = (DateTimeOffset.UtcNow + ClockAhead).ToString("R", CultureInfo.InvariantCulture);
+        var date = (DateTimeOffset.UtcNow + ClockSkew).ToString("R", CultureInfo.InvariantCulture);
         return $"HTTP/1.1 {(body is null ? "404 Not Found" : "200 OK")}\r\nDate: {date}\r\nConnection: close\r\n"
             + $"Content-Length: {body?.Length ?? 0}\r\n\r\n{body}";
     }

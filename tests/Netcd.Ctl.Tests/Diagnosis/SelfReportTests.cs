@@ -24,13 +24,13 @@ public sealed class SelfReportTests : IDisposable
         var options = new ServerOptions { DataDir = _directory.Path, Extra = servesV3 ? [] : ["--enable-v3=false"] };
         using (var first = await ServerProcess.StartAsync(Server, options))
         {
-            Assert.False(Warns((await Netcdctl.AskAsync(options.ClientUrl, "doctor")).Output));
-            await Netcdctl.AskAsync(options.ClientUrl, "user", "add", "root:secret");
+            Assert.False(Warns((await Netcdctl.RunAtAsync(options.ClientUrl, "doctor")).Output));
+            await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:secret");
 
-            var enabled = await Netcdctl.AskAsync(options.ClientUrl, "auth", "enable");
+            var enabled = await Netcdctl.RunAtAsync(options.ClientUrl, "auth", "enable");
 
             Assert.Equal((0, "Authentication Enabled\n", servesV3), (enabled.ExitCode, enabled.Output, Warns(enabled.Errors)));
-            Assert.Equal(servesV3, Warns((await Netcdctl.AskAsync(options.ClientUrl, "doctor")).Output));
+            Assert.Equal(servesV3, Warns((await Netcdctl.RunAtAsync(options.ClientUrl, "doctor")).Output));
             await first.StopAsync();
             Assert.False(Warns(first.Log));
         }
@@ -54,7 +54,7 @@ public sealed class SelfReportTests : IDisposable
         var starting = members.Select(member => ServerProcess.StartAsync(Server, member with { InitialCluster = cluster })).ToArray();
         using var one = await starting[0];
         using var other = await starting[1];
-        var doctor = await Netcdctl.AskAsync(members[0].ClientUrl, "doctor");
+        var doctor = await Netcdctl.RunAtAsync(members[0].ClientUrl, "doctor");
 
         foreach (var member in (ServerProcess[])[one, other])
         {

@@ -2,12 +2,14 @@ using System.Text;
 
 namespace Netcd.Ctl.Tests.Differential;
 
-/// <summary>A file of calls of etcdctl, one a line: its arguments as in a shell, and perhaps <c>&lt;&lt;&lt; 'text'</c> for its input.</summary>
+/// <summary>
+/// A file of etcdctl calls, one per line: the arguments in shell syntax, optionally followed by <c>&lt;&lt;&lt; 'text'</c> for stdin.
+/// </summary>
 /// <remarks>
-/// <c>#</c> begins a comment. <c>differs: why</c> before a call says that netcdctl answers otherwise on purpose. In a call,
-/// <c>{url}</c> stands for the endpoint, and <c>{id1}</c> for the member; <see cref="StagePlan"/> has the other words.
+/// <c>#</c> starts a comment. <c>differs: why</c> before a call marks an intentional difference in netcdctl. In a call, <c>{url}</c>
+/// stands for the endpoint and <c>{id1}</c> for the member's ID. <see cref="ServerSetup"/> defines the other placeholders.
 /// </remarks>
-/// <param name="Stage">The servers that are asked: what <c>stage: name</c> says; empty for one server.</param>
+/// <param name="Stage">The server setup, from a <c>stage: name</c> line. Empty for a single server.</param>
 /// <param name="Calls">The calls, in order.</param>
 internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls)
 {
@@ -33,7 +35,7 @@ internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls
                 continue;
             }
 
-            var words = Words(line).ToList();
+            var words = SplitWords(line).ToList();
             var input = words.Count > 1 && words[^2] == "<<<" ? words[^1] : "";
             calls.Add(new Call(line, input.Length > 0 ? words[..^2] : words, input, difference));
             difference = null;
@@ -42,14 +44,14 @@ internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls
         return new CallFile(stage, calls);
     }
 
-    private static IEnumerable<string> Words(string line)
+    private static IEnumerable<string> SplitWords(string line)
     {
-        var (word, quote, isWord) = (new StringBuilder(), '\0', false);
+        var (word, quote, inWord) = (new StringBuilder(), '\0', false);
         foreach (var character in line)
         {
             if (quote == '\0' && (character is '\'' or '"'))
             {
-                (quote, isWord) = (character, true);
+                (quote, inWord) = (character, true);
             }
             else if (quote != '\0' && character == quote)
             {
@@ -57,21 +59,21 @@ internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls
             }
             else if (character == ' ' && quote == '\0')
             {
-                if (isWord)
+                if (inWord)
                 {
                     yield return Unescape(word);
                 }
 
-                (word, isWord) = (new StringBuilder(), false);
+                (word, inWord) = (new StringBuilder(), false);
             }
             else
             {
                 word.Append(character);
-                isWord = true;
+                inWord = true;
             }
         }
 
-        if (isWord)
+        if (inWord)
         {
             yield return Unescape(word);
         }
@@ -79,6 +81,6 @@ internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls
 
     private static string Unescape(StringBuilder word) => word.Replace("\\n", "\n").Replace("\\t", "\t").ToString();
 
-    /// <summary>One call, and why the answers of the two programs may differ; null if they must not.</summary>
+    /// <summary>One call, and the reason why the two programs' results differ, or null if they must match.</summary>
     internal sealed record Call(string Line, IReadOnlyList<string> Arguments, string Input, string? Difference);
 }

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Differential;
 
-/// <summary>netcdctl prints and returns what etcdctl does, call by call, against etcd and against netcd.</summary>
+/// <summary>Tests that netcdctl has the same output and exit code as etcdctl for each call, against both etcd and netcd.</summary>
 [Trait("Takes", "Long")]
 public sealed class SameAsEtcdctlTests
 {
@@ -29,15 +29,15 @@ public sealed class SameAsEtcdctlTests
         var program = server == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(SameAsEtcdctlTests).Assembly);
         using var certificates = new CertificateFolder();
         var (stage, calls) = CallFile.Load(file);
-        var plan = StagePlan.Of(stage, certificates);
+        var plan = ServerSetup.FromName(stage, certificates);
 
-        var expected = await PlayAsync(program, plan, calls, Etcdctl.RunAsync);
-        var actual = await PlayAsync(program, plan, calls, Netcdctl.RunAsync);
+        var expected = await RunCallsAsync(program, plan, calls, EtcdctlV2.RunAsync);
+        var actual = await RunCallsAsync(program, plan, calls, Netcdctl.RunAsync);
 
         var report = new StringBuilder();
         for (var number = 0; number < calls.Count; number++)
         {
-            var isSame = expected[number].Comparable() == actual[number].Comparable();
+            var isSame = expected[number].Normalize() == actual[number].Normalize();
             if (isSame != calls[number].Difference is null)
             {
                 report.Append($"{calls[number].Line}\n  etcdctl: {expected[number]}  netcdctl: {actual[number]}\n");
@@ -48,20 +48,21 @@ public sealed class SameAsEtcdctlTests
     }
 
     [Fact]
-    public void There_are_at_least_400_calls() => Assert.InRange(CallFile.Names.Sum(name => CallFile.Load(name).Calls.Count), 400, int.MaxValue);
+    public void There_are_at_least_400_calls() =>
+        Assert.InRange(CallFile.Names.Sum(name => CallFile.Load(name).Calls.Count), 400, int.MaxValue);
 
-    private static async Task<List<Outcome>> PlayAsync(
-        ServerProgram program, StagePlan plan, IReadOnlyList<CallFile.Call> calls, Func<IEnumerable<string>, string, Task<Outcome>> run)
+    private static async Task<List<CtlResult>> RunCallsAsync(
+        ServerProgram program, ServerSetup plan, IReadOnlyList<CallFile.Call> calls, Func<IEnumerable<string>, string, Task<CtlResult>> run)
     {
-        using var stage = await Stage.BeginAsync(program, plan);
-        var outcomes = new List<Outcome>();
+        using var servers = await RunningServers.LaunchAsync(program, plan);
+        var results = new List<CtlResult>();
         foreach (var call in calls)
         {
-            outcomes.Add(await run(stage.ArgumentsOf(call), call.Input));
-            await stage.SettleAsync();
+            results.Add(await run(servers.ArgumentsOf(call), call.Input));
+            await servers.WaitForReplicationAsync();
         }
 
-        await stage.EndAsync();
-        return outcomes;
+        await servers.StopAsync();
+        return results;
     }
 }

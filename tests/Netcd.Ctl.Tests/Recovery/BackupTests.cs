@@ -4,7 +4,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Ctl.Tests.Recovery;
 
-/// <summary><c>backup</c> copies the directory of a member that runs; etcd and netcd start with the copy.</summary>
+/// <summary>Tests that <c>backup</c> copies a running member's data directory, and that etcd and netcd start from the copy.</summary>
 [Trait("Takes", "Long")]
 public sealed class BackupTests
 {
@@ -22,10 +22,12 @@ public sealed class BackupTests
         {
             for (var number = 0; number < Keys; number++)
             {
-                Assert.Equal(0, (await Netcdctl.RunAsync(["--endpoints", options.ClientUrl, "set", $"/k/{number}", $"{number}"], "")).ExitCode);
+                Assert.Equal(
+                    0, (await Netcdctl.RunAsync(["--endpoints", options.ClientUrl, "set", $"/k/{number}", $"{number}"], "")).ExitCode);
             }
 
-            var backup = await Netcdctl.RunAsync(["backup", "--data-dir", directory.Child("data"), "--backup-dir", directory.Child("copy")], "");
+            var backup = await Netcdctl.RunAsync(
+                ["backup", "--data-dir", directory.Child("data"), "--backup-dir", directory.Child("copy")], "");
 
             Assert.Equal((0, ""), (backup.ExitCode, backup.Output));
             await server.StopAsync();
@@ -40,7 +42,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task It_says_what_etcdctl_says()
+    public async Task Backup_prints_the_same_as_etcdctl()
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data") };
@@ -49,18 +51,18 @@ public sealed class BackupTests
             await server.StopAsync();
         }
 
-        foreach (var more in (string[][])[[], ["--with-v3"]])
+        foreach (var flags in (string[][])[[], ["--with-v3"]])
         {
-            string[] call = ["backup", "--data-dir", directory.Child("data"), .. more, "--backup-dir"];
-            var expected = await Etcdctl.RunAsync([.. call, directory.Child("theirs" + more.Length)], "");
-            var actual = await Netcdctl.RunAsync([.. call, directory.Child("ours" + more.Length)], "");
+            string[] call = ["backup", "--data-dir", directory.Child("data"), .. flags, "--backup-dir"];
+            var expected = await EtcdctlV2.RunAsync([.. call, directory.Child("theirs" + flags.Length)], "");
+            var actual = await Netcdctl.RunAsync([.. call, directory.Child("ours" + flags.Length)], "");
 
             Assert.Equal(expected with { Errors = WithoutTimes(expected) }, actual with { Errors = WithoutTimes(actual) });
         }
     }
 
     [Fact]
-    public async Task A_backup_with_v3_keys_gives_them_to_etcd()
+    public async Task Etcd_reads_the_v3_keys_of_a_backup()
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data") };
@@ -85,7 +87,7 @@ public sealed class BackupTests
     [InlineData("backup", 10)]
     [InlineData("restore", null)]
     [InlineData("restore", 10)]
-    public async Task A_copy_for_etcd_2_3_is_one_from_log_to_version(string command, int? snapshotCount)
+    public async Task A_copy_for_etcd_2_3_has_its_format_and_cluster_version(string command, int? snapshotCount)
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = snapshotCount };
@@ -99,35 +101,37 @@ public sealed class BackupTests
             await server.StopAsync();
         }
 
-        string[] place = command == "backup"
+        string[] destination = command == "backup"
             ? ["--backup-dir", directory.Child("n1")]
             : ["--output-dir", directory.Path, "--initial-cluster", $"n1={options.PeerUrl}"];
-        var made = await Netcdctl.RunAsync([command, "--dialect", "2.3", "--data-dir", options.DataDir, .. place], "");
+        var result = await Netcdctl.RunAsync([command, "--dialect", "2.3", "--data-dir", options.DataDir, .. destination], "");
 
-        Assert.True(made.ExitCode == 0, made.ToString());
+        Assert.True(result.ExitCode == 0, result.ToString());
         Assert.False(File.Exists(directory.Child("n1/member/snap/db")));
 
-        // netcd reads it as etcd 2.3 does, and neither starts if it finds a later version.
+        // netcd reads it as etcd 2.3 does. Neither would start if it found a later version.
         using var copy = await ServerProcess.StartAsync(
-            ProgramOf("netcd"), options with { DataDir = directory.Child("n1"), Extra = command == "backup" ? ["--force-new-cluster"] : [] });
+            ProgramOf("netcd"),
+            options with { DataDir = directory.Child("n1"), Extra = command == "backup" ? ["--force-new-cluster"] : [] });
         Assert.Equal("{\"etcdserver\":\"2.3.8\",\"etcdcluster\":\"2.3.0\"}", (await copy.GetAsync("/version")).Body);
         Assert.Contains("\"value\":\"0\"", (await copy.GetAsync("/v2/keys/k/0")).Body, StringComparison.Ordinal);
         Assert.Contains("\"value\":\"29\"", (await copy.GetAsync("/v2/keys/k/29")).Body, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task There_is_no_copy_for_etcd_2_3_with_v3_keys()
+    public async Task A_backup_for_etcd_2_3_with_v3_keys_is_rejected()
     {
         using var directory = new TemporaryDirectory();
 
         var refused = await Netcdctl.RunAsync(["backup", "--dialect", "2.3", "--with-v3", "--backup-dir", directory.Child("copy")], "");
 
-        Assert.Equal((1, "Error:  etcd 2.3 has no v3 keys: leave out --with-v3, or --dialect 2.3. Nothing was copied.\n"), (refused.ExitCode, refused.Errors));
+        Assert.Equal((1, "Error:  etcd 2.3 has no v3 keys: leave out --with-v3, or --dialect 2.3. Nothing was copied.\n"),
+            (refused.ExitCode, refused.Errors));
         Assert.False(Directory.Exists(directory.Child("copy")));
     }
 
     [Fact]
-    public async Task It_writes_over_nothing_and_names_what_is_missing()
+    public async Task Backup_overwrites_nothing_and_reports_a_missing_source()
     {
         using var directory = new TemporaryDirectory();
         Directory.CreateDirectory(directory.Child("full/member/snap/x"));
@@ -137,7 +141,8 @@ public sealed class BackupTests
         var missing = await Netcdctl.RunAsync(["backup", "--data-dir", directory.Child("no"), "--backup-dir", directory.Child("copy")], "");
         var full = await Netcdctl.RunAsync(["backup", "--data-dir", directory.Child("data"), "--backup-dir", directory.Child("full")], "");
 
-        Assert.Equal((1, $"open {directory.Child("no/member/snap")}: no such file or directory\n"), (missing.ExitCode, WithoutTimes(missing)));
+        Assert.Equal(
+            (1, $"open {directory.Child("no/member/snap")}: no such file or directory\n"), (missing.ExitCode, WithoutTimes(missing)));
         Assert.Equal(1, full.ExitCode);
         Assert.EndsWith("to be empty, got [\"x\"]\n", full.Errors, StringComparison.Ordinal);
         Assert.False(Directory.Exists(directory.Child("copy")));
@@ -146,5 +151,6 @@ public sealed class BackupTests
     private static ServerProgram ProgramOf(string name) =>
         name == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(BackupTests).Assembly);
 
-    private static string WithoutTimes(Outcome outcome) => string.Join('\n', outcome.Errors.Split('\n').Select(line => line.Split(" I | ")[^1]));
+    private static string WithoutTimes(CtlResult outcome) =>
+        string.Join('\n', outcome.Errors.Split('\n').Select(line => line.Split(" I | ")[^1]));
 }

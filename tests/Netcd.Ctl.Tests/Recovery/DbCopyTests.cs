@@ -17,7 +17,7 @@ public sealed class DbCopyTests : IDisposable
     {
         var options = new ServerOptions { DataDir = _directory.Child("data") };
         var db = _directory.Child("data/member/snap/db");
-        using (var first = await V3Member.StartAsync(options))
+        using (var first = await V3BackupFixture.StartAsync(options))
         {
             File.Copy(db, _directory.Child("empty"));
             await EtcdctlV3.RunAsync(options, "put", "a", "1");
@@ -25,7 +25,7 @@ public sealed class DbCopyTests : IDisposable
             File.Copy(db, _directory.Child("stopped"));
         }
 
-        using (var second = await V3Member.StartAsync(options))
+        using (var second = await V3BackupFixture.StartAsync(options))
         {
             File.Copy(db, _directory.Child("running"));
             await EtcdctlV3.RunAsync(options, "put", "b", "2");
@@ -43,7 +43,7 @@ public sealed class DbCopyTests : IDisposable
     public async Task The_tools_refuse_a_db_that_is_ahead_of_its_log()
     {
         var (old, young) = (new ServerOptions { DataDir = _directory.Child("old") }, _directory.Child("young"));
-        using (var member = await V3Member.StartAsync(old))
+        using (var member = await V3BackupFixture.StartAsync(old))
         {
             await ChildProcess.RunAsync("/bin/cp", ["-r", old.DataDir, young], new Dictionary<string, string>());
             await EtcdctlV3.RunAsync(old, "put", "a", "1");
@@ -65,7 +65,7 @@ public sealed class DbCopyTests : IDisposable
         await EtcdctlV3.RunAsync(
             options, "snapshot", "restore", _directory.Child(file), "--skip-hash-check", "--name", "n1", "--data-dir", options.DataDir,
             "--initial-advertise-peer-urls", options.PeerUrl, "--initial-cluster", $"n1={options.PeerUrl}");
-        using var member = await V3Member.StartAsync(options);
+        using var member = await V3BackupFixture.StartAsync(options);
         var keys = await EtcdctlV3.RunAsync(options, "get", "", "--prefix");
         await member.StopAsync();
         var warns = member.Log.Contains(Warning, StringComparison.Ordinal);

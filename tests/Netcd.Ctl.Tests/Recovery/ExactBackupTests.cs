@@ -21,13 +21,13 @@ public sealed class ExactBackupTests : IDisposable
         var options = new ServerOptions { DataDir = _directory.Child("data"), SnapshotCount = seed % 2 == 0 ? 37 : null };
         var withV3Keys = seed % 4 < 2;
         var history = new RandomHistory(seed);
-        using (var first = await V3Member.StartAsync(options))
+        using (var first = await V3BackupFixture.StartAsync(options))
         {
             await history.WriteAsync(first, count: 40, withV3Keys);
             await (seed % 3 == 0 ? first.KillAsync() : first.StopAsync());
         }
 
-        using var member = await V3Member.StartAsync(options);
+        using var member = await V3BackupFixture.StartAsync(options);
         await history.WriteAsync(member, count: 60, withV3Keys);
 
         await AssertCopiesMatchAsync(member);
@@ -37,7 +37,7 @@ public sealed class ExactBackupTests : IDisposable
     public async Task The_revision_survives_when_every_key_is_deleted_and_compacted()
     {
         var options = new ServerOptions { DataDir = _directory.Child("data") };
-        using (var first = await V3Member.StartAsync(options))
+        using (var first = await V3BackupFixture.StartAsync(options))
         {
             await EtcdctlV3.RunAsync(options, "put", "a", "1");
             await EtcdctlV3.RunAsync(options, "del", "a");
@@ -45,7 +45,7 @@ public sealed class ExactBackupTests : IDisposable
             await first.StopAsync();
         }
 
-        using var member = await V3Member.StartAsync(options);
+        using var member = await V3BackupFixture.StartAsync(options);
 
         await AssertCopiesMatchAsync(member);
     }
@@ -64,7 +64,7 @@ public sealed class ExactBackupTests : IDisposable
         {
             var copied = await Netcdctl.RunAsync([.. command, "--data-dir", member.Options.DataDir], "");
             Assert.True(copied.ExitCode == 0, copied.ToString());
-            using var copy = await V3Member.StartAsync(options);
+            using var copy = await V3BackupFixture.StartAsync(options);
             Assert.Equal(expected, await RandomHistory.ReadStateAsync(copy));
         }
     }

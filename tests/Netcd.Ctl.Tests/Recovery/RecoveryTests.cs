@@ -5,7 +5,7 @@ using Netcd.TestKit.Fixtures;
 
 namespace Netcd.Ctl.Tests.Recovery;
 
-/// <summary><c>verify</c>, <c>repair</c> and <c>dump</c> on directories that a real etcd left, whole and damaged.</summary>
+/// <summary>Tests <c>verify</c>, <c>repair</c> and <c>dump</c> on intact and corrupt data directories of a real etcd.</summary>
 public sealed class RecoveryTests : IDisposable
 {
     private readonly EtcdFixture _fixture = EtcdFixture.Unpack("etcd-2.3.8-kill9");
@@ -21,7 +21,7 @@ public sealed class RecoveryTests : IDisposable
     public void Dispose() => _fixture.Dispose();
 
     [Theory, MemberData(nameof(Fixtures))]
-    public async Task What_a_real_etcd_left_is_whole(string name)
+    public async Task Data_directories_of_a_real_etcd_pass_verification(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         foreach (var directory in fixture.DataDirectories)
@@ -33,24 +33,25 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_write_is_named_repaired_and_kept_as_a_copy()
+    public async Task A_torn_write_is_reported_and_repaired_and_the_original_is_kept()
     {
-        var whole = await File.ReadAllBytesAsync(Wal);
+        var original = await File.ReadAllBytesAsync(Wal);
         var records = await RunAsync("dump", DataDirectory);
-        var last = long.Parse(records.Output.TrimEnd().Split('\n')[^1].Trim().Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture);
-        await File.WriteAllBytesAsync(Wal, whole[..^3]);
+        var last = long.Parse(
+            records.Output.TrimEnd().Split('\n')[^1].Trim().Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture);
+        await File.WriteAllBytesAsync(Wal, original[..^3]);
 
         var verified = await RunAsync("verify", DataDirectory);
         Assert.Equal(5, verified.ExitCode);
         Assert.Contains($"{Wal}, byte {last}: ", verified.Output, StringComparison.Ordinal);
         Assert.Contains($"netcdctl repair --data-dir {DataDirectory}\n", verified.Output, StringComparison.Ordinal);
-        Assert.Equal(whole.Length - 3, new FileInfo(Wal).Length);
+        Assert.Equal(original.Length - 3, new FileInfo(Wal).Length);
 
         var repaired = await RunAsync("repair", DataDirectory);
         Assert.Equal(0, repaired.ExitCode);
         Assert.Contains($"Repaired {Wal}: a crash cut off the write at byte {last}", repaired.Output, StringComparison.Ordinal);
-        Assert.Equal(whole[..(int)last], await File.ReadAllBytesAsync(Wal));
-        Assert.Equal(whole[..^3], await File.ReadAllBytesAsync($"{Wal}.broken"));
+        Assert.Equal(original[..(int)last], await File.ReadAllBytesAsync(Wal));
+        Assert.Equal(original[..^3], await File.ReadAllBytesAsync($"{Wal}.broken"));
 
         Assert.Equal(0, (await RunAsync("verify", DataDirectory)).ExitCode);
         Assert.Contains("Nothing was changed", (await RunAsync("repair", DataDirectory)).Output, StringComparison.Ordinal);
@@ -60,12 +61,12 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify")]
     [InlineData("repair")]
     [InlineData("dump")]
-    public async Task Programs_get_a_document_of_JSON_on_each_line(string command)
+    public async Task JSON_output_has_one_document_per_line(string command)
     {
-        var told = await Netcdctl.RunAsync("netcdctl", ["--output", "json", command, "--data-dir", DataDirectory], input: "");
+        var result = await Netcdctl.RunAsync("netcdctl", ["--output", "json", command, "--data-dir", DataDirectory], input: "");
 
-        Assert.Equal(0, told.ExitCode);
-        Assert.All(told.Output.TrimEnd('\n').Split('\n'), line =>
+        Assert.Equal(0, result.ExitCode);
+        Assert.All(result.Output.TrimEnd('\n').Split('\n'), line =>
         {
             using var document = System.Text.Json.JsonDocument.Parse(line);
             Assert.Equal(System.Text.Json.JsonValueKind.Object, document.RootElement.ValueKind);
@@ -73,7 +74,7 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact]
-    public async Task Damage_to_acknowledged_records_is_named_and_never_repaired()
+    public async Task Corrupt_acknowledged_records_are_reported_and_never_repaired()
     {
         var bytes = await File.ReadAllBytesAsync(Wal);
         bytes[bytes.Length / 2] ^= 0x10;
@@ -90,7 +91,7 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_snapshot_is_named()
+    public async Task A_corrupt_snapshot_is_reported()
     {
         var file = NewestSnapshot;
         var bytes = await File.ReadAllBytesAsync(file);
@@ -108,7 +109,7 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify")]
     [InlineData("backup --with-v3 --backup-dir")]
     [InlineData("restore --initial-cluster n1=http://127.0.0.1:2380 --output-dir")]
-    public async Task A_damaged_backend_is_named_and_not_its_copy(string command)
+    public async Task A_corrupt_backend_is_reported_by_its_source_path(string command)
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
         var source = fixture.DataDirectories[0];
@@ -116,22 +117,24 @@ public sealed class RecoveryTests : IDisposable
         var file = Path.Combine(source, "member", "snap", "db");
         await File.WriteAllBytesAsync(file, new byte[new FileInfo(file).Length]);
 
-        var told = await Netcdctl.RunAsync([.. command.Split(' '), .. command == "verify" ? [] : new[] { copy }, "--data-dir", source], "");
+        var result = await Netcdctl.RunAsync(
+            [.. command.Split(' '), .. command == "verify" ? [] : new[] { copy }, "--data-dir", source], "");
 
-        Assert.Equal(command == "verify" ? 5 : 1, told.ExitCode);
-        Assert.Contains(file, told.Output + told.Errors, StringComparison.Ordinal);
+        Assert.Equal(command == "verify" ? 5 : 1, result.ExitCode);
+        Assert.Contains(file, result.Output + result.Errors, StringComparison.Ordinal);
         Assert.False(Directory.Exists(copy));
     }
 
     [Theory]
     [InlineData("backup", "--backup-dir")]
     [InlineData("restore", "--output-dir")]
-    public async Task A_place_that_can_not_be_is_told_with_its_flag(string command, string flag)
+    public async Task An_invalid_destination_is_reported_with_its_flag(string command, string flag)
     {
-        var told = await Netcdctl.RunAsync([command, "--data-dir", DataDirectory, flag, Path.Combine(Wal, "copy")], "");
+        var result = await Netcdctl.RunAsync([command, "--data-dir", DataDirectory, flag, Path.Combine(Wal, "copy")], "");
 
-        Assert.Equal(1, told.ExitCode);
-        Assert.Contains($"{Wal}, is not a directory. Move that file away or choose another {flag}.", told.Errors, StringComparison.Ordinal);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(
+            $"{Wal}, is not a directory. Move that file away or choose another {flag}.", result.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -150,12 +153,14 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify", true, true, true)]
     [InlineData("verify", false, false, false)]
     [InlineData("dump", true, false, true)]
-    [InlineData("dump", true, true, false)] // Its lines say as much.
-    public async Task A_large_file_has_its_progress_on_a_terminal(string command, bool hasErrorsOnScreen, bool hasOutputOnScreen, bool isShown)
+    [InlineData("dump", true, true, false)] // The output itself shows the progress.
+    public async Task Progress_for_a_large_file_is_shown_on_a_terminal(
+        string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown)
     {
         using var fixture = EtcdFixture.Unpack("etcd-2.3.8-single");
         using var errors = new StringWriter();
-        using var console = new Terminal(Stream.Null, TextWriter.Null, errors) { HasScreen = hasErrorsOnScreen, IsScreen = hasOutputOnScreen };
+        using var console =
+            new Terminal(Stream.Null, TextWriter.Null, errors) { IsErrorTerminal = stderrIsTerminal, IsOutputTerminal = stdoutIsTerminal };
 
         var exitCode = await Program.RunAsync(
             "netcdctl", [command, "--data-dir", fixture.DataDirectories[0]], console, new Dictionary<string, string>());
@@ -169,7 +174,7 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify")]
     [InlineData("repair")]
     [InlineData("dump")]
-    public async Task A_wrong_directory_is_named(string command)
+    public async Task A_path_that_is_not_a_data_directory_is_reported(string command)
     {
         var outcome = await RunAsync(command, _fixture.Root);
 
@@ -177,28 +182,28 @@ public sealed class RecoveryTests : IDisposable
         Assert.Contains($"{_fixture.Root} is no data directory", outcome.Errors, StringComparison.Ordinal);
     }
 
-    /// <summary>The remedies for damage would do harm here.</summary>
-    [Theory, UnsupportedOSPlatform("windows")] // It has no modes.
+    /// <summary>It must not be reported as corruption: those remedies would do harm here.</summary>
+    [Theory, UnsupportedOSPlatform("windows")] // Windows has no Unix file modes.
     [InlineData("verify", "member")]
     [InlineData("verify", "member/wal/0000000000000000-0000000000000000.wal")]
     [InlineData("dump", "member")]
     [InlineData("backup --backup-dir copy", "member")]
-    [Trait("Takes", "Long")] // It starts processes.
-    public async Task A_user_without_rights_is_told_so(string command, string closed)
+    [Trait("Takes", "Long")] // Starts processes.
+    public async Task A_permission_error_is_reported_as_such(string command, string unreadable)
     {
-        var place = Path.Combine(DataDirectory, closed);
-        var mode = File.GetUnixFileMode(place);
-        File.SetUnixFileMode(place, UnixFileMode.None);
+        var path = Path.Combine(DataDirectory, unreadable);
+        var mode = File.GetUnixFileMode(path);
+        File.SetUnixFileMode(path, UnixFileMode.None);
 
-        // Root reads whatever it likes but for these capabilities.
+        // Drop the capabilities that let root bypass file permissions.
         var run = await NetcdctlProcess.ShellAsync(
             "setpriv --inh-caps -all --bounding-set -dac_override,-dac_read_search -- "
             + $"'{NetcdctlProcess.Program}' {command} --data-dir {DataDirectory}; echo $?");
-        File.SetUnixFileMode(place, mode);
+        File.SetUnixFileMode(path, mode);
 
         Assert.Equal("1\n", run.Output);
-        Assert.StartsWith($"Error:  this user may not read {place}", run.Errors, StringComparison.Ordinal);
+        Assert.StartsWith($"Error:  this user may not read {path}", run.Errors, StringComparison.Ordinal);
     }
 
-    private static Task<Outcome> RunAsync(string command, string directory) => Netcdctl.RunAsync([command, "--data-dir", directory], "");
+    private static Task<CtlResult> RunAsync(string command, string directory) => Netcdctl.RunAsync([command, "--data-dir", directory], "");
 }

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Recovery;
 
-/// <summary><c>import --snap</c> writes the keys of a snapshot of any etcd to a cluster.</summary>
+/// <summary>Tests that <c>import --snap</c> writes the keys of a snapshot from any etcd version to a cluster.</summary>
 [Trait("Takes", "Long")]
 public sealed class SnapshotImportTests
 {
@@ -21,7 +21,7 @@ public sealed class SnapshotImportTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Keys_of_etcd_0_4_are_written(bool isFramed)
+    public async Task Keys_of_etcd_0_4_are_imported(bool isFramed)
     {
         using var directory = new TemporaryDirectory();
         var file = directory.Child("old.ss");
@@ -40,7 +40,7 @@ public sealed class SnapshotImportTests
     }
 
     [Fact]
-    public async Task Keys_of_a_data_directory_are_written_where_clients_had_them()
+    public async Task Keys_of_a_data_directory_are_imported_without_the_internal_prefix()
     {
         using var directory = new TemporaryDirectory();
         using var fixture = EtcdFixture.Unpack("etcd-2.3.8-single");
@@ -55,7 +55,7 @@ public sealed class SnapshotImportTests
     }
 
     [Fact]
-    public async Task What_is_no_snapshot_is_named()
+    public async Task An_invalid_snapshot_file_is_reported()
     {
         using var directory = new TemporaryDirectory();
         var file = directory.Child("text");

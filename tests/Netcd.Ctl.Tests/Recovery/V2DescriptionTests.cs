@@ -13,5 +13,5 @@ public sealed class V2DescriptionTests
     [InlineData("0801120453594E431A0078C0843D", "SYNC  time=1970-01-01T00:00:00.001Z")]
     [InlineData("120E08011204514745541A042F312F61", "QGET \"/1/a\"")] // Wrapped.
     public void A_request_is_printed_with_its_options(string data, string text) => Assert.Equal(
-        text, Description.Of(new Entry { Type = EntryType.Normal, Id = new EntryId(2, 5), Data = Convert.FromHexString(data) }));
+        text, EntryFormatter.Format(new Entry { Type = EntryType.Normal, Id = new EntryId(2, 5), Data = Convert.FromHexString(data) }));
 }

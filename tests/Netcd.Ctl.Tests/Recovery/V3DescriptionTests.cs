@@ -3,10 +3,10 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Ctl.Tests.Recovery;
 
-/// <summary>What <c>dump</c> says of requests of the v3 API, in the form in which etcd 3.4.23 has them in its log.</summary>
+/// <summary>Tests how <c>dump</c> describes v3 requests, encoded as in the log of etcd 3.4.23.</summary>
 public sealed class V3DescriptionTests
 {
-    /// <summary>The ID of a request.</summary>
+    /// <summary>The request header, which holds the request ID.</summary>
     private const string Header = "A2060B0884C2A6BBD6D0E88DE401";
 
     [Theory]
@@ -24,10 +24,10 @@ public sealed class V3DescriptionTests
         "Txn if (ver(\"b\") = 1) then (Put \"d\" = \"1\", Put \"e\" = \"2\", DeleteRange \"b\")")]
     [InlineData("3A0408051001", "Compact revision=5")]
     [InlineData("520F08011088C2A6BBD6D0E88DE4011801", "Alarm ACTIVATE NOSPACE member=e41ba2856769a108")]
-    [InlineData("E2440C0A04726F6F74120272701A00", "UserAdd")] // Its password is readable in the log, and not here.
+    [InlineData("E2440C0A04726F6F74120272701A00", "UserAdd")] // The password is readable in the log but is not printed.
     [InlineData("C23E00", "AuthEnable")]
     [InlineData("C2BB0100", "a request of 18 bytes that only a later version of etcd knows")]
-    public void A_request_of_the_v3_API_is_told_as_what_it_does(string request, string text)
+    public void A_v3_request_is_described_by_its_operation(string request, string text)
     {
         var entry = new Entry
         {
@@ -36,6 +36,6 @@ public sealed class V3DescriptionTests
             Data = Convert.FromHexString(request + Header),
         };
 
-        Assert.Equal(text, Description.Of(entry));
+        Assert.Equal(text, EntryFormatter.Format(entry));
     }
 }

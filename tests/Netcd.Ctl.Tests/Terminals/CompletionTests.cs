@@ -2,12 +2,12 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Terminals;
 
-/// <summary>The scripts that <c>completion</c> prints, in the shells that they are for.</summary>
+/// <summary>Runs the scripts that <c>completion</c> prints in their shells.</summary>
 [Trait("Takes", "Long")]
 public sealed class CompletionTests
 {
-    /// <summary>What is typed behind the name of the program, and all that is offered then.</summary>
-    public static TheoryData<string, string> Offers => new()
+    /// <summary>The text typed after the program name, and all expected completions.</summary>
+    public static TheoryData<string, string> Completions => new()
     {
         { "mem", "member" },
         { "member ", "add list remove update" },
@@ -16,13 +16,13 @@ public sealed class CompletionTests
         { "ls -", "--quorum --recursive --sort --tree -p" },
         { "exec-watch --q", "--queue" },
         { "get /a --", "--quorum --sort" },
-        { "get member --s", "--sort" }, // A key may have the name of a command.
+        { "get member --s", "--sort" }, // A key may have the same name as a command.
         { "user list --", "" },
         { "completion po", "powershell" },
         { "help mem", "member" },
     };
 
-    [Theory, MemberData(nameof(Offers))]
+    [Theory, MemberData(nameof(Completions))]
     public async Task Bash_offers_commands_and_flags(string typed, string expected) => Expect(
         expected, await NetcdctlProcess.ShellAsync(
             """
@@ -35,7 +35,7 @@ public sealed class CompletionTests
             """,
             typed));
 
-    [Theory, MemberData(nameof(Offers))]
+    [Theory, MemberData(nameof(Completions))]
     public async Task Fish_offers_commands_and_flags(string typed, string expected) => Expect(
         expected, await NetcdctlProcess.ShellAsync(
             """netcdctl completion fish | fish --no-config -c 'source -; complete -C "netcdctl $argv[1]" | string split -f 1 \t' -- "$1" """, typed));
@@ -52,7 +52,7 @@ public sealed class CompletionTests
             PS1='ready> '
             """);
         using var zsh = new PseudoTerminal("zsh -i", ("ZDOTDIR", directory.Path), ("HOME", directory.Path));
-        await zsh.UntilShownAsync("ready> ");
+        await zsh.WaitForTextAsync("ready> ");
         foreach (var (typed, completed) in new[]
         {
             ("mem\t", "[member]"),
@@ -63,11 +63,11 @@ public sealed class CompletionTests
         })
         {
             await zsh.TypeAsync($"netcdctl {typed}\n");
-            await zsh.UntilShownAsync(completed);
+            await zsh.WaitForTextAsync(completed);
         }
 
         await zsh.TypeAsync("exit\n");
-        await zsh.EndAsync();
+        await zsh.WaitForExitAsync();
     }
 
     [Fact]
@@ -76,12 +76,14 @@ public sealed class CompletionTests
         var script = (await Netcdctl.RunAsync("netcdctl", ["completion", "powershell"], input: "")).Output;
 
         Assert.StartsWith("Register-ArgumentCompleter -Native -CommandName netcdctl ", script, StringComparison.Ordinal);
-        Assert.All(["cluster-health", "exec-watch", "grant", "doctor", "password-file"], word => Assert.Contains(word, script, StringComparison.Ordinal));
+        Assert.All(["cluster-health", "exec-watch", "grant", "doctor", "password-file"],
+            word => Assert.Contains(word, script, StringComparison.Ordinal));
     }
 
-    private static void Expect(string expected, ChildProcess.Finished run)
+    private static void Expect(string expected, ChildProcess.ExitResult run)
     {
         Assert.Equal("", run.Errors);
-        Assert.Equal(expected, string.Join(' ', run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)));
+        Assert.Equal(
+            expected, string.Join(' ', run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)));
     }
 }

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Terminals;
 
-/// <summary>netcdctl between other programs: pipes, files, and what others see of it.</summary>
+/// <summary>Tests netcdctl in scripts: pipes, redirections, and what other processes can see of it.</summary>
 [Trait("Takes", "Long")]
 public sealed class PipeTests : IAsyncLifetime, IDisposable
 {
@@ -12,7 +12,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
 
     private string Url => _server!.Options.ClientUrl;
 
-    private string Ctl => $"netcdctl {string.Join(' ', Netcdctl.Patience)} --endpoints {Url}";
+    private string Ctl => $"netcdctl {string.Join(' ', Netcdctl.TimeoutFlags)} --endpoints {Url}";
 
     public async Task InitializeAsync() => _server = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(PipeTests).Assembly), new ServerOptions { DataDir = _directory.Child("data") });
@@ -26,7 +26,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_watch_ends_in_silence_when_nobody_reads_it_any_more()
+    public async Task A_watch_exits_silently_on_a_broken_pipe()
     {
         var run = await NetcdctlProcess.ShellAsync(
             $$"""
@@ -40,22 +40,23 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_value_comes_through_whole_byte_by_byte()
+    public async Task A_value_round_trips_byte_for_byte()
     {
         foreach (var value in new[] { "one\ntwo\n", "a\r\nb\tc\u0001 ", "\n", "café 😀" })
         {
             var run = await NetcdctlProcess.ShellAsync(
-                $"printf %s \"$1\" | {Ctl} set /key >/dev/null; {Ctl} get /key | od -An -v -tx1; {Ctl} set /arg \"$1\" >/dev/null; {Ctl} get /arg | od -An -v -tx1",
+                $"printf %s \"$1\" | {Ctl} set /key >/dev/null; {Ctl} get /key | od -An -v -tx1; {Ctl} set /arg \"$1\" "
+                    + $">/dev/null; {Ctl} get /arg | od -An -v -tx1",
                 value);
 
-            // What is printed has one line end more, as in etcdctl.
+            // The output has an extra trailing newline, as in etcdctl.
             var bytes = string.Concat(Encoding.UTF8.GetBytes($"{value}\n").Select(one => $"{one:x2}"));
             Assert.Equal(bytes + bytes, string.Concat(run.Output.Where(char.IsAsciiHexDigit)));
         }
     }
 
     [Fact]
-    public async Task Bytes_that_are_no_UTF_8_are_sent_as_they_are()
+    public async Task Invalid_UTF_8_is_sent_unchanged()
     {
         var piped = await NetcdctlProcess.ShellAsync($"printf '\\377\\000\\200x' | {Ctl} --debug set /key");
         var given = await NetcdctlProcess.ShellAsync($"{Ctl} --debug set /key $'\\377\\200x'");
@@ -65,17 +66,18 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_proxy_of_the_environment_leads_to_members()
+    public async Task The_proxy_from_the_environment_is_used()
     {
-        // A server takes requests for proxies, too.
+        // The server also accepts proxy-style requests, so it can stand in for the proxy.
         var run = await NetcdctlProcess.ShellAsync(
-            $"{Ctl} set /key value; http_proxy={Url} netcdctl {string.Join(' ', Netcdctl.Patience)} --no-sync --endpoints http://member.invalid:2379 get /key");
+            $"{Ctl} set /key value; http_proxy={Url} netcdctl {string.Join(' ', Netcdctl.TimeoutFlags)} --no-sync --endpoints "
+                + $"http://member.invalid:2379 get /key");
 
         Assert.Equal(("value\nvalue\n", ""), (run.Output, run.Errors));
     }
 
     [Fact]
-    public async Task Appending_to_a_file_keeps_what_is_in_it()
+    public async Task Appending_to_a_file_keeps_its_contents()
     {
         var file = _directory.Child("out");
 
@@ -85,7 +87,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task What_nobody_wants_to_read_is_no_failure()
+    public async Task A_closed_stdout_or_stderr_is_not_a_failure()
     {
         var run = await NetcdctlProcess.ShellAsync($"{Ctl} set /key value >&-; echo $?; {Ctl} get /none 2>&-; echo $?; {Ctl} get /key");
 
@@ -103,13 +105,13 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_pipe_that_does_not_wait_for_its_reader_gets_everything()
+    public async Task A_non_blocking_pipe_receives_all_output()
     {
         var file = _directory.Child("value");
         await File.WriteAllTextAsync(file, new string('x', 1_000_000));
         await NetcdctlProcess.ShellAsync($"{Ctl} set /key <{file} >/dev/null");
 
-        // The reader begins when the pipe is full.
+        // The reader starts only once the pipe is full.
         var run = await ChildProcess.RunAsync(
             "/usr/bin/python3",
             [
@@ -126,7 +128,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
                 os.close(writer)
                 print(len(open(reader, "rb").read()), program.wait())
                 """,
-                NetcdctlProcess.Program, .. Netcdctl.Patience, "--endpoints", Url, "get", "/key",
+                NetcdctlProcess.Program, .. Netcdctl.TimeoutFlags, "--endpoints", Url, "get", "/key",
             ],
             new Dictionary<string, string>());
 
@@ -134,7 +136,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Passwords_come_from_files_and_variables_too()
+    public async Task Passwords_are_read_from_files_variables_and_stdin()
     {
         var file = _directory.Child("password");
         await File.WriteAllTextAsync(file, "se:cret\r\nOnly the first line counts.\n");
@@ -164,13 +166,13 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_list_of_processes_shows_no_password()
+    public async Task The_process_list_shows_no_password()
     {
         await NetcdctlProcess.ShellAsync($"{Ctl} set /key x");
         foreach (var flags in new[] { "--username root:secret", "-u root:secret", "--username=root:secret" })
         {
             using var watch = NetcdctlProcess.Start(
-                [.. Netcdctl.Patience, "--endpoints", Url, .. flags.Split(' '), "watch", "--forever", "--after-index", "1", "/key"]);
+                [.. Netcdctl.TimeoutFlags, "--endpoints", Url, .. flags.Split(' '), "watch", "--forever", "--after-index", "1", "/key"]);
             await Poll.UntilAsync("it runs", () => watch.Output.Length > 0);
 
             var line = await File.ReadAllTextAsync($"/proc/{watch.Id}/cmdline");

@@ -4,18 +4,19 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Terminals;
 
-/// <summary>A command of a shell in a terminal of its own, at which a test types. <c>script</c> of util-linux makes the terminal.</summary>
+/// <summary>Runs a shell command in a pseudo-terminal that a test can type into. Uses <c>script</c> from util-linux.</summary>
 internal sealed class PseudoTerminal : IDisposable
 {
     private readonly Process _script;
     private readonly StringBuilder _screen = new();
     private readonly Task _reading;
 
-    /// <param name="command">The command; <c>netcdctl</c> is the program under test.</param>
-    /// <param name="environment">Variables besides those of the test host.</param>
+    /// <param name="command">The command, in which <c>netcdctl</c> is the program under test.</param>
+    /// <param name="environment">Variables to add to those of the test host.</param>
     public PseudoTerminal(string command, params (string Name, string Value)[] environment)
     {
-        var start = new ProcessStartInfo("/usr/bin/script", ["-qec", command.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal), "/dev/null"])
+        var start = new ProcessStartInfo(
+            "/usr/bin/script", ["-qec", command.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal), "/dev/null"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -23,7 +24,8 @@ internal sealed class PseudoTerminal : IDisposable
             StandardInputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
         };
         start.Environment["TERM"] = "xterm";
-        start.Environment["SHELL"] = "/bin/bash"; // Another shell may stay between script and the command, and end with a code of its own at Ctrl-C.
+        // Another shell may stay between script and the command, and exit with its own code on Ctrl-C.
+        start.Environment["SHELL"] = "/bin/bash";
         start.Environment.Remove("NO_COLOR");
         foreach (var (name, value) in environment)
         {
@@ -34,7 +36,7 @@ internal sealed class PseudoTerminal : IDisposable
         _reading = ReadAsync();
     }
 
-    /// <summary>All that came to the screen so far, as it came.</summary>
+    /// <summary>The raw terminal output so far.</summary>
     public string Screen
     {
         get
@@ -46,14 +48,14 @@ internal sealed class PseudoTerminal : IDisposable
         }
     }
 
-    /// <summary>Runs a command at which nobody types, to its end.</summary>
+    /// <summary>Runs a command to completion without input.</summary>
     public static async Task<(int ExitCode, string Screen)> RunAsync(string command, params (string Name, string Value)[] environment)
     {
         using var terminal = new PseudoTerminal(command, environment);
-        return (await terminal.EndAsync(), terminal.Screen);
+        return (await terminal.WaitForExitAsync(), terminal.Screen);
     }
 
-    public Task UntilShownAsync(string text) => Poll.UntilAsync(
+    public Task WaitForTextAsync(string text) => Poll.UntilAsync(
         $"the screen shows {text}",
         () => Task.FromResult(Screen.Contains(text, StringComparison.Ordinal) ? text : null),
         explain: () => Screen);
@@ -64,8 +66,8 @@ internal sealed class PseudoTerminal : IDisposable
         await _script.StandardInput.FlushAsync();
     }
 
-    /// <summary>Waits for the end of the command, and gives its exit code.</summary>
-    public async Task<int> EndAsync()
+    /// <summary>Waits for the command to exit and returns its exit code.</summary>
+    public async Task<int> WaitForExitAsync()
     {
         await _reading.WaitAsync(2 * Poll.Deadline);
         await _script.WaitForExitAsync();
@@ -84,12 +86,12 @@ internal sealed class PseudoTerminal : IDisposable
 
     private async Task ReadAsync()
     {
-        var piece = new char[1024];
-        while (await _script.StandardOutput.ReadAsync(piece) is > 0 and var length)
+        var buffer = new char[1024];
+        while (await _script.StandardOutput.ReadAsync(buffer) is > 0 and var length)
         {
             lock (_screen)
             {
-                _screen.Append(piece, 0, length);
+                _screen.Append(buffer, 0, length);
             }
         }
     }

@@ -2,20 +2,20 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Terminals;
 
-/// <summary>What netcdctl does for a person at a terminal, and not for a pipe.</summary>
+/// <summary>Tests the behavior that netcdctl has on a terminal but not in a pipe.</summary>
 [Trait("Takes", "Long")]
 public sealed class TerminalTests : IAsyncLifetime, IDisposable
 {
     private const string Escape = "\u001b[";
 
-    private static readonly string Patience = string.Join(' ', Netcdctl.Patience);
+    private static readonly string TimeoutFlags = string.Join(' ', Netcdctl.TimeoutFlags);
 
     private readonly TemporaryDirectory _directory = new();
     private ServerProcess? _server;
 
     private string Url => _server!.Options.ClientUrl;
 
-    private string Ctl => $"netcdctl {Patience} --endpoints {Url}";
+    private string Ctl => $"netcdctl {TimeoutFlags} --endpoints {Url}";
 
     public async Task InitializeAsync() => _server = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(TerminalTests).Assembly), new ServerOptions { DataDir = _directory.Child("data") });
@@ -29,30 +29,30 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_password_is_asked_for_and_never_shown()
+    public async Task A_password_is_prompted_for_without_echo()
     {
         using (var terminal = new PseudoTerminal($"{Ctl} user add root"))
         {
-            await terminal.UntilShownAsync("New password: ");
-            await terminal.TypeAsync("secrex\u007ft\r"); // With a slip that is taken back.
-            Assert.Equal(0, await terminal.EndAsync());
+            await terminal.WaitForTextAsync("New password: ");
+            await terminal.TypeAsync("secrex\u007ft\r"); // Includes a typo and a backspace.
+            Assert.Equal(0, await terminal.WaitForExitAsync());
             Assert.Contains("User root created", terminal.Screen, StringComparison.Ordinal);
             Assert.DoesNotContain("secre", terminal.Screen, StringComparison.Ordinal);
         }
 
-        Assert.Equal(0, (await Netcdctl.AskAsync(Url, "auth", "enable")).ExitCode);
-        Assert.Equal(0, (await Netcdctl.AskAsync(Url, "--username", "root:secret", "set", "/key", "value")).ExitCode);
+        Assert.Equal(0, (await Netcdctl.RunAtAsync(Url, "auth", "enable")).ExitCode);
+        Assert.Equal(0, (await Netcdctl.RunAtAsync(Url, "--username", "root:secret", "set", "/key", "value")).ExitCode);
 
-        using var busy = new PseudoTerminal($"printf piped | {Ctl} --username root set /key");
-        await busy.UntilShownAsync("Password: ");
-        await busy.TypeAsync("secret\r");
-        Assert.Equal(0, await busy.EndAsync());
-        Assert.Contains("piped", busy.Screen, StringComparison.Ordinal);
-        Assert.DoesNotContain("secret", busy.Screen, StringComparison.Ordinal);
+        using var piped = new PseudoTerminal($"printf piped | {Ctl} --username root set /key");
+        await piped.WaitForTextAsync("Password: ");
+        await piped.TypeAsync("secret\r");
+        Assert.Equal(0, await piped.WaitForExitAsync());
+        Assert.Contains("piped", piped.Screen, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", piped.Screen, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Colours_are_for_screens_and_only_where_they_are_welcome()
+    public async Task Colours_are_used_only_on_a_terminal_without_NO_COLOR()
     {
         var (exitCode, coloured) = await PseudoTerminal.RunAsync($"{Ctl} doctor");
         var (_, plain) = await PseudoTerminal.RunAsync($"{Ctl} doctor", ("NO_COLOR", "1"));
@@ -66,33 +66,33 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Top_draws_its_table_anew_on_a_screen_until_it_is_interrupted()
+    public async Task Top_redraws_its_table_on_a_terminal_until_interrupted()
     {
         using var terminal = new PseudoTerminal($"{Ctl} top --interval 1");
-        await terminal.UntilShownAsync("leader");
+        await terminal.WaitForTextAsync("leader");
         await Poll.UntilAsync("there is a second picture", () => terminal.Screen.Split($"{Escape}H{Escape}J").Length > 2);
         await terminal.TypeAsync("\u0003");
 
-        Assert.Equal(0, await terminal.EndAsync());
+        Assert.Equal(0, await terminal.WaitForExitAsync());
         Assert.Contains("WATCHERS", terminal.Screen, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Edit_shows_what_was_changed_and_saves_it()
+    public async Task Edit_shows_a_diff_and_saves_the_value()
     {
-        await Netcdctl.AskAsync(Url, "set", "/key", "one\ntwo\nthree");
+        await Netcdctl.RunAtAsync(Url, "set", "/key", "one\ntwo\nthree");
 
         var (exitCode, screen) = await PseudoTerminal.RunAsync($"{Ctl} edit /key", ("VISUAL", ""), ("EDITOR", "sed -i s/two/2/"));
 
         Assert.Equal(0, exitCode);
         Assert.Contains($"{Escape}31m- two{Escape}0m\r\n{Escape}32m+ 2{Escape}0m", screen, StringComparison.Ordinal);
-        Assert.Equal("one\n2\nthree\n", (await Netcdctl.AskAsync(Url, "get", "/key")).Output);
+        Assert.Equal("one\n2\nthree\n", (await Netcdctl.RunAtAsync(Url, "get", "/key")).Output);
     }
 
     [Fact]
-    public async Task Edit_keeps_a_mark_at_the_beginning_and_takes_UTF_8_only()
+    public async Task Edit_keeps_a_byte_order_mark_and_accepts_only_UTF_8()
     {
-        await Netcdctl.AskAsync(Url, "set", "/key", "\ufeffx");
+        await Netcdctl.RunAtAsync(Url, "set", "/key", "\ufeffx");
 
         var (_, same) = await PseudoTerminal.RunAsync($"{Ctl} edit /key", ("VISUAL", ""), ("EDITOR", "true"));
         var (exitCode, refused) = await PseudoTerminal.RunAsync($"{Ctl} edit /key", ("VISUAL", ""), ("EDITOR", @"printf 'caf\351' | tee"));
@@ -100,33 +100,35 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
         Assert.Contains("/key is as it was.", same, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
         Assert.Contains("The editor wrote bytes that are no UTF-8", refused, StringComparison.Ordinal);
-        Assert.Equal("\ufeffx\n", (await Netcdctl.AskAsync(Url, "get", "/key")).Output);
+        Assert.Equal("\ufeffx\n", (await Netcdctl.RunAtAsync(Url, "get", "/key")).Output);
         Directory.Delete(Path.GetDirectoryName(refused.Split("What you wrote is in ")[1].Split("/value")[0] + "/value")!, recursive: true);
     }
 
     [Fact]
-    public async Task Edit_saves_nothing_over_a_change_of_somebody_else()
+    public async Task Edit_does_not_overwrite_a_concurrent_change()
     {
-        await Netcdctl.AskAsync(Url, "set", "/key", "old");
+        await Netcdctl.RunAtAsync(Url, "set", "/key", "old");
         var editor = _directory.Child("editor");
-        await File.WriteAllTextAsync(editor, $"#!/bin/sh\n{Ctl.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal)} set /key theirs\necho mine >\"$1\"\n");
+        await File.WriteAllTextAsync(
+            editor, $"#!/bin/sh\n{Ctl.Replace("netcdctl", NetcdctlProcess.Program, StringComparison.Ordinal)} set /key theirs\necho "
+                + $"mine >\"$1\"\n");
 
         var (exitCode, screen) = await PseudoTerminal.RunAsync($"{Ctl} edit /key", ("VISUAL", ""), ("EDITOR", $"sh {editor}"));
 
         Assert.Equal(4, exitCode);
         Assert.Contains("Nothing was saved. What you wrote is in ", screen, StringComparison.Ordinal);
-        Assert.Equal("theirs\n", (await Netcdctl.AskAsync(Url, "get", "/key")).Output);
+        Assert.Equal("theirs\n", (await Netcdctl.RunAtAsync(Url, "get", "/key")).Output);
         Directory.Delete(Path.GetDirectoryName(screen.Split("What you wrote is in ")[1].Split("/value")[0] + "/value")!, recursive: true);
     }
 
     [Fact]
-    public async Task Progress_is_shown_on_a_screen_only()
+    public async Task Progress_is_shown_only_on_a_terminal()
     {
         var file = _directory.Child("many.json");
         await File.WriteAllTextAsync(file, $"{{{string.Join(',', Enumerable.Range(0, 200).Select(number => $"\"k{number}\":\"v\""))}}}");
 
         var (_, screen) = await PseudoTerminal.RunAsync($"{Ctl} import {file} /many");
-        var piped = await Netcdctl.AskAsync(Url, "import", "--delete", file, "/again");
+        var piped = await Netcdctl.RunAtAsync(Url, "import", "--delete", file, "/again");
 
         Assert.Contains("\r100 of 200", screen, StringComparison.Ordinal);
         Assert.Equal("200 changes were made to /again; 200 keys are as in the file.\n", piped.Errors);

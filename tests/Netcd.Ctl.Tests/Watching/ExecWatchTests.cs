@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Watching;
 
-/// <summary>What <c>exec-watch</c> does with a program that still runs when the next change comes.</summary>
+/// <summary>Tests what <c>exec-watch</c> does when its program is still running at the next change.</summary>
 [Trait("Takes", "Long")]
 public sealed class ExecWatchTests : IDisposable
 {
@@ -14,31 +14,33 @@ public sealed class ExecWatchTests : IDisposable
     private string[] Log => File.Exists(_directory.Child("log")) ? File.ReadAllLines(_directory.Child("log")) : [];
 
     [Fact]
-    public async Task With_queue_each_program_runs_to_its_end_before_the_next_one_begins()
+    public async Task With_queue_programs_run_sequentially()
     {
-        // Each waits for a file of its own.
-        using var run = await BeginAsync("--queue", "echo begin $ETCD_WATCH_VALUE >>log; until [ -e $ETCD_WATCH_VALUE ]; do sleep 0.02; done; echo end $ETCD_WATCH_VALUE >>log");
+        // Each program waits for its own file.
+        using var run = await StartAsync("--queue",
+            "echo begin $ETCD_WATCH_VALUE >>log; until [ -e $ETCD_WATCH_VALUE ]; do sleep 0.02; done; echo end $ETCD_WATCH_VALUE >>log");
         await WriteAsync(run.Client, "1", "2", "3");
-        await UntilLoggedAsync("begin 1");
+        await WaitForLogLineAsync("begin 1");
         foreach (var value in new[] { "3", "2", "1" })
         {
             await File.WriteAllTextAsync(_directory.Child(value), "");
         }
 
-        await UntilLoggedAsync("end 3");
+        await WaitForLogLineAsync("end 3");
 
         Assert.Equal(["begin 1", "end 1", "begin 2", "end 2", "begin 3", "end 3"], Log);
     }
 
     [Fact]
-    public async Task With_restart_the_last_program_is_ended_first()
+    public async Task With_restart_the_previous_program_is_terminated_first()
     {
-        using var run = await BeginAsync(
-            "--restart", "trap 'echo end $ETCD_WATCH_VALUE >>log; exit' TERM; echo begin $ETCD_WATCH_VALUE >>log; while :; do sleep 0.02; done");
+        using var run = await StartAsync(
+            "--restart",
+            "trap 'echo end $ETCD_WATCH_VALUE >>log; exit' TERM; echo begin $ETCD_WATCH_VALUE >>log; while :; do sleep 0.02; done");
         await WriteAsync(run.Client, "1");
-        await UntilLoggedAsync("begin 1");
+        await WaitForLogLineAsync("begin 1");
         await WriteAsync(run.Client, "2");
-        await UntilLoggedAsync("begin 2");
+        await WaitForLogLineAsync("begin 2");
 
         Assert.Equal(["begin 1", "end 1", "begin 2"], Log);
     }
@@ -46,12 +48,13 @@ public sealed class ExecWatchTests : IDisposable
     [Theory]
     [InlineData(UnixSignal.Interrupt)]
     [InlineData(UnixSignal.Terminate)]
-    public async Task With_restart_the_last_program_ends_with_the_command(UnixSignal signal)
+    public async Task With_restart_the_running_program_is_terminated_on_exit(UnixSignal signal)
     {
-        using var run = await BeginAsync(
-            "--restart", "trap 'echo end $ETCD_WATCH_VALUE >>log; exit' TERM; echo begin $ETCD_WATCH_VALUE >>log; while :; do sleep 0.02; done");
+        using var run = await StartAsync(
+            "--restart",
+            "trap 'echo end $ETCD_WATCH_VALUE >>log; exit' TERM; echo begin $ETCD_WATCH_VALUE >>log; while :; do sleep 0.02; done");
         await WriteAsync(run.Client, "1");
-        await UntilLoggedAsync("begin 1");
+        await WaitForLogLineAsync("begin 1");
 
         run.Command.Signal(signal);
 
@@ -60,12 +63,12 @@ public sealed class ExecWatchTests : IDisposable
     }
 
     [Fact]
-    public async Task A_value_that_is_too_long_for_a_variable_does_not_end_the_watch()
+    public async Task A_value_too_long_for_an_environment_variable_does_not_stop_the_watch()
     {
-        using var run = await BeginAsync("--queue", "echo ${#ETCD_WATCH_VALUE} ${ETCD_WATCH_VALUE-none} | cut -c 1-12 >>log");
+        using var run = await StartAsync("--queue", "echo ${#ETCD_WATCH_VALUE} ${ETCD_WATCH_VALUE-none} | cut -c 1-12 >>log");
 
         await WriteAsync(run.Client, new string('x', 131054), new string('x', 131055), "1");
-        await UntilLoggedAsync("1 1");
+        await WaitForLogLineAsync("1 1");
 
         Assert.Equal(["131054 xxxxx", "0 none", "1 1"], Log);
         await Poll.UntilAsync("the user is told", () => run.Command.Errors
@@ -73,16 +76,17 @@ public sealed class ExecWatchTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_either_programs_run_beside_each_other()
+    public async Task By_default_programs_run_concurrently()
     {
-        using var run = await BeginAsync("--recursive", "echo begin $ETCD_WATCH_VALUE >>log; until [ -e $ETCD_WATCH_VALUE ]; do sleep 0.02; done; echo end $ETCD_WATCH_VALUE >>log");
+        using var run = await StartAsync("--recursive",
+            "echo begin $ETCD_WATCH_VALUE >>log; until [ -e $ETCD_WATCH_VALUE ]; do sleep 0.02; done; echo end $ETCD_WATCH_VALUE >>log");
         await WriteAsync(run.Client, "1", "2");
-        await UntilLoggedAsync("begin 1");
-        await UntilLoggedAsync("begin 2");
+        await WaitForLogLineAsync("begin 1");
+        await WaitForLogLineAsync("begin 2");
         await File.WriteAllTextAsync(_directory.Child("2"), "");
-        await UntilLoggedAsync("end 2");
+        await WaitForLogLineAsync("end 2");
         await File.WriteAllTextAsync(_directory.Child("1"), "");
-        await UntilLoggedAsync("end 1");
+        await WaitForLogLineAsync("end 1");
     }
 
     public void Dispose() => _directory.Dispose();
@@ -95,15 +99,15 @@ public sealed class ExecWatchTests : IDisposable
         }
     }
 
-    private Task UntilLoggedAsync(string line) => Poll.UntilAsync($"{line} is logged", () => Log.Contains(line));
+    private Task WaitForLogLineAsync(string line) => Poll.UntilAsync($"{line} is logged", () => Log.Contains(line));
 
-    /// <summary>Starts a server and the command. Changes are shown from index 1 on, so none is missed.</summary>
-    private async Task<Run> BeginAsync(string flag, string script)
+    /// <summary>Starts a server and the command. The watch starts after index 1, so it misses no change.</summary>
+    private async Task<Run> StartAsync(string flag, string script)
     {
         var server = await ServerProcess.StartAsync(Server, new ServerOptions { DataDir = _directory.Child("data") });
         var command = NetcdctlProcess.Start(
         [
-            .. Netcdctl.Patience, "--endpoints", server.Options.ClientUrl,
+            .. Netcdctl.TimeoutFlags, "--endpoints", server.Options.ClientUrl,
             "exec-watch", flag, "--after-index", "1", "/watched", "--", "/bin/sh", "-c", $"cd '{_directory.Path}'; {script}",
         ]);
         return new Run(server, command, new NetcdClient(new Uri(server.Options.ClientUrl)));
@@ -113,7 +117,7 @@ public sealed class ExecWatchTests : IDisposable
     {
         public void Dispose()
         {
-            Command.Dispose(); // With the programs that it started.
+            Command.Dispose(); // Also kills the programs that it started.
             Client.Dispose();
             Server.Dispose();
         }

@@ -4,17 +4,17 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Watching;
 
-/// <summary>Whatever happens on the way, <c>watch --forever</c> shows each change once and in order, or says that it could not.</summary>
+/// <summary>Tests that under any fault, <c>watch --forever</c> prints each change exactly once and in order, or reports the gap.</summary>
 [Trait("Takes", "Long")]
 public sealed class WatchFaultTests
 {
-    private const int HistoryMax = 1000; // How many events a server remembers.
+    private const int HistoryCapacity = 1000; // The size of a server's event history.
 
     private static readonly ServerProgram Server = ServerProgram.Netcd(typeof(WatchFaultTests).Assembly);
 
     [Fact]
-    public Task Changes_during_a_cut_are_shown_after_it() => CutAsync(
-        whileCut: client => WriteAsync(client, 1, 2, 3),
+    public Task Changes_during_a_disconnect_are_printed_after_reconnecting() => RunWithDisconnectAsync(
+        whileDisconnected: client => WriteAsync(client, 1, 2, 3),
         afterwards: async (client, watch) =>
         {
             await WriteAsync(client, 4);
@@ -23,13 +23,13 @@ public sealed class WatchFaultTests
         });
 
     [Fact]
-    public async Task A_restart_of_the_server_loses_and_repeats_nothing()
+    public async Task A_server_restart_loses_and_repeats_no_event()
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Path };
-        using var client = ClientOf(options.ClientUrl);
+        using var client = CreateClient(options.ClientUrl);
         using var first = await ServerProcess.StartAsync(Server, options);
-        using var watch = await BeginAsync(client, options.ClientUrl);
+        using var watch = await StartWatchAsync(client, options.ClientUrl);
         await WriteAsync(client, 1, 2);
 
         await first.KillAsync();
@@ -40,15 +40,15 @@ public sealed class WatchFaultTests
     }
 
     [Fact]
-    public async Task A_new_leader_goes_on_where_the_old_one_ended()
+    public async Task The_watch_resumes_after_a_leader_failover()
     {
         using var directory = new TemporaryDirectory();
         var peers = Enumerable.Range(1, 3).Select(_ => FreePorts.Take()).ToArray();
-        var cluster = string.Join(',', peers.Select((port, place) => $"n{place + 1}=http://127.0.0.1:{port}"));
-        var starting = peers.Select((port, place) => ServerProcess.StartAsync(Server, new ServerOptions
+        var cluster = string.Join(',', peers.Select((port, i) => $"n{i + 1}=http://127.0.0.1:{port}"));
+        var starting = peers.Select((port, i) => ServerProcess.StartAsync(Server, new ServerOptions
         {
-            Name = $"n{place + 1}",
-            DataDir = directory.Child($"n{place + 1}"),
+            Name = $"n{i + 1}",
+            DataDir = directory.Child($"n{i + 1}"),
             PeerPort = port,
             InitialCluster = cluster,
             HeartbeatMs = 100,
@@ -57,10 +57,11 @@ public sealed class WatchFaultTests
         var servers = await Task.WhenAll(starting);
         try
         {
-            using var client = ClientOf([.. servers.Select(server => server.Options.ClientUrl)]);
+            using var client = CreateClient([.. servers.Select(server => server.Options.ClientUrl)]);
             var name = (await client.Members.GetLeaderAsync()).Name;
             var leader = servers.Single(server => server.Options.Name == name);
-            using var watch = await BeginAsync(client, $"{leader.Options.ClientUrl},{string.Join(',', servers.Except([leader]).Select(server => server.Options.ClientUrl))}");
+            using var watch = await StartWatchAsync(client,
+                $"{leader.Options.ClientUrl},{string.Join(',', servers.Except([leader]).Select(server => server.Options.ClientUrl))}");
             await WriteAsync(client, 1, 2);
 
             await leader.KillAsync();
@@ -77,9 +78,9 @@ public sealed class WatchFaultTests
     }
 
     [Fact]
-    public Task Changes_that_the_cluster_forgot_meanwhile_are_not_passed_over_in_silence() => CutAsync(
-        whileCut: client => Parallel.ForEachAsync(
-            Enumerable.Range(0, HistoryMax + 100),
+    public Task Events_lost_from_the_history_are_reported() => RunWithDisconnectAsync(
+        whileDisconnected: client => Parallel.ForEachAsync(
+            Enumerable.Range(0, HistoryCapacity + 100),
             new ParallelOptions { MaxDegreeOfParallelism = 50 },
             async (number, _) => await client.Keys.SetAsync($"/other/{number % 10}", "x", CancellationToken.None)),
         afterwards: async (client, watch) =>
@@ -90,17 +91,18 @@ public sealed class WatchFaultTests
             await ExpectAsync(watch, 1, 2);
         });
 
-    /// <summary>A watch loses its connection for as long as the first action takes; the client does not.</summary>
-    private static async Task CutAsync(Func<NetcdClient, Task> whileCut, Func<NetcdClient, ChildProcess, Task> afterwards)
+    /// <summary>Disconnects the watch, but not the client, while the first action runs.</summary>
+    private static async Task RunWithDisconnectAsync(
+        Func<NetcdClient, Task> whileDisconnected, Func<NetcdClient, ChildProcess, Task> afterwards)
     {
         using var directory = new TemporaryDirectory();
         using var server = await ServerProcess.StartAsync(Server, new ServerOptions { DataDir = directory.Path });
-        using var relay = new Relay(server.Options.ClientPort);
-        using var client = ClientOf(server.Options.ClientUrl);
-        using var watch = await BeginAsync(client, relay.Url);
+        using var relay = new TcpRelay(server.Options.ClientPort);
+        using var client = CreateClient(server.Options.ClientUrl);
+        using var watch = await StartWatchAsync(client, relay.Url);
         await relay.CutAsync();
-        await whileCut(client);
-        relay.Mend();
+        await whileDisconnected(client);
+        relay.Restore();
         await afterwards(client, watch);
     }
 
@@ -112,21 +114,22 @@ public sealed class WatchFaultTests
         }
         catch (NetcdException)
         {
-            return null; // They are still choosing.
+            return null; // The election is still in progress.
         }
     }
 
-    private static NetcdClient ClientOf(params string[] urls) => new(new NetcdClientOptions
+    private static NetcdClient CreateClient(params string[] urls) => new(new NetcdClientOptions
     {
         Endpoints = [.. urls.Select(url => new Uri(url))],
         ConnectTimeout = Poll.Deadline,
         RequestTimeout = Poll.Deadline,
     });
 
-    /// <summary>Starts the command, and waits until it watches: its first event is 0.</summary>
-    private static async Task<ChildProcess> BeginAsync(NetcdClient client, string endpoints)
+    /// <summary>Starts the command and waits until its watch is established. The first events have the value 0.</summary>
+    private static async Task<ChildProcess> StartWatchAsync(NetcdClient client, string endpoints)
     {
-        var watch = NetcdctlProcess.Start([.. Netcdctl.Patience, "--no-sync", "--endpoints", endpoints, "watch", "--forever", "/watched"]);
+        var watch = NetcdctlProcess.Start(
+            [.. Netcdctl.TimeoutFlags, "--no-sync", "--endpoints", endpoints, "watch", "--forever", "/watched"]);
         await Poll.UntilAsync(
             "the watch shows an event",
             async () =>
@@ -147,14 +150,14 @@ public sealed class WatchFaultTests
         }
     }
 
-    /// <summary>Null if it was certainly not done; so each value is written once.</summary>
+    /// <summary>Returns null only if the write was definitely not applied, so that each value is written exactly once.</summary>
     private static async Task<KeyAnswer?> TryWriteAsync(NetcdClient client, int value)
     {
         try
         {
             return await client.Keys.SetAsync("/watched", $"{value}");
         }
-        catch (NetcdException refused) when (!refused.MayBeDone)
+        catch (NetcdException error) when (!error.MayBeDone)
         {
             return null;
         }
@@ -162,13 +165,14 @@ public sealed class WatchFaultTests
 
     private static async Task ExpectAsync(ChildProcess watch, params int[] values)
     {
-        string Shown() => string.Join(' ', watch.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).SkipWhile(line => line == "0"));
+        string Printed() =>
+            string.Join(' ', watch.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).SkipWhile(line => line == "0"));
         var last = $"{values[^1]}";
         await Poll.UntilAsync(
             $"the watch shows {last}",
-            () => Task.FromResult(Shown().EndsWith(last, StringComparison.Ordinal) ? last : null),
+            () => Task.FromResult(Printed().EndsWith(last, StringComparison.Ordinal) ? last : null),
             explain: () => $"{watch.Output}\n{watch.Errors}");
-        Assert.Equal(string.Join(' ', values), Shown());
+        Assert.Equal(string.Join(' ', values), Printed());
         watch.Signal(UnixSignal.Interrupt);
         Assert.Equal(0, await watch.WaitForExitAsync());
     }

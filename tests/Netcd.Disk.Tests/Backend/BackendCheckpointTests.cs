@@ -14,14 +14,14 @@ public sealed partial class BackendCheckpointTests
 
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
-    /// <summary>From an empty bucket to a tree of three levels, with pairs that are larger than a page.</summary>
+    /// <summary>Covers an empty bucket up to a three-level tree, including pairs that are larger than a page.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(40)]
     [InlineData(2_000)]
     [InlineData(60_000)]
-    public void A_bucket_of_any_size_is_read_as_it_was_written(int count)
+    public void A_bucket_of_any_size_round_trips(int count)
     {
         var disk = NewDisk();
         var pairs = Pairs(count);
@@ -39,40 +39,40 @@ public sealed partial class BackendCheckpointTests
     }
 
     [Fact]
-    public void A_changed_byte_is_found_wherever_it_is()
+    public void A_corrupt_byte_is_detected_at_any_offset()
     {
         var disk = NewDisk();
         Write(disk, Pairs(count: 300));
-        var whole = disk.ReadAll(FilePath);
-        for (var offset = 0; offset < whole.Length; offset += 37)
+        var original = disk.ReadAll(FilePath);
+        for (var offset = 0; offset < original.Length; offset += 37)
         {
-            var damaged = whole.ToArray();
+            var damaged = original.ToArray();
             damaged[offset] ^= 0x10;
             disk.WriteAll(FilePath, damaged);
 
             var failure = Assert.Throws<DataDirectoryException>(() => Read(disk));
 
             Assert.Equal(FilePath, failure.Path);
-            var place = Place().Match(failure.Problem);
-            Assert.InRange(offset, int.Parse(place.Groups[1].Value, Culture), int.Parse(place.Groups[2].Value, Culture));
+            var range = DamagedRange().Match(failure.Problem);
+            Assert.InRange(offset, int.Parse(range.Groups[1].Value, Culture), int.Parse(range.Groups[2].Value, Culture));
         }
     }
 
     [Fact]
-    public void A_file_that_ends_early_is_found()
+    public void A_truncated_file_is_detected()
     {
         var disk = NewDisk();
         Write(disk, Pairs(count: 300));
-        var whole = disk.ReadAll(FilePath);
-        for (var length = 0; length < whole.Length - PageBytes; length += 499)
+        var original = disk.ReadAll(FilePath);
+        for (var length = 0; length < original.Length - PageBytes; length += 499)
         {
-            disk.WriteAll(FilePath, whole.AsSpan(0, length));
+            disk.WriteAll(FilePath, original.AsSpan(0, length));
             Assert.Equal(FilePath, Assert.Throws<DataDirectoryException>(() => Read(disk)).Path);
         }
     }
 
     [GeneratedRegex("^is damaged between byte ([0-9]+) and byte ([0-9]+): ")]
-    private static partial Regex Place();
+    private static partial Regex DamagedRange();
 
     private static MemoryFileSystem NewDisk()
     {

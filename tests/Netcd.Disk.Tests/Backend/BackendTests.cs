@@ -13,45 +13,45 @@ namespace Netcd.Disk.Tests.Backend;
 
 public class BackendTests
 {
-    /// <summary>The file of a real 3.4.23 after three v3 puts.</summary>
-    private const string V3Keys = "etcd-3.4.23-v3-keys.db.gz";
+    /// <summary>The backend file of a real etcd 3.4.23 after three v3 puts.</summary>
+    private const string V3KeysFixture = "etcd-3.4.23-v3-keys.db.gz";
 
     private const string SnapshotsPath = TestDirectory.Root + "/member/snap";
     private const int SectorBytes = 512;
 
     [Fact]
-    public void A_new_backend_is_found_by_our_own_reader()
+    public void A_new_backend_is_readable_and_empty()
     {
         var (disk, backend) = NewBackend();
-        backend.Prepare();
+        backend.EnsureConsistentIndex();
         Assert.Equal(0ul, backend.ReadConsistentIndex());
-        Assert.False(backend.HasV3Keys(isOfMember: true));
+        Assert.False(backend.HasV3Keys(hasLog: true));
         Assert.Equal(16384, disk.ReadAll(backend.FilePath).Length);
     }
 
     [Fact]
-    public void The_index_is_raised_in_place_and_never_lowered()
+    public void The_consistent_index_is_raised_in_place_and_never_lowered()
     {
         var (disk, backend) = NewBackend();
-        backend.Prepare();
+        backend.EnsureConsistentIndex();
         var before = disk.ReadAll(backend.FilePath);
         backend.RaiseConsistentIndex(index: 6);
         backend.RaiseConsistentIndex(index: 3);
-        backend.Prepare();
+        backend.EnsureConsistentIndex();
         Assert.Equal(6ul, backend.ReadConsistentIndex());
         var after = disk.ReadAll(backend.FilePath);
         Assert.Equal(1, before.Zip(after).Count(pair => pair.First != pair.Second));
     }
 
     [Fact]
-    public void A_backend_in_which_etcd_has_not_yet_written_the_index_gets_it_and_keeps_the_rest()
+    public void A_backend_without_a_consistent_index_gets_one_and_keeps_its_contents()
     {
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, Unpack("etcd-3.4.23-no-index.db.gz"));
         var before = ReadBuckets(disk, backend);
         Assert.DoesNotContain(before.Single(bucket => bucket.Name == "meta").Pairs, IsIndex);
 
-        backend.Prepare();
+        backend.EnsureConsistentIndex();
         backend.RaiseConsistentIndex(index: 9);
         var after = ReadBuckets(disk, backend);
         Assert.Equal(before.Select(bucket => bucket.Name), after.Select(bucket => bucket.Name));
@@ -67,12 +67,12 @@ public class BackendTests
     [Theory]
     [InlineData("etcd-3.4.23-backup.db.gz")]
     [InlineData("etcd-3.5.30-backup.db.gz")]
-    public void A_backend_that_etcdctl_backup_made_is_known_to_have_no_v3_keys(string fixture)
+    public void A_backend_from_etcdctl_backup_has_no_v3_keys(string fixture)
     {
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, Unpack(fixture));
 
-        Assert.False(backend.HasV3Keys(isOfMember: true));
+        Assert.False(backend.HasV3Keys(hasLog: true));
     }
 
     [Fact]
@@ -81,9 +81,9 @@ public class BackendTests
         for (var padding = 1; padding <= sizeof(ulong); padding++)
         {
             var (disk, backend) = NewBackend();
-            backend.Prepare();
+            backend.EnsureConsistentIndex();
             var meta = new BackendBucket("meta", [("a"u8.ToArray(), new byte[padding])]);
-            backend.WriteCheckpoint(index: 2, BackendCluster.Empty, [BucketSource.Of(meta)]);
+            backend.WriteCheckpoint(index: 2, BackendMembership.Empty, [BucketSource.Of(meta)]);
             var lagging = disk.ReadAll(backend.FilePath);
 
             backend.SetCurrent(isCurrent: true);
@@ -97,36 +97,36 @@ public class BackendTests
     }
 
     [Fact]
-    public void A_backend_of_etcd_3_4_is_read_and_raised()
+    public void The_consistent_index_of_an_etcd_3_4_backend_is_read_and_raised()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
         var directory = Path.Combine(fixture.DataDirectories[0], "member/snap");
         var backend = new BackendFile(new PhysicalFileSystem(), directory, NullLogger.Instance);
-        Assert.False(backend.HasV3Keys(isOfMember: true));
+        Assert.False(backend.HasV3Keys(hasLog: true));
         Assert.InRange(backend.ReadConsistentIndex(), 183ul, 192ul);
         backend.RaiseConsistentIndex(index: 1000);
         Assert.Equal(1000ul, backend.ReadConsistentIndex());
     }
 
-    /// <summary>etcd 3.6 looks for the members, those that were removed, and the cluster's version in this file alone.</summary>
+    /// <summary>etcd 3.6 reads the members, the removed members and the cluster version only from this file.</summary>
     [Fact]
-    public void With_a_snapshot_the_cluster_stands_in_the_backend_as_etcd_writes_it()
+    public void A_snapshot_stores_the_membership_in_the_backend_as_etcd_does()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, File.ReadAllBytes(Path.Combine(fixture.DataDirectories[0], "member/snap/db")));
         var written = ReadBuckets(disk, backend);
         var (key, json) = Assert.Single(PairsOf(written, "members"));
-        var cluster = new BackendCluster(
+        var cluster = new BackendMembership(
             new Dictionary<MemberId, byte[]> { [new MemberId(Convert.ToUInt64(key, fromBase: 16))] = Encoding.UTF8.GetBytes(json) },
             Removed: [new MemberId(0x2a)],
             Version: "3.4.0");
         disk.DeleteFile(backend.FilePath);
-        backend.Prepare();
+        backend.EnsureConsistentIndex();
 
-        backend.PrepareFor(index: 9, cluster);
-        backend.PrepareFor(index: 9, cluster);
-        backend.PrepareFor(index: 8, BackendCluster.Empty); // Of an earlier snapshot, which was saved later.
+        backend.PrepareForSnapshot(index: 9, cluster);
+        backend.PrepareForSnapshot(index: 9, cluster);
+        backend.PrepareForSnapshot(index: 8, BackendMembership.Empty); // An older snapshot that was saved later.
 
         var now = ReadBuckets(disk, backend);
         Assert.Equal(written.Select(bucket => bucket.Name), now.Select(bucket => bucket.Name));
@@ -141,81 +141,81 @@ public class BackendTests
     public void An_index_whose_sync_failed_is_written_again()
     {
         var (disk, backend) = NewBackend();
-        disk.WriteAll(backend.FilePath, Unpack(V3Keys));
+        disk.WriteAll(backend.FilePath, Unpack(V3KeysFixture));
         disk.FailAt(operation: 3, DiskError.Full, keepFailing: false); // After the opening and the write.
         var failure = Assert.Throws<DiskFailedException>(() => backend.RaiseConsistentIndex(index: 1_000_000));
         Assert.Equal("sync", failure.Operation);
 
         backend.RaiseConsistentIndex(index: 1_000_000);
 
-        var left = new BackendFile(disk.Crash(CrashKind.LoseUnsynced, seed: 1), SnapshotsPath, NullLogger.Instance);
-        Assert.Equal(1_000_000ul, left.ReadConsistentIndex());
+        var recovered = new BackendFile(disk.Crash(CrashKind.LoseUnsynced, seed: 1), SnapshotsPath, NullLogger.Instance);
+        Assert.Equal(1_000_000ul, recovered.ReadConsistentIndex());
     }
 
     [Fact]
-    public void Keys_from_an_etcd_that_leads_count_as_own_ones_from_the_next_start_on()
+    public void Keys_received_from_an_etcd_leader_are_loaded_at_the_next_start()
     {
         var disk = new MemoryFileSystem();
         var options = TestDirectory.Options(dialect: null);
-        TestDirectory.Found(disk, options).CloseCleanly();
+        TestDirectory.Bootstrap(disk, options).CloseCleanly();
         using (var directory = TestDirectory.Open(disk, options))
         {
             directory.Recover();
-            using var keys = Receive(directory, Unpack(V3Keys), out var index);
-            keys.TakeOver(BackendCluster.Empty);
+            using var keys = Receive(directory, Unpack(V3KeysFixture), out var index);
+            keys.ConvertToCheckpoint(BackendMembership.Empty);
             using var snapshot = directory.ReceiveSnapshot();
             snapshot.Data.Write("{}"u8);
             snapshot.Finish(new SnapshotMetadata { Id = new EntryId(Term: 2, index), Voters = [TestDirectory.Metadata.Member] });
-            directory.Adopt(snapshot, keys, BackendCluster.Empty, TestDirectory.State(term: 2, index));
+            directory.InstallSnapshot(snapshot, keys, BackendMembership.Empty, TestDirectory.State(term: 2, index));
         }
 
         using var again = TestDirectory.Open(disk, options);
         again.Recover();
         var found = 0;
-        again.ReadRevisions(["key"], (_, _, _) => found++);
+        again.ReadV3Data(["key"], (_, _, _) => found++);
         Assert.Equal(3, found);
     }
 
     [Fact]
-    public void Keys_that_come_with_users_are_left_to_an_etcd()
+    public void A_received_backend_with_v3_users_is_rejected()
     {
-        using var directory = TestDirectory.Found(new MemoryFileSystem(), TestDirectory.Options(dialect: null));
+        using var directory = TestDirectory.Bootstrap(new MemoryFileSystem(), TestDirectory.Options(dialect: null));
         var sent = BackendBuilder.Build([new("key", [([1], [1])]), new("authUsers", [("root"u8.ToArray(), [1])])], consistentIndex: 5);
         using var keys = Receive(directory, sent, out _);
 
-        var refused = Assert.Throws<IOException>(() => keys.TakeOver(BackendCluster.Empty));
+        var refused = Assert.Throws<IOException>(() => keys.ConvertToCheckpoint(BackendMembership.Empty));
 
         Assert.Contains("has users or roles of the v3 API", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_directory_with_v3_keys_is_opened_only_on_request_and_they_stay()
+    public void A_directory_with_v3_keys_opens_only_if_allowed_and_keeps_them()
     {
         var (disk, backend) = NewBackend();
-        TestDirectory.Found(disk, TestDirectory.Options(dialect: null)).CloseCleanly();
-        disk.WriteAll(backend.FilePath, Unpack(V3Keys));
+        TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect: null)).CloseCleanly();
+        disk.WriteAll(backend.FilePath, Unpack(V3KeysFixture));
         var refused = Assert.Throws<DataDirectoryException>(() => TestDirectory.Open(disk, TestDirectory.Options(dialect: null)));
         Assert.Contains("v3 keys", refused.Message, StringComparison.Ordinal);
         Assert.Equal(backend.FilePath, refused.Path);
 
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
         directory.Recover();
-        Assert.True(backend.HasV3Keys(isOfMember: true));
+        Assert.True(backend.HasV3Keys(hasLog: true));
     }
 
     [Fact]
-    public void Any_changed_byte_ends_in_an_answer_or_an_error_that_names_the_file()
+    public void Any_corrupt_byte_yields_a_result_or_an_error_that_names_the_file()
     {
         var (disk, backend) = NewBackend();
-        var whole = Unpack(V3Keys);
-        for (var offset = 0; offset < whole.Length; offset++)
+        var original = Unpack(V3KeysFixture);
+        for (var offset = 0; offset < original.Length; offset++)
         {
-            var damaged = whole.ToArray();
+            var damaged = original.ToArray();
             damaged[offset] ^= 0xff;
             disk.WriteAll(backend.FilePath, damaged);
             try
             {
-                backend.HasV3Keys(isOfMember: true);
+                backend.HasV3Keys(hasLog: true);
                 backend.ReadConsistentIndex();
             }
             catch (DataDirectoryException failure)
@@ -226,11 +226,11 @@ public class BackendTests
     }
 
     [Fact]
-    public void Damage_to_a_backend_with_v3_keys_is_refused_or_left_alone_but_for_the_index()
+    public void A_corrupt_backend_with_v3_keys_is_rejected_or_unchanged_except_for_the_index()
     {
         var origin = new MemoryFileSystem();
-        TestDirectory.Found(origin, TestDirectory.Options(dialect: null)).CloseCleanly();
-        foreach (var (damaged, damage) in Damages(Unpack(V3Keys)))
+        TestDirectory.Bootstrap(origin, TestDirectory.Options(dialect: null)).CloseCleanly();
+        foreach (var (damaged, damage) in Corruptions(Unpack(V3KeysFixture)))
         {
             var disk = origin.Crash(CrashKind.KillProcess, seed: 1);
             var backend = new BackendFile(disk, SnapshotsPath, NullLogger.Instance);
@@ -239,8 +239,8 @@ public class BackendTests
             {
                 using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
                 directory.Recover();
-                backend.PrepareFor(index: 1_000_000, BackendCluster.Empty);
-                Assert.True(IsSameButForIndex(damaged, disk.ReadAll(backend.FilePath)), $"{damage}: other bytes were written");
+                backend.PrepareForSnapshot(index: 1_000_000, BackendMembership.Empty);
+                Assert.True(IsSameExceptForIndex(damaged, disk.ReadAll(backend.FilePath)), $"{damage}: other bytes were written");
             }
             catch (DataDirectoryException refused)
             {
@@ -253,22 +253,22 @@ public class BackendTests
         }
     }
 
-    /// <summary>A cut and zeros from each sector on, and each byte that says something changed.</summary>
-    private static IEnumerable<(byte[] Damaged, string Damage)> Damages(byte[] whole)
+    /// <summary>Yields the file truncated at each sector, zeroed from each sector on, and with each nonzero byte modified.</summary>
+    private static IEnumerable<(byte[] Damaged, string Damage)> Corruptions(byte[] original)
     {
-        for (var offset = 0; offset < whole.Length; offset++)
+        for (var offset = 0; offset < original.Length; offset++)
         {
             if (offset % SectorBytes == 0)
             {
-                yield return (whole[..offset], $"cut at byte {offset}");
-                yield return ([.. whole[..offset], .. new byte[whole.Length - offset]], $"zeros from byte {offset}");
+                yield return (original[..offset], $"cut at byte {offset}");
+                yield return ([.. original[..offset], .. new byte[original.Length - offset]], $"zeros from byte {offset}");
             }
 
-            if (whole[offset] != 0)
+            if (original[offset] != 0)
             {
-                foreach (var value in (byte[])[0, (byte)~whole[offset], (byte)(whole[offset] ^ 1)])
+                foreach (var value in (byte[])[0, (byte)~original[offset], (byte)(original[offset] ^ 1)])
                 {
-                    var changed = whole.ToArray();
+                    var changed = original.ToArray();
                     changed[offset] = value;
                     yield return (changed, $"byte {offset} set to {value:x2}");
                 }
@@ -276,7 +276,7 @@ public class BackendTests
         }
     }
 
-    private static bool IsSameButForIndex(byte[] before, byte[] after)
+    private static bool IsSameExceptForIndex(byte[] before, byte[] after)
     {
         var changed = Enumerable.Range(0, Math.Min(before.Length, after.Length))
             .Where(offset => after[offset] != before[offset]).ToList();
@@ -292,7 +292,7 @@ public class BackendTests
 
     private static List<BackendBucket> ReadBuckets(MemoryFileSystem disk, BackendFile backend)
     {
-        using var file = disk.Open(backend.FilePath, FileUse.Read);
+        using var file = disk.Open(backend.FilePath, FileOpenMode.Read);
         return new BoltReader(file).ReadBuckets();
     }
 

@@ -23,8 +23,8 @@ public sealed class MalformedTreeTests
         {
             var meta = _file.AsSpan((page * PageBytes) + BoltLayout.PageHeaderBytes);
             BinaryPrimitives.WriteInt32LittleEndian(meta[8..], pageBytes);
-            var sum = BoltLayout.Checksum(meta[..BoltLayout.MetaSummedBytes]);
-            BinaryPrimitives.WriteUInt64LittleEndian(meta[BoltLayout.MetaSummedBytes..], sum);
+            var sum = BoltLayout.Checksum(meta[..BoltLayout.MetaChecksummedBytes]);
+            BinaryPrimitives.WriteUInt64LittleEndian(meta[BoltLayout.MetaChecksummedBytes..], sum);
         }
 
         Assert.Contains("meta pages", Assert.Throws<DataDirectoryException>(() => Open(_file)).Message, StringComparison.Ordinal);
@@ -62,7 +62,8 @@ public sealed class MalformedTreeTests
     public void A_damaged_file_from_a_leader_is_refused_before_it_is_adopted()
     {
         var output = new ArrayBufferWriter<byte>();
-        SnapshotBackend.Write(snapshotIndex: 1, BackendCluster.Empty, [new BucketSource("key", take => take([1], new byte[3000]))], output);
+        SnapshotBackend.Write(
+            snapshotIndex: 1, BackendMembership.Empty, [new BucketSource("key", take => take([1], new byte[3000]))], output);
         var reader = Open(output.WrittenSpan.ToArray());
         var file = output.WrittenSpan[..(int)reader.EndOffset].ToArray();
         file[reader.FindBucket("key")!.Value + 8] = 0xff;
@@ -70,7 +71,7 @@ public sealed class MalformedTreeTests
         incoming.Data.Write(file);
         incoming.Finish(buckets: [], static (_, _, _) => { });
 
-        Assert.Throws<DataDirectoryException>(() => incoming.TakeOver(BackendCluster.Empty));
+        Assert.Throws<DataDirectoryException>(() => incoming.ConvertToCheckpoint(BackendMembership.Empty));
     }
 
     private static int ElementAt(int page, int index) => page + BoltLayout.PageHeaderBytes + (index * BoltLayout.ElementBytes);
@@ -79,6 +80,6 @@ public sealed class MalformedTreeTests
     {
         var disk = new MemoryFileSystem();
         disk.WriteAll("/db", file);
-        return new BoltReader(disk.Open("/db", FileUse.Read));
+        return new BoltReader(disk.Open("/db", FileOpenMode.Read));
     }
 }

@@ -19,7 +19,7 @@ public sealed class RetiredFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_stays_whole_until_its_last_name_and_its_last_reader_are_gone()
+    public void A_file_stays_intact_until_its_last_link_and_reader_are_gone()
     {
         var backup = _path + ".backup";
         Assert.Equal(0, Link(Encoding.UTF8.GetBytes(_path + '\0'), Encoding.UTF8.GetBytes(backup + '\0')));
@@ -28,7 +28,7 @@ public sealed class RetiredFileTests : IDisposable
         _files.DeleteFile(_path);
         Assert.False(retired.TryFree());
 
-        using (var reader = _files.Open(backup, FileUse.Observe))
+        using (var reader = _files.Open(backup, FileOpenMode.Observe))
         {
             _files.DeleteFile(backup);
             Assert.False(retired.TryFree());
@@ -39,7 +39,7 @@ public sealed class RetiredFileTests : IDisposable
     }
 
     [Fact]
-    public void Links_and_files_that_are_small_or_missing_are_left_to_the_system()
+    public void Symlinks_and_small_or_missing_files_are_not_retired()
     {
         File.CreateSymbolicLink(_path + ".link", _path);
         File.WriteAllBytes(_path + ".small", [1]);

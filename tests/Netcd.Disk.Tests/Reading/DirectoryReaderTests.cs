@@ -4,16 +4,16 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Disk.Tests.Reading;
 
-/// <summary>What netcdctl sees of the directory of a member that runs.</summary>
+/// <summary>Tests how netcdctl reads the data directory of a running member.</summary>
 public class DirectoryReaderTests
 {
     [Theory]
     [InlineData(Dialect.Etcd23)]
     [InlineData(Dialect.Etcd34)]
-    public void A_log_that_grows_at_every_look_is_whole_and_has_all_that_was_acknowledged_before(Dialect dialect)
+    public void A_log_that_grows_during_the_read_is_intact_and_has_all_earlier_writes(Dialect dialect)
     {
         var disk = new MemoryFileSystem();
-        using var member = TestDirectory.Found(disk, TestDirectory.Options(dialect));
+        using var member = TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect));
         var last = 0UL;
         for (var write = 0; write < 50; write++)
         {

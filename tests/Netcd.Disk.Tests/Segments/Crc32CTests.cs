@@ -5,7 +5,7 @@ namespace Netcd.Disk.Tests.Segments;
 public class Crc32CTests
 {
     [Fact]
-    public void The_check_value_of_the_algorithm_comes_out() =>
+    public void The_standard_check_value_matches() =>
         Assert.Equal(0xe3069283u, Crc32C.Update(crc: 0, "123456789"u8));
 
     [Theory]
@@ -14,7 +14,7 @@ public class Crc32CTests
     [InlineData(7)]
     [InlineData(8)]
     [InlineData(1000)]
-    public void Chaining_and_combining_equal_the_sum_of_the_concatenation(int firstBytes)
+    public void Chaining_and_combining_equal_the_CRC_of_the_concatenation(int firstBytes)
     {
         var data = new byte[1000];
         new Random(7).NextBytes(data);

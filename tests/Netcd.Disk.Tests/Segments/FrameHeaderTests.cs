@@ -16,10 +16,10 @@ public class FrameHeaderTests
     }
 
     [Theory]
-    [InlineData("0400000000000083")] // Padding that does not lead to a multiple of eight.
-    [InlineData("0800000000000080")] // Flagged as padded without padding.
+    [InlineData("0400000000000083")] // The padding does not align the record to eight bytes.
+    [InlineData("0800000000000080")] // Flagged as padded, but the padding is zero.
     [InlineData("0400000000000004")]
     [InlineData("0100000400000000")] // Longer than any record.
-    public void A_field_that_no_etcd_writes_is_refused(string field) =>
+    public void An_invalid_length_field_is_rejected(string field) =>
         Assert.False(FrameHeader.TryParse(Convert.FromHexString(field), out _));
 }

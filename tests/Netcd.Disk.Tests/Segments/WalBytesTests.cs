@@ -9,7 +9,7 @@ public class WalBytesTests
     [Theory]
     [InlineData(Dialect.Etcd23)]
     [InlineData(Dialect.Etcd34)]
-    public void A_new_log_is_that_of_etcd_to_the_byte(Dialect dialect)
+    public void A_new_log_matches_etcd_byte_for_byte(Dialect dialect)
     {
         var fileSystem = new MemoryFileSystem();
         using var directory = TestDirectory.Create(fileSystem, TestDirectory.Options(dialect));
@@ -22,7 +22,7 @@ public class WalBytesTests
     }
 
     [Fact]
-    public void A_save_is_entries_then_state_and_the_zeros_behind_it_go_at_a_clean_stop()
+    public void A_save_writes_entries_then_state_and_a_clean_close_truncates_the_zeros()
     {
         var fileSystem = new MemoryFileSystem();
         var directory = TestDirectory.Create(fileSystem, TestDirectory.Options(Dialect.Etcd34));
@@ -30,7 +30,7 @@ public class WalBytesTests
         directory.Wal.Save(TestDirectory.State(term: 1, commit: 1), [TestDirectory.Entry(term: 1, index: 1, bytes: 3)]);
 
         var expected = new RecordWriter();
-        expected.Begin(0x1330_4df1 /* the sum at the end of the head */);
+        expected.Reset(0x1330_4df1 /* the sum at the end of the head */);
         expected.AddEntry(TestDirectory.Entry(term: 1, index: 1, bytes: 3));
         expected.AddState(TestDirectory.State(term: 1, commit: 1));
         var data = (byte[])[.. head, .. expected.Frames];
@@ -44,7 +44,7 @@ public class WalBytesTests
     }
 
     [Fact]
-    public void In_the_dialect_of_2_3_nothing_ever_follows_the_last_record()
+    public void In_the_2_3_dialect_nothing_follows_the_last_record()
     {
         var fileSystem = new MemoryFileSystem();
         using var directory = TestDirectory.Create(fileSystem, TestDirectory.Options(Dialect.Etcd23));

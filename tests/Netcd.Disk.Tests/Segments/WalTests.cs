@@ -12,7 +12,7 @@ public class WalTests
     private static readonly DataDirectoryOptions SmallSegments = TestDirectory.Options(Dialect.Etcd34) with { SegmentBytes = 1000 };
 
     [Fact]
-    public void A_segment_is_named_by_the_next_index_and_carries_chain_metadata_and_state()
+    public void A_segment_is_named_by_the_next_index_and_starts_with_CRC_metadata_and_state()
     {
         var disk = new MemoryFileSystem();
         using (var directory = TestDirectory.Create(disk, SmallSegments))
@@ -35,9 +35,9 @@ public class WalTests
     }
 
     [Fact]
-    public void The_largest_request_of_a_client_is_read_again()
+    public void The_largest_client_request_is_recovered()
     {
-        // etcd 3.4.23 writes it as well, but refuses records of 10 MiB when it starts.
+        // etcd 3.4.23 also writes it, but rejects 10 MiB records at startup.
         const int LargestBodyBytes = 10 * 1024 * 1024;
         var disk = new MemoryFileSystem();
         using (var directory = TestDirectory.Create(disk, TestDirectory.Options(Dialect.Etcd34)))
@@ -68,7 +68,7 @@ public class WalTests
     }
 
     [Fact]
-    public void A_cut_end_of_an_older_segment_is_noticed_by_the_next_ones_chain()
+    public void A_truncated_older_segment_is_detected_by_the_CRC_chain()
     {
         var disk = new MemoryFileSystem();
         using (var directory = TestDirectory.Create(disk, SmallSegments))
@@ -106,7 +106,7 @@ public class WalTests
     }
 
     [Fact]
-    public void Moving_only_the_commit_index_costs_no_sync()
+    public void Advancing_only_the_commit_index_needs_no_fsync()
     {
         var disk = new MemoryFileSystem();
         using var directory = TestDirectory.Create(disk, TestDirectory.Options(Dialect.Etcd34));
@@ -117,11 +117,11 @@ public class WalTests
         directory.Wal.Save(TestDirectory.State(term: 2, commit: 2), []);
         Assert.Equal(3, disk.Operations - before);
         directory.Wal.Save(TestDirectory.State(term: 2, commit: 2), []);
-        Assert.Equal(3, disk.Operations - before); // Nothing new, nothing written.
+        Assert.Equal(3, disk.Operations - before); // An unchanged state is not written.
     }
 
     [Fact]
-    public void After_a_failed_sync_the_log_refuses_everything()
+    public void After_a_failed_fsync_every_save_fails()
     {
         var disk = new MemoryFileSystem();
         using var directory = TestDirectory.Create(disk, TestDirectory.Options(Dialect.Etcd34));
@@ -134,7 +134,7 @@ public class WalTests
     }
 
     [Fact]
-    public void On_a_full_disk_the_same_save_may_be_repeated_when_there_is_space()
+    public void A_save_that_fails_on_a_full_disk_can_be_retried()
     {
         var disk = new MemoryFileSystem();
         var options = TestDirectory.Options(Dialect.Etcd34);
@@ -170,7 +170,7 @@ public class WalTests
     }
 
     [Fact]
-    public void Batches_of_any_size_come_back_as_they_were()
+    public void Batches_of_any_size_round_trip()
     {
         const int Seed = 20261120;
         var random = new Random(Seed);

@@ -4,19 +4,19 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Auth;
 
-/// <summary>A password is in memory no longer than the request that it came with.</summary>
-/// <remarks>Each request has a password of its own, so that what is found tells where it came from.</remarks>
+/// <summary>Tests that a password stays in memory no longer than its request.</summary>
+/// <remarks>Each request uses a unique password, so a match identifies the request that leaked it.</remarks>
 public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
 {
     private const string Users = "/v2/auth/users/";
     private const string Root = "R00t-set-by-put";
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly HashSet<(string User, string Password)> _told = [("root", Root)];
+    private readonly HashSet<(string User, string Password)> _sent = [("root", Root)];
     private ServerProcess _server = null!;
 
     public async Task InitializeAsync() =>
-        _server = await ServerProcess.StartAsync(Programs.Netcd, new ServerOptions { DataDir = _directory.Path });
+        _server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = _directory.Path });
 
     public Task DisposeAsync() => Task.CompletedTask;
 
@@ -27,13 +27,13 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task No_password_stays_in_memory_whether_it_is_set_remembered_or_refused()
+    public async Task No_password_stays_in_memory_whether_it_is_set_cached_or_rejected()
     {
         Assert.Equal(201, await PutAsync("root", Root, login: ""));
-        Assert.Equal(201, await PutAsync("al", Told("al", "Set-with-auth-off"), login: ""));
-        Assert.Equal(200, await SendAsync(Login.Request("PUT", "/v2/auth/enable", login: "")));
+        Assert.Equal(201, await PutAsync("al", Track("al", "Set-with-auth-off"), login: ""));
+        Assert.Equal(200, await SendAsync(BasicAuth.Request("PUT", "/v2/auth/enable", login: "")));
 
-        // Log-ins: right, remembered, wrong, of nobody, to paths that end before or without a log-in.
+        // Logins: correct, cached, wrong, for an unknown user, and on paths that respond before or without authenticating.
         Assert.Equal(200, await LoginAsync("/v2/keys/", "root", Root));
         Assert.Equal(200, await LoginAsync("/v2/keys/", "root", Root));
         Assert.Equal(401, await LoginAsync("/v2/keys/", "root", "Wr0ng-zebra"));
@@ -43,49 +43,49 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
         Assert.Equal(404, await LoginAsync("/v2/nothing", "root", "Not-found-zebra"));
         Assert.Equal(301, await LoginAsync("//v2/keys", "root", "Redirected-zebra"));
 
-        // Headers that are not taken for credentials, and heads that are refused as a whole.
+        // Headers that are not parsed as credentials, and malformed requests.
         Assert.Equal(401, await SendHeadAsync($"Authorization: Basic  {Encoded("Two-blanks-zebra")}\r\n"));
         Assert.Equal(401, await SendHeadAsync($"Authorization: Other {Encoded("Other-scheme-zebra")}\r\n"));
         Assert.Equal(200, await SendHeadAsync($"Authorization:\r\nAuthorization: Basic {Encoded("Second-header-zebra")}\r\n"));
         Assert.Equal(400, await SendHeadAsync($"Authorization: Basic {Encoded("Bad-line-after-zebra")}\r\nno colon\r\n"));
         Assert.Equal(400, await SendHeadAsync($"no colon\r\nAuthorization: Basic {Encoded("Bad-line-before-zebra")}\r\n"));
 
-        // Bodies: taken, refused for what they say, for who sends them, for where they are sent to.
-        Assert.Equal(200, await PutAsync("al", Told("al", "Changed-zebra")));
-        Assert.Equal(200, await PutAsync("al", Told("al", "Large-body-zebra"), before: $"\"pad\":\"{new string('x', 200_000)}\","));
-        Assert.Equal(400, await PutAsync("al", Told("al", "Other-name-zebra"), before: "\"user\":\"other\","));
-        Assert.Equal(400, await PutAsync("al", Told("al", "Bad-json-zebra"), after: ","));
-        Assert.Equal(400, await PutAsync("al", Told("al", "Bad-type-zebra"), after: ",\"roles\":1"));
-        Assert.Equal(400, await PutAsync("al", Told("al", "Twice-zebra"), after: ",\"roles\":[\"a\"],\"grant\":[\"b\"]"));
-        Assert.Equal(404, await PutAsync("bo", Told("bo", "No-such-user-zebra"), after: ",\"grant\":[\"b\"]"));
-        Assert.Equal(401, await PutAsync("al", Told("al", "Not-root-zebra"), login: "al:Large-body-zebra"));
-        Assert.Equal(405, await PutAsync("al", Told("al", "By-post-zebra"), method: "POST"));
-        Assert.Equal(301, await PutAsync("/al", Told("/al", "Redirected-body-zebra")));
+        // Bodies: accepted, and rejected for their content, their sender or their target.
+        Assert.Equal(200, await PutAsync("al", Track("al", "Changed-zebra")));
+        Assert.Equal(200, await PutAsync("al", Track("al", "Large-body-zebra"), before: $"\"pad\":\"{new string('x', 200_000)}\","));
+        Assert.Equal(400, await PutAsync("al", Track("al", "Other-name-zebra"), before: "\"user\":\"other\","));
+        Assert.Equal(400, await PutAsync("al", Track("al", "Bad-json-zebra"), after: ","));
+        Assert.Equal(400, await PutAsync("al", Track("al", "Bad-type-zebra"), after: ",\"roles\":1"));
+        Assert.Equal(400, await PutAsync("al", Track("al", "Twice-zebra"), after: ",\"roles\":[\"a\"],\"grant\":[\"b\"]"));
+        Assert.Equal(404, await PutAsync("bo", Track("bo", "No-such-user-zebra"), after: ",\"grant\":[\"b\"]"));
+        Assert.Equal(401, await PutAsync("al", Track("al", "Not-root-zebra"), login: "al:Large-body-zebra"));
+        Assert.Equal(405, await PutAsync("al", Track("al", "By-post-zebra"), method: "POST"));
+        Assert.Equal(301, await PutAsync("/al", Track("/al", "Redirected-body-zebra")));
 
-        // Requests that come in pieces, and such that never come to their end.
-        await CutOffAsync(Login.Request("GET", "/v2/keys/", $"root:{Told("root", "Cut-head-zebra")}").Bytes, missing: 4);
-        await CutOffAsync(
-            Login.Request("PUT", Users + "al", $"root:{Root}", Body("al", Told("al", "Cut-body-zebra"))).Bytes, missing: 1);
+        // Requests that arrive in fragments and are never completed.
+        await SendTruncatedAsync(BasicAuth.Request("GET", "/v2/keys/", $"root:{Track("root", "Cut-head-zebra")}").Bytes, missingBytes: 4);
+        await SendTruncatedAsync(
+            BasicAuth.Request("PUT", Users + "al", $"root:{Root}", Body("al", Track("al", "Cut-body-zebra"))).Bytes, missingBytes: 1);
 
         await Poll.UntilAsync(
             "only the user's hash is in memory",
-            () => Task.FromResult(Left() is [] ? "yes" : null), // Who is answered may be told a moment before his password is wiped.
-            explain: () => string.Join(", ", Left()));
+            () => Task.FromResult(FindLeaks() is [] ? "yes" : null), // A response may arrive just before its password is wiped.
+            explain: () => string.Join(", ", FindLeaks()));
     }
 
-    /// <summary>The passwords that are still there, as text of bytes or characters, or as they came in a header.</summary>
-    private List<string> Left()
+    /// <summary>Returns the passwords that are still in memory, as UTF-8 or UTF-16, plain or base64-encoded as in a header.</summary>
+    private List<string> FindLeaks()
     {
-        var hash = Encoding.UTF8.GetBytes("\"password\":\"$2a$10$"); // Has to be there, so that looking does find.
+        var hash = Encoding.UTF8.GetBytes("\"password\":\"$2a$10$"); // A positive control: the scan must find this.
         List<(string What, byte[] Text)> texts = [];
-        foreach (var (user, password) in _told)
+        foreach (var (user, password) in _sent)
         {
-            var end = password[^Math.Min(password.Length, 24)..]; // Of a long one this is enough, and says more.
+            var suffix = password[^Math.Min(password.Length, 24)..]; // The end of a long password is enough, and is its distinctive part.
             var header = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}"))[^20..].TrimEnd('=');
-            texts.Add((end, Encoding.UTF8.GetBytes(end)));
-            texts.Add(($"{end} as .NET text", Encoding.Unicode.GetBytes(end)));
-            texts.Add(($"{end} as base64", Encoding.UTF8.GetBytes(header)));
-            texts.Add(($"{end} as base64 in .NET text", Encoding.Unicode.GetBytes(header)));
+            texts.Add((suffix, Encoding.UTF8.GetBytes(suffix)));
+            texts.Add(($"{suffix} as .NET text", Encoding.Unicode.GetBytes(suffix)));
+            texts.Add(($"{suffix} as base64", Encoding.UTF8.GetBytes(header)));
+            texts.Add(($"{suffix} as base64 in .NET text", Encoding.Unicode.GetBytes(header)));
         }
 
         var found = ProcessMemory.Find(_server.Id, [hash, .. texts.Select(text => text.Text)]);
@@ -93,24 +93,24 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
         return [.. texts.Where(text => found.Contains(text.Text)).Select(text => text.What)];
     }
 
-    private string Told(string user, string password)
+    private string Track(string user, string password)
     {
-        _told.Add((user, password));
+        _sent.Add((user, password));
         return password;
     }
 
     private string Encoded(string password) =>
-        Convert.ToBase64String(Encoding.UTF8.GetBytes($"root:{Told("root", password)}"));
+        Convert.ToBase64String(Encoding.UTF8.GetBytes($"root:{Track("root", password)}"));
 
     private Task<int> LoginAsync(string target, string user, string password) =>
-        SendAsync(Login.Request("GET", target, $"{user}:{Told(user, password)}"));
+        SendAsync(BasicAuth.Request("GET", target, $"{user}:{Track(user, password)}"));
 
     private Task<int> SendHeadAsync(string headers) => SendAsync(
         new RawRequest("GET", Encoding.ASCII.GetBytes($"GET /v2/keys/ HTTP/1.1\r\nHost: a\r\n{headers}\r\n")));
 
     private Task<int> PutAsync(
         string user, string password, string login = $"root:{Root}", string before = "", string after = "", string method = "PUT") =>
-        SendAsync(Login.Request(method, Users + user, login, Body(user, password, before, after)));
+        SendAsync(BasicAuth.Request(method, Users + user, login, Body(user, password, before, after)));
 
     private static string Body(string user, string password, string before = "", string after = "") =>
         $$"""{"user":"{{user}}",{{before}}"password":"{{password}}"{{after}}}""";
@@ -121,10 +121,10 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
         return (await connection.ExchangeAsync(request)).Status;
     }
 
-    private async Task CutOffAsync(byte[] request, int missing)
+    private async Task SendTruncatedAsync(byte[] request, int missingBytes)
     {
         using var connection = await _server.ConnectAsync();
         await connection.SendAsync(request.AsMemory(0, request.Length / 2));
-        await connection.SendAsync(request.AsMemory(request.Length / 2, request.Length - (request.Length / 2) - missing));
+        await connection.SendAsync(request.AsMemory(request.Length / 2, request.Length - (request.Length / 2) - missingBytes));
     }
 }

@@ -3,32 +3,32 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Netcd.EndToEnd.Tests.Auth;
 
-/// <summary>What a process has in its memory, as a dump of it would show.</summary>
+/// <summary>Scans the memory of a process, as a core dump would show it.</summary>
 internal static class ProcessMemory
 {
-    private const int PieceBytes = 64 << 10;
+    private const int ChunkBytes = 64 << 10;
 
-    /// <summary>Which of these texts, of some bytes each, occur in all that the process can write.</summary>
+    /// <summary>Returns those of the given byte strings that occur in the process's writable memory.</summary>
     public static IReadOnlyList<byte[]> Find(int processId, IReadOnlyList<byte[]> texts)
     {
         using var memory = File.OpenHandle(
             $"/proc/{processId}/mem", FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        var overlapBytes = texts.Max(text => text.Length) - 1; // What begins in one piece may end in the next one.
-        var buffer = new byte[PieceBytes + overlapBytes];
+        var overlapBytes = texts.Max(text => text.Length) - 1; // A match may span two chunks.
+        var buffer = new byte[ChunkBytes + overlapBytes];
         HashSet<byte[]> found = [];
         foreach (var (start, end) in Mappings(processId))
         {
-            for (var at = start; at < end; at += PieceBytes)
+            for (var address = start; address < end; address += ChunkBytes)
             {
-                var piece = Read(memory, buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - at)), at);
-                if (piece.IndexOfAnyExcept((byte)0) < 0)
+                var chunk = Read(memory, buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - address)), address);
+                if (chunk.IndexOfAnyExcept((byte)0) < 0)
                 {
-                    continue; // Most of it was never used.
+                    continue; // Most of the memory was never touched.
                 }
 
                 foreach (var text in texts)
                 {
-                    if (piece.IndexOf(text) >= 0)
+                    if (chunk.IndexOf(text) >= 0)
                     {
                         found.Add(text);
                     }
@@ -39,15 +39,15 @@ internal static class ProcessMemory
         return [.. found];
     }
 
-    private static ReadOnlySpan<byte> Read(SafeFileHandle memory, Span<byte> buffer, long at)
+    private static ReadOnlySpan<byte> Read(SafeFileHandle memory, Span<byte> buffer, long address)
     {
         try
         {
-            return buffer[..RandomAccess.Read(memory, buffer, at)];
+            return buffer[..RandomAccess.Read(memory, buffer, address)];
         }
         catch (IOException)
         {
-            return []; // Gone meanwhile, or memory of a device.
+            return []; // Unmapped in the meantime, or device memory.
         }
     }
 

@@ -3,7 +3,7 @@ using Netcd.TestKit;
 
 namespace Netcd.EndToEnd.Tests.Chaos;
 
-/// <summary>What a run of chaos is like. The seed decides which faults there are, which members they hit and how long they last.</summary>
+/// <summary>The parameters of a chaos run. The seed determines the faults, their targets and their durations.</summary>
 internal sealed record ChaosOptions
 {
     private const int SecondsInCi = 60;
@@ -11,26 +11,31 @@ internal sealed record ChaosOptions
 
     public required int Seed { get; init; }
 
-    /// <summary>How many members there are.</summary>
+    /// <summary>The cluster size.</summary>
     public required int Members { get; init; }
 
-    /// <summary>How many of them are real etcds.</summary>
+    /// <summary>The number of members that run a real etcd.</summary>
     public required int Etcds { get; init; }
 
-    /// <summary>For how long faults are made; what comes before and after is not counted.</summary>
+    /// <summary>How long faults are injected, excluding setup and verification.</summary>
     public TimeSpan Duration { get; } =
-        TimeSpan.FromSeconds(Number("NETCD_CHAOS_SECONDS") ?? LongRun.Choose(SecondsInCi, SecondsInLongRun));
+        TimeSpan.FromSeconds(ReadInt("NETCD_CHAOS_SECONDS") ?? LongRun.Choose(SecondsInCi, SecondsInLongRun));
 
-    /// <summary>The command that makes the same faults again.</summary>
-    public string Command => string.Create(
+    /// <summary>The command that replays the same faults.</summary>
+    public string ReplayCommand => string.Create(
         CultureInfo.InvariantCulture,
         $"eng/chaos.sh --seed {Seed} --members {Members} --etcds {Etcds} --seconds {Duration.TotalSeconds:F0}");
 
-    /// <summary>The one run that <c>eng/chaos.sh</c> asks for, or null.</summary>
-    public static ChaosOptions? OfEnvironment() => Number("NETCD_CHAOS_MEMBERS") is { } members
-        ? new ChaosOptions { Seed = Number("NETCD_SEED") ?? Random.Shared.Next(), Members = members, Etcds = Number("NETCD_CHAOS_ETCDS") ?? 0 }
+    /// <summary>Returns the single run that <c>eng/chaos.sh</c> requests, or null.</summary>
+    public static ChaosOptions? FromEnvironment() => ReadInt("NETCD_CHAOS_MEMBERS") is { } members
+        ? new ChaosOptions
+        {
+            Seed = ReadInt("NETCD_SEED") ?? Random.Shared.Next(),
+            Members = members,
+            Etcds = ReadInt("NETCD_CHAOS_ETCDS") ?? 0,
+        }
         : null;
 
-    private static int? Number(string variable) =>
+    private static int? ReadInt(string variable) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : null;
 }

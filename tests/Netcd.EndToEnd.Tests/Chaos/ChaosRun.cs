@@ -9,19 +9,19 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Chaos;
 
-/// <summary>One run: a cluster, its load, the faults one after the other, and the reckoning.</summary>
+/// <summary>One chaos run: starts a cluster and its load, injects a sequence of faults, and verifies the history.</summary>
 internal sealed class ChaosRun : IAsyncDisposable
 {
-    private const int FaultsToTellMax = 25;
+    private const int MaxReportedFaults = 25;
     private const int SnapshotCount = 500;
 
-    /// <summary>How long the cluster may take for what it has to do once faults have ended; it shares the machine with others.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    /// <summary>How long the cluster may take to recover after faults end. Generous, because the machine is shared.</summary>
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>That of a delayed link, and what a busy machine may add.</summary>
-    private static readonly TimeSpan HeartbeatDelayMax = TimeSpan.FromMilliseconds(FaultSource.DelayMsMax + 200);
+    /// <summary>The longest injected link delay, plus slack for a busy machine.</summary>
+    private static readonly TimeSpan MaxHeartbeatDelay = TimeSpan.FromMilliseconds(ChaosFaultGenerator.MaxDelayMs + 200);
 
-    private static readonly TimeSpan FaultMax = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan MaxFaultDuration = TimeSpan.FromSeconds(6);
 
     private readonly ChaosOptions _options;
     private readonly Action<string> _report;
@@ -30,30 +30,31 @@ internal sealed class ChaosRun : IAsyncDisposable
     private readonly ChaosLoad _load;
     private readonly RestoredCopies _copies;
     private readonly Random _random;
-    private readonly SortedDictionary<string, int> _kinds = new(StringComparer.Ordinal);
-    private readonly List<string> _told = [];
-    private int _etcdEnds;
+    private readonly SortedDictionary<string, int> _faultCounts = new(StringComparer.Ordinal);
+    private readonly List<string> _faultLog = [];
+    private int _etcdExits;
 
     private ChaosRun(ChaosOptions options, Action<string> report, SmallDisks disks, ProcessCluster cluster)
     {
         (_options, _report, _disks, _cluster) = (options, report, disks, cluster);
         _random = new Random(options.Seed);
         _load = new ChaosLoad(cluster, options.Seed);
-        _copies = new RestoredCopies(_load.Told.By);
+        _copies = new RestoredCopies(_load.ObservedIndexes.HighestOf);
     }
 
-    /// <summary>Starts a cluster and its load. etcds come first.</summary>
+    /// <summary>Starts a cluster and its load. The first members are the etcds.</summary>
     public static async Task<ChaosRun> StartAsync(ChaosOptions options, Action<string> report)
     {
-        var disks = await SmallDisks.MountAsync(Enumerable.Range(options.Etcds + 1, options.Members - options.Etcds).Select(number => $"n{number}"));
+        var disks = await SmallDisks.MountAsync(
+            Enumerable.Range(options.Etcds + 1, options.Members - options.Etcds).Select(number => $"n{number}"));
         try
         {
-            var cluster = await ProcessCluster.StartAsync(new ClusterOptions
+            var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
             {
                 Programs =
                 [
-                    .. Enumerable.Repeat(Programs.Etcd, options.Etcds),
-                    .. Enumerable.Repeat(Programs.Netcd, options.Members - options.Etcds),
+                    .. Enumerable.Repeat(TestServers.Etcd, options.Etcds),
+                    .. Enumerable.Repeat(TestServers.Netcd, options.Members - options.Etcds),
                 ],
                 HasCuttableLinks = true,
                 SnapshotCount = SnapshotCount,
@@ -68,20 +69,20 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes one fault, or two at once, after the other; after each the cluster must go on.</summary>
-    public async Task MakeFaultsAsync()
+    /// <summary>Injects faults in sequence, one or two at a time. After each, the cluster must make progress.</summary>
+    public async Task InjectFaultsAsync()
     {
-        var source = new FaultSource(_cluster, _disks, _copies, _random, Patience);
+        var source = new ChaosFaultGenerator(_cluster, _disks, _copies, _random, RecoveryTimeout);
         var clock = Stopwatch.StartNew();
         try
         {
             while (clock.Elapsed < _options.Duration)
             {
-                await MakeNextAsync(source);
-                ThrowIfLoadBroke();
+                await InjectNextAsync(source);
+                ThrowIfLoadFaulted();
             }
 
-            await WaitUntilAllServeAsync();
+            await WaitUntilAllHealthyAsync();
         }
         catch (Exception failure) when (failure is not ChaosException)
         {
@@ -89,15 +90,15 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the load and checks all that clients and watches were told.</summary>
-    public async Task AssertToldTruthAsync()
+    /// <summary>Stops the load and verifies everything that clients and watches observed.</summary>
+    public async Task VerifyAsync()
     {
-        ToldHistory told;
-        ToldHistory? toldOfV3;
+        ObservedHistory v2History;
+        ObservedHistory? v3History;
         try
         {
-            var stored = await ReadEverywhereAsync(await _load.EndAsync(Patience));
-            told = new ToldHistory
+            var stored = await ReadEverywhereAsync(await _load.StopAsync(RecoveryTimeout));
+            v2History = new ObservedHistory
             {
                 Operations = _load.History,
                 Watches = [.. _load.Watchers.SelectMany(watcher => watcher.ToWatches())],
@@ -105,20 +106,20 @@ internal sealed class ChaosRun : IAsyncDisposable
                 Expiries = [.. _load.Expiries],
                 RestartCount = _load.Watchers.Sum(watcher => watcher.RestartCount),
             };
-            toldOfV3 = _load.V3 is { } load ? await load.FinishAsync(Patience) : null;
+            v3History = _load.V3 is { } load ? await load.FinishAsync(RecoveryTimeout) : null;
         }
         catch (Exception failure) when (failure is not ChaosException)
         {
             throw Failure(failure.Message, failure);
         }
 
-        Report(told, toldOfV3);
-        WatchedEvent[] events = [.. told.Watches.SelectMany(watch => watch.Events), .. told.Written];
+        Report(v2History, v3History);
+        WatchedEvent[] events = [.. v2History.Watches.SelectMany(watch => watch.Events), .. v2History.Written];
         Verdict[] verdicts =
         [
-            .. told.Judge(_options.Etcds == 0 ? HeartbeatDelayMax : null), // An etcd expires by its own clock.
-            .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, told.Operations)),
-            .. toldOfV3?.Judge(HeartbeatDelayMax) ?? [],
+            .. v2History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // etcd expires keys by its own clock.
+            .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, v2History.Operations)),
+            .. v3History?.Check(MaxHeartbeatDelay) ?? [],
         ];
         if (verdicts.FirstOrDefault(verdict => verdict.Violation is not null) is { } bad)
         {
@@ -139,76 +140,80 @@ internal sealed class ChaosRun : IAsyncDisposable
         _disks.Dispose();
     }
 
-    private async Task MakeNextAsync(FaultSource source)
+    private async Task InjectNextAsync(ChaosFaultGenerator source)
     {
         var isDouble = _random.Next(3) == 0;
-        var lasts = TimeSpan.FromMilliseconds(_random.Next(500, (int)FaultMax.TotalMilliseconds));
-        var isInNetwork = _random.Next(3) == 0;
-        List<Fault> faults = [isInNetwork ? await source.NextInNetworkAsync() : await source.NextAtMembersAsync()];
-        if (faults[0].Kind == FaultSource.Replacement)
+        var duration = TimeSpan.FromMilliseconds(_random.Next(500, (int)MaxFaultDuration.TotalMilliseconds));
+        var isNetworkFault = _random.Next(3) == 0;
+        List<ChaosFault> faults = [isNetworkFault ? await source.NextNetworkFaultAsync() : await source.NextMemberFaultAsync()];
+        if (faults[0].Kind == ChaosFaultGenerator.Replacement)
         {
-            await WaitUntilAllServeAsync(); // Nobody changes the members while one is away.
+            await WaitUntilAllHealthyAsync(); // An operator would not change the membership while a member is down.
         }
 
-        if (isDouble && !isInNetwork)
+        if (isDouble && !isNetworkFault)
         {
-            faults.Add(await source.NextInNetworkAsync());
+            faults.Add(await source.NextNetworkFaultAsync());
         }
 
-        _told.Add($"{_load.Microseconds() / 1000} ms: {string.Join(" and ", faults.Select(fault => fault.Description))} for {lasts.TotalSeconds:F1} s");
+        _faultLog.Add(
+            $"{_load.Microseconds() / 1000} ms: {string.Join(" and ", faults.Select(fault => fault.Description))} for "
+                + $"{duration.TotalSeconds:F1} s");
         foreach (var fault in faults)
         {
-            await fault.BeginAsync();
-            _kinds[fault.Kind] = _kinds.GetValueOrDefault(fault.Kind) + 1;
+            await fault.InjectAsync();
+            _faultCounts[fault.Kind] = _faultCounts.GetValueOrDefault(fault.Kind) + 1;
         }
 
-        await LastAsync(lasts);
-        foreach (var fault in Enumerable.Reverse(faults)) // A member joins through a network that works.
+        await DelayAsync(duration);
+        foreach (var fault in Enumerable.Reverse(faults)) // Heal the network first, because a joining member needs it.
         {
-            await fault.EndAsync();
+            await fault.HealAsync();
         }
 
-        await AssertAllRunAsync();
-        await _load.WaitForProgressAsync(Patience);
-        await AssertAllRunAsync();
+        await AssertAllRunningAsync();
+        await _load.WaitForProgressAsync(RecoveryTimeout);
+        await AssertAllRunningAsync();
     }
 
-    private static async Task LastAsync(TimeSpan duration)
+    private static async Task DelayAsync(TimeSpan duration)
     {
         using var timer = new PeriodicTimer(duration);
         await timer.WaitForNextTickAsync();
     }
 
-    // A netcd ends only when it is told to. What an etcd does is not judged here: it is started again.
-    private async Task AssertAllRunAsync()
+    // A netcd must never exit on its own. etcd is not under test, so it is simply restarted.
+    private async Task AssertAllRunningAsync()
     {
         foreach (var member in _cluster.Members.Where(member => member.ProcessId is null))
         {
-            if (member.Program != Programs.Etcd)
+            if (member.Program != TestServers.Etcd)
             {
-                throw Failure($"{member.Name} ended with status {await member.WaitForExitAsync()}, and nobody had told it to.\n{member.LogTail()}", cause: null);
+                throw Failure(
+                    $"{member.Name} ended with status {await member.WaitForExitAsync()}, and nobody had told it to.\n{member.LogTail()}",
+                    cause: null);
             }
 
-            _etcdEnds++;
+            _etcdExits++;
             member.Launch();
         }
     }
 
-    private async Task WaitUntilAllServeAsync()
+    private async Task WaitUntilAllHealthyAsync()
     {
         foreach (var member in _cluster.Members)
         {
-            await AssertAllRunAsync();
-            await Poll.UntilAsync($"{member.Name} is healthy", () => member.TryReadAsync("/health"), _cluster.LogTails, Patience);
+            await AssertAllRunningAsync();
+            await Poll.UntilAsync($"{member.Name} is healthy", () => member.TryReadAsync("/health"), _cluster.LogTails, RecoveryTimeout);
         }
     }
 
-    // All members hold the same at the same index; until the last TTL has passed, one may be further than another.
+    // All members must hold the same keys at the same index. Until the last TTL has expired, one may be ahead of another.
     private async Task<IReadOnlyDictionary<string, KeyState>> ReadEverywhereAsync(ulong index)
     {
-        var answers = await Poll.UntilAsync(
-            $"all members are at one index from {index} on", () => TryReadEverywhereAsync(index), _cluster.LogTails, Patience);
-        var stored = answers.Select(answer => Answers.KeysOf(answer.Body)).ToArray();
+        var responses = await Poll.UntilAsync(
+            $"all members are at one index from {index} on", () => TryReadEverywhereAsync(index), _cluster.LogTails, RecoveryTimeout);
+        var stored = responses.Select(response => V2ResponseParser.KeysOf(response.Body)).ToArray();
         foreach (var (member, keys) in _cluster.Members.Zip(stored))
         {
             Assert.True(
@@ -223,9 +228,11 @@ internal sealed class ChaosRun : IAsyncDisposable
     {
         try
         {
-            var answers = await Task.WhenAll(
-                _cluster.Members.Select(member => member.GetAsync($"/v2/keys{ChaosLoad.Top}?recursive=true")));
-            return answers.All(answer => answer.EtcdIndex >= index && answer.EtcdIndex == answers[0].EtcdIndex) ? answers : null;
+            var responses = await Task.WhenAll(
+                _cluster.Members.Select(member => member.GetAsync($"/v2/keys{ChaosLoad.RootKey}?recursive=true")));
+            return responses.All(response => response.EtcdIndex >= index && response.EtcdIndex == responses[0].EtcdIndex)
+                ? responses
+                : null;
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
@@ -233,28 +240,30 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    private void Report(ToldHistory told, ToldHistory? toldOfV3)
+    private void Report(ObservedHistory v2History, ObservedHistory? v3History)
     {
-        var acknowledged = told.Operations.Where(operation => operation.IsAcknowledgedWrite).OrderBy(operation => operation.ReturnedAt).ToArray();
-        var longestMs = acknowledged.Zip(acknowledged.Skip(1), (one, next) => next.ReturnedAt - one.ReturnedAt).DefaultIfEmpty().Max() / 1000;
-        _report($"faults: {_kinds.Values.Sum()} ({string.Join(", ", _kinds.Select(kind => $"{kind.Value} {kind.Key}"))})"
-            + (SmallDisks.ArePossible ? "" : "; no disk was filled, for that takes root"));
-        _report($"{told}; at most {longestMs} ms without an acknowledged write");
-        _report(toldOfV3 is null ? "no v3 keys, for an etcd is among the members" : $"v3: {toldOfV3}");
-        _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdEnds}");
+        var acknowledged = v2History.Operations.Where(operation => operation.IsAcknowledgedWrite)
+            .OrderBy(operation => operation.ReturnedAt).ToArray();
+        var longestMs = acknowledged.Zip(acknowledged.Skip(1), (one, next) => next.ReturnedAt - one.ReturnedAt)
+            .DefaultIfEmpty().Max() / 1000;
+        _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
+            + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
+        _report($"{v2History}; at most {longestMs} ms without an acknowledged write");
+        _report(v3History is null ? "no v3 keys, for an etcd is among the members" : $"v3: {v3History}");
+        _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 
-    private void ThrowIfLoadBroke()
+    private void ThrowIfLoadFaulted()
     {
-        if (_load.IsBroken)
+        if (_load.IsFaulted)
         {
             throw Failure("A client or a watch was told something that it could not understand.", _load.Failure);
         }
     }
 
-    private ChaosException Failure(string what, Exception? cause) => new(
-        $"{what}\n{string.Join('\n', _told.TakeLast(FaultsToTellMax))}\nAgain: {_options.Command}", cause);
+    private ChaosException Failure(string message, Exception? cause) => new(
+        $"{message}\n{string.Join('\n', _faultLog.TakeLast(MaxReportedFaults))}\nAgain: {_options.ReplayCommand}", cause);
 }
 
-/// <summary>The cluster broke a promise; the message says which, what happened before, and how to make it happen again.</summary>
+/// <summary>The cluster violated a guarantee. The message gives the violation, the preceding faults and the replay command.</summary>
 internal sealed class ChaosException(string message, Exception? cause) : Exception(message, cause);

@@ -4,12 +4,12 @@ using Xunit.Abstractions;
 namespace Netcd.EndToEnd.Tests.Chaos;
 
 /// <summary>
-/// Members die, freeze, lose their links, their disk space, their time of day and their place while clients work; what
-/// the clients were told must hold. <c>eng/chaos.sh</c> runs one of these with other numbers.
+/// Verifies what clients observe while members are killed, paused, partitioned and replaced, disks fill up and clocks are skewed.
+/// <c>eng/chaos.sh</c> runs this test with other parameters.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
 {
-    // Seed, members, etcds among them. CI plays the same faults in every run; other seeds are for the long run.
+    // Seed, member count, etcd count. CI always injects the same faults. The long run uses random seeds.
     private static readonly (int Seed, int Members, int Etcds)[] InCi = [(1, 3, 0), (2, 3, 1)];
 
     private static readonly (int Members, int Etcds)[] InLongRun = [(3, 0), (5, 0), (3, 1), (5, 2)];
@@ -17,7 +17,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     public static TheoryData<int, int, int> Runs()
     {
         var runs = new TheoryData<int, int, int>();
-        if (ChaosOptions.OfEnvironment() is { } one)
+        if (ChaosOptions.FromEnvironment() is { } one)
         {
             runs.Add(one.Seed, one.Members, one.Etcds);
             return runs;
@@ -35,12 +35,12 @@ public sealed class ChaosTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Runs), DisableDiscoveryEnumeration = true)]
-    public async Task What_clients_were_told_holds_whatever_happens_to_the_members(int seed, int members, int etcds)
+    public async Task The_client_history_is_consistent_under_faults(int seed, int members, int etcds)
     {
         var options = new ChaosOptions { Seed = seed, Members = members, Etcds = etcds };
-        output.WriteLine(options.Command);
+        output.WriteLine(options.ReplayCommand);
         await using var run = await ChaosRun.StartAsync(options, output.WriteLine);
-        await run.MakeFaultsAsync();
-        await run.AssertToldTruthAsync();
+        await run.InjectFaultsAsync();
+        await run.VerifyAsync();
     }
 }

@@ -14,10 +14,10 @@ public sealed class PythonEtcdTests
     public async Task Programs_with_python_etcd_work(string group)
     {
         using var directory = new TemporaryDirectory();
-        using var server = await Programs.StartNetcdAsync(directory);
+        using var server = await TestServers.StartNetcdAsync(directory);
 
-        // Debian's interpreter: the package is not installed for any other that may come first on PATH.
-        var ended = await ChildProcess.RunAsync(
+        // Use Debian's interpreter: another one that comes first on PATH would not have the package.
+        var result = await ChildProcess.RunAsync(
             "/usr/bin/python3",
             [Path.Combine(AppContext.BaseDirectory, "Clients", "python_etcd_checks.py"), group],
             new Dictionary<string, string>
@@ -26,6 +26,6 @@ public sealed class PythonEtcdTests
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
             });
 
-        Assert.True(ended.Status == 0, $"{ended.Output}\n{ended.Errors}\n{server.Log}");
+        Assert.True(result.Status == 0, $"{result.Output}\n{result.Errors}\n{server.Log}");
     }
 }

@@ -3,7 +3,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
-/// <summary>Users and roles count at every member, no matter which one was told of them.</summary>
+/// <summary>Users and roles apply on every member, whichever member received the change.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class AuthTests
 {
@@ -13,10 +13,10 @@ public sealed class AuthTests
 
     [Theory]
     [MemberData(nameof(EtcdCounts))]
-    public async Task What_one_member_was_told_every_member_goes_by_after_a_quorum_read(int etcdCount)
+    public async Task An_auth_change_through_one_member_applies_on_all_after_a_quorum_read(int etcdCount)
     {
-        var programs = Enumerable.Range(0, 3).Select(i => i < etcdCount ? Programs.Etcd : Programs.Netcd);
-        await using var cluster = await ProcessCluster.StartAsync(new ClusterOptions { Programs = [.. programs] });
+        var programs = Enumerable.Range(0, 3).Select(i => i < etcdCount ? TestServers.Etcd : TestServers.Netcd);
+        await using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions { Programs = [.. programs] });
         await SetUpAsync(cluster.Members[2]);
         foreach (var member in cluster.Members)
         {
@@ -25,26 +25,27 @@ public sealed class AuthTests
 
         for (var i = 0; i < 3; i++)
         {
-            var (told, others) = (cluster.Members[i], cluster.Members.Where(member => member != cluster.Members[i]).ToArray());
-            await ChangePasswordAsync(told, others, $"pw{i}", $"pw{i + 1}");
-            await ChangeRoleAsync(told, others, $"u:pw{i + 1}");
-            await ChangeUserAsync(told, others, $"u:pw{i + 1}");
+            var (changedVia, others) = (cluster.Members[i], cluster.Members.Where(member => member != cluster.Members[i]).ToArray());
+            await ChangePasswordAsync(changedVia, others, $"pw{i}", $"pw{i + 1}");
+            await ChangeRoleAsync(changedVia, others, $"u:pw{i + 1}");
+            await ChangeUserAsync(changedVia, others, $"u:pw{i + 1}");
         }
     }
 
     [Fact]
-    public async Task A_member_that_lags_lets_nobody_change_anything_by_a_password_that_was_replaced()
+    public async Task A_lagging_member_rejects_changes_that_use_a_replaced_password()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, 3));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, 3));
         await SetUpAsync(cluster.Members[0]);
         var (leader, lagging) = (await cluster.LeaderAsync(), (await cluster.FollowersAsync())[0]);
-        await AssertStatusAsync(200, lagging, "GET", "/v2/keys/a/x?quorum=true", Root); // It remembers the password.
+        await AssertStatusAsync(200, lagging, "GET", "/v2/keys/a/x?quorum=true", Root); // Caches the password.
 
         lagging.Pause();
         await AssertStatusAsync(200, leader, "PUT", "/v2/auth/users/root", Root, """{"user":"root","password":"new"}""");
         var changes = new[]
         {
-            AssertStatusAsync(401, lagging, "PUT", "/v2/auth/users/mallory", Root, """{"user":"mallory","password":"m","roles":["root"]}"""),
+            AssertStatusAsync(
+                401, lagging, "PUT", "/v2/auth/users/mallory", Root, """{"user":"mallory","password":"m","roles":["root"]}"""),
             AssertStatusAsync(401, lagging, "DELETE", "/v2/auth/enable", Root),
             AssertStatusAsync(401, lagging, "DELETE", $"/v2/members/{leader.Id}", Root),
         };
@@ -53,7 +54,7 @@ public sealed class AuthTests
         await AssertStatusAsync(404, leader, "GET", "/v2/auth/users/mallory", "root:new");
     }
 
-    private static async Task SetUpAsync(ClusterMember member)
+    private static async Task SetUpAsync(ProcessMember member)
     {
         await AssertStatusAsync(201, member, "PUT", "/v2/keys/a/x", "", "value=1");
         await AssertStatusAsync(201, member, "PUT", "/v2/auth/users/root", "", """{"user":"root","password":"root-pw"}""");
@@ -65,10 +66,10 @@ public sealed class AuthTests
     }
 
     private static async Task ChangePasswordAsync(
-        ClusterMember told, ClusterMember[] others, string before, string after)
+        ProcessMember changedVia, ProcessMember[] others, string before, string after)
     {
         await AssertStatusAsync(
-            200, told, "PUT", "/v2/auth/users/u", Root, $$"""{"user":"u","password":"{{after}}"}""");
+            200, changedVia, "PUT", "/v2/auth/users/u", Root, $$"""{"user":"u","password":"{{after}}"}""");
         foreach (var other in others)
         {
             await CatchUpAsync(other, refused: $"u:{before}");
@@ -77,12 +78,12 @@ public sealed class AuthTests
         }
     }
 
-    private static async Task ChangeRoleAsync(ClusterMember told, ClusterMember[] others, string login)
+    private static async Task ChangeRoleAsync(ProcessMember changedVia, ProcessMember[] others, string login)
     {
         foreach (var (change, status) in new[] { ("revoke", 401), ("grant", 200) })
         {
             await AssertStatusAsync(
-                200, told, "PUT", "/v2/auth/roles/r", Root, $$"""{"role":"r","{{change}}":{"kv":{"read":["/a/*"]} } }""");
+                200, changedVia, "PUT", "/v2/auth/roles/r", Root, $$"""{"role":"r","{{change}}":{"kv":{"read":["/a/*"]} } }""");
             foreach (var other in others)
             {
                 await CatchUpAsync(other, refused: status == 401 ? login : null);
@@ -92,12 +93,12 @@ public sealed class AuthTests
         }
     }
 
-    private static async Task ChangeUserAsync(ClusterMember told, ClusterMember[] others, string login)
+    private static async Task ChangeUserAsync(ProcessMember changedVia, ProcessMember[] others, string login)
     {
         foreach (var (change, status) in new[] { ("revoke", 401), ("grant", 200) })
         {
             await AssertStatusAsync(
-                200, told, "PUT", "/v2/auth/users/u", Root, $$"""{"user":"u","{{change}}":["r"]}""");
+                200, changedVia, "PUT", "/v2/auth/users/u", Root, $$"""{"user":"u","{{change}}":["r"]}""");
             foreach (var other in others)
             {
                 await CatchUpAsync(other, refused: status == 401 ? login : null);
@@ -107,20 +108,21 @@ public sealed class AuthTests
     }
 
     /// <summary>
-    /// A quorum read. netcd goes by what a majority knows even if this member did not know it yet when it was asked, so
-    /// who is refused now may ask first; etcd may let him read once more.
+    /// Does a quorum read. netcd checks permissions after the read index, even on a member that lagged when the request arrived, so the
+    /// denied user may send this read. etcd may allow that user one more read.
     /// </summary>
-    private static Task CatchUpAsync(ClusterMember member, string? refused) =>
-        refused is not null && member.Program.Name == Programs.Netcd.Name
+    private static Task CatchUpAsync(ProcessMember member, string? refused) =>
+        refused is not null && member.Program.Name == TestServers.Netcd.Name
             ? AssertStatusAsync(401, member, "GET", "/v2/keys/a/x?quorum=true", refused)
             : AssertStatusAsync(200, member, "GET", "/v2/keys/a/x?quorum=true", Root);
 
     private static async Task AssertStatusAsync(
-        int status, ClusterMember member, string method, string target, string login, string? body = null)
+        int status, ProcessMember member, string method, string target, string login, string? body = null)
     {
-        var answer = await member.SendAsync(Login.Request(method, target, login, body));
+        var response = await member.SendAsync(BasicAuth.Request(method, target, login, body));
         Assert.True(
-            answer.Status == status,
-            $"{member.Name} ({member.Program.Name}): {method} {target} as {login} is {answer.Status} {answer.Body}\n{member.LogTail()}");
+            response.Status == status,
+            $"{member.Name} ({member.Program.Name}): {method} {target} as {login} is {response.Status} {response.Body}\n"
+                + $"{member.LogTail()}");
     }
 }

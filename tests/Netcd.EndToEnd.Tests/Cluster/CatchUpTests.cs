@@ -3,31 +3,32 @@ using Netcd.EndToEnd.Tests.Cluster.Running;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
-/// <summary>A member that is so far behind that the leader has only a snapshot for it.</summary>
+/// <summary>A member lags so far that the leader must send it a snapshot.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class CatchUpTests
 {
     [Fact]
-    public async Task A_follower_far_behind_gets_a_snapshot_and_restarts_on_it()
+    public async Task A_follower_far_behind_gets_a_snapshot_and_restarts_from_it()
     {
-        await using var cluster = await ProcessCluster.StartAsync(FarBehind.Options([Programs.Netcd, Programs.Netcd, Programs.Netcd]));
+        await using var cluster = await ProcessCluster.StartAsync(
+            SnapshotCatchUp.Options([TestServers.Netcd, TestServers.Netcd, TestServers.Netcd]));
         var follower = (await cluster.FollowersAsync())[0];
 
-        await FarBehind.AssertCatchesUpAsync(cluster, follower);
+        await SnapshotCatchUp.AssertCatchesUpAsync(cluster, follower);
     }
 
     [Fact]
     public async Task A_new_member_gets_a_snapshot()
     {
-        await using var cluster = await ProcessCluster.StartAsync(FarBehind.Options([Programs.Netcd]));
-        var written = await BulkLoad.WriteAsync(cluster, "/bulk", FarBehind.Entries);
+        await using var cluster = await ProcessCluster.StartAsync(SnapshotCatchUp.Options([TestServers.Netcd]));
+        var written = await BulkLoad.WriteAsync(cluster, "/bulk", SnapshotCatchUp.Entries);
 
-        var added = await cluster.AddAsync(Programs.Netcd);
+        var added = await cluster.AddAsync(TestServers.Netcd);
         await added.WaitUntilHealthyAsync();
 
         await BulkLoad.AssertKeptAsync(written, added);
-        FarBehind.AssertGotSnapshot(added);
+        SnapshotCatchUp.AssertGotSnapshot(added);
         Assert.Contains("enabled capabilities for version 3.4", added.Log, StringComparison.Ordinal); // Tools wait for it.
-        await EveryWay.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
     }
 }

@@ -1,8 +1,8 @@
 namespace Netcd.EndToEnd.Tests.Cluster;
 
 /// <summary>
-/// Tests of clusters run one after another and beside no other test of their run: elections need the machine's attention. Those
-/// that can bear it to wait longer for them, and spend most of their time waiting, are not in it.
+/// Runs cluster tests serially, with no other test in parallel, because elections are sensitive to CPU load. Tests that tolerate slower
+/// elections and mostly wait are not in this collection.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class ClusterCollection

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
-/// <summary>Members die, freeze and come back under load; a majority goes on and nothing acknowledged is lost.</summary>
+/// <summary>Members crash, pause and recover under load. The majority stays available and no acknowledged write is lost.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class CrashedMemberTests(ITestOutputHelper output)
 {
@@ -15,7 +15,7 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
 
     public static TheoryData<int> Sizes => [3, 5];
 
-    public static TheoryData<int> SizesThatFreeze => LongRun.IsOn ? [3, 5] : [3];
+    public static TheoryData<int> SizesForPauses => LongRun.IsOn ? [3, 5] : [3];
 
     [Theory]
     [MemberData(nameof(Sizes))]
@@ -29,8 +29,8 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
         });
 
     [Theory]
-    [MemberData(nameof(SizesThatFreeze))]
-    public async Task The_leader_and_each_follower_freezes_and_goes_on(int members) =>
+    [MemberData(nameof(SizesForPauses))]
+    public async Task The_leader_and_each_follower_is_paused_and_resumed(int members) =>
         await RunAsync(members, async (cluster, load, victim) =>
         {
             victim.Pause();
@@ -43,7 +43,7 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
     [Fact]
     public async Task All_members_are_killed_at_once_and_restarted()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members: 3));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 3));
         await using var load = RecordedLoad.Start(cluster);
         for (var round = 0; round < Rounds + 1; round++)
         {
@@ -62,9 +62,9 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Members_are_stopped_and_started_one_after_the_other()
+    public async Task A_rolling_restart_loses_no_write()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members: 3));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 3));
         await using var load = RecordedLoad.Start(cluster);
         foreach (var member in cluster.Members)
         {
@@ -81,10 +81,10 @@ public sealed class CrashedMemberTests(ITestOutputHelper output)
         output.WriteLine(await load.AssertNothingLostAsync());
     }
 
-    // In each round the leader of the moment and then every follower of the moment meets the fault.
-    private async Task RunAsync(int members, Func<ProcessCluster, RecordedLoad, ClusterMember, Task> fault)
+    // Each round injects the fault into the current leader, then into each follower.
+    private async Task RunAsync(int members, Func<ProcessCluster, RecordedLoad, ProcessMember, Task> fault)
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members));
         await using var load = RecordedLoad.Start(cluster);
         for (var round = 0; round < Rounds; round++)
         {

@@ -4,14 +4,14 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
-/// <summary>What the alert rules and dashboards of etcd ask the members of a cluster for.</summary>
+/// <summary>The peer metrics that etcd's alert rules and dashboards query.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed partial class PeerMetricsTests
 {
     [Fact]
-    public async Task Bytes_and_round_trips_of_each_other_member_are_told()
+    public async Task Bytes_and_round_trip_times_are_reported_per_peer()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members: 3));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 3));
         await cluster.Members[0].PutAsync("/key", new string('x', 10_000));
 
         foreach (var member in cluster.Members)
@@ -31,11 +31,11 @@ public sealed partial class PeerMetricsTests
         Assert.All(Samples(leader, "etcd_network_peer_sent_bytes_total{To="), bytes => Assert.InRange(bytes, 10_000, 1_000_000));
     }
 
-    private static async Task<string> ReadAsync(ClusterMember member) => (await member.GetAsync("/metrics")).Body;
+    private static async Task<string> ReadAsync(ProcessMember member) => (await member.GetAsync("/metrics")).Body;
 
-    private static double[] Samples(string metrics, string start) =>
+    private static double[] Samples(string metrics, string prefix) =>
     [
-        .. metrics.Split('\n').Where(line => line.StartsWith(start, StringComparison.Ordinal))
+        .. metrics.Split('\n').Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
             .Select(line => double.Parse(Number().Match(line).Value, System.Globalization.CultureInfo.InvariantCulture)),
     ];
 

@@ -6,35 +6,35 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
-/// <summary>Three directories that three members of etcd 2.3.8 left behind go on as three members of netcd.</summary>
+/// <summary>Three netcd members start from the data directories of an etcd 2.3.8 cluster.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class RecordedClusterTests
 {
     private static readonly string[] Names = ["c1", "c2", "c3"];
 
     [Fact]
-    public async Task Three_directories_of_etcd_2_3_go_on_as_a_cluster()
+    public async Task A_cluster_starts_from_three_data_directories_of_etcd_2_3()
     {
         using var fixture = EtcdFixture.Unpack("etcd-2.3.8-cluster3");
         ServerOptions[] options = [.. Names.Select(name => Options(fixture, name))];
-        Array.ForEach(options, member => FreePorts.Demand(member.PeerPort));
-        await using var cluster = await ProcessCluster.RestartAsync(Programs.Netcd, options);
+        Array.ForEach(options, member => FreePorts.Reserve(member.PeerPort));
+        await using var cluster = await ProcessCluster.RestartAsync(TestServers.Netcd, options);
 
         foreach (var member in cluster.Members)
         {
-            await AssertShowsWhatWasRecordedAsync(fixture, member);
+            await AssertMatchesRecordingAsync(fixture, member);
         }
 
-        await EveryWay.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
         var leader = await cluster.LeaderAsync();
         await leader.KillAsync();
         await cluster.LeaderAsync();
         leader.Launch();
         await cluster.WaitUntilHealthyAsync();
-        await EveryWay.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
 
-        using var removed = new ClusterMember(
-            Programs.Netcd, new ServerOptions { Name = "c3", DataDir = Path.Combine(fixture.Root, "c3-removed") });
+        using var removed = new ProcessMember(
+            TestServers.Netcd, new ServerOptions { Name = "c3", DataDir = Path.Combine(fixture.Root, "c3-removed") });
         removed.Launch();
         Assert.Equal(0, await removed.WaitForExitAsync());
         Assert.Contains("the member has been permanently removed from the cluster", removed.Log, StringComparison.Ordinal);
@@ -54,14 +54,14 @@ public sealed class RecordedClusterTests
         };
     }
 
-    private static async Task AssertShowsWhatWasRecordedAsync(EtcdFixture fixture, ClusterMember member)
+    private static async Task AssertMatchesRecordingAsync(EtcdFixture fixture, ProcessMember member)
     {
         var recorded = Recorded(fixture, member.Name);
         var indexBefore = ulong.Parse($"{recorded["final_headers"]?["X-Etcd-Index"]}", null);
         var keys = await Poll.UntilAsync(
             $"{member.Name} applied what the members published",
-            async () => await member.GetAsync("/v2/keys/?recursive=true&sorted=true") is var answer
-                && answer.EtcdIndex == indexBefore + (ulong)Names.Length ? answer : null,
+            async () => await member.GetAsync("/v2/keys/?recursive=true&sorted=true") is var response
+                && response.EtcdIndex == indexBefore + (ulong)Names.Length ? response : null,
             member.LogTail);
         Assert.Equal($"{recorded["cluster_id"]}", keys.Header("X-Etcd-Cluster-Id"));
         VisibleState.AssertSame(recorded["keys"]?["body"], keys.Body);

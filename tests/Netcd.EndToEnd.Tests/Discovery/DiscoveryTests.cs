@@ -3,13 +3,13 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Discovery;
 
-/// <summary>Members that don't know each other found a cluster by way of a discovery service.</summary>
+/// <summary>Members bootstrap a cluster through a discovery service.</summary>
 public sealed class DiscoveryTests
 {
     public static TheoryData<string, string[]> Clusters => new()
     {
         { "netcd", ["netcd", "netcd", "netcd"] },
-        { "etcd", ["netcd", "netcd"] }, // Any v2 keys API will do.
+        { "etcd", ["netcd", "netcd"] }, // Any server with the v2 keys API works.
         { "netcd", ["etcd", "netcd", "netcd"] }, // The protocol is etcd's.
     };
 
@@ -41,7 +41,7 @@ public sealed class DiscoveryTests
     [Fact]
     public async Task Debians_discovery_service_keeps_its_registry_in_netcd()
     {
-        using var machine = new OwnMachine();
+        using var machine = new IsolatedMachine();
 
         var run = await machine.RunAsync("Discovery/by-service.sh");
 
@@ -49,12 +49,12 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
-    public async Task A_member_too_many_or_with_a_wrong_token_is_told_so()
+    public async Task A_surplus_member_or_a_wrong_token_fails_with_the_reason()
     {
         using var directory = new TemporaryDirectory();
         using var registry = await StartRegistryAsync(directory, "netcd");
         var url = await NewUrlAsync(registry, size: 1);
-        using var first = await FoundAloneAsync(directory, url);
+        using var first = await BootstrapSingleMemberAsync(directory, url);
 
         using var second = Launch("netcd", directory, "second", "--discovery", url, "--discovery-fallback", "exit");
         using var lost = Launch("netcd", directory, "lost", "--discovery", $"{url}x", "--discovery-fallback", "exit");
@@ -66,12 +66,12 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
-    public async Task A_member_too_many_becomes_a_proxy()
+    public async Task A_surplus_member_becomes_a_proxy()
     {
         using var directory = new TemporaryDirectory();
         using var registry = await StartRegistryAsync(directory, "netcd");
         var url = await NewUrlAsync(registry, size: 1);
-        using var first = await FoundAloneAsync(directory, url);
+        using var first = await BootstrapSingleMemberAsync(directory, url);
 
         using var second = Launch("netcd", directory, "second", "--discovery", url);
         await Poll.UntilAsync(
@@ -97,13 +97,13 @@ public sealed class DiscoveryTests
             "the proxy passes requests on", async () => await MemberCountAsync(proxy) == 1 ? "yes" : null, () => proxy.Log);
     }
 
-    private static ServerProgram ProgramOf(string name) => name == "etcd" ? Programs.Etcd : Programs.Netcd;
+    private static ServerProgram ProgramOf(string name) => name == "etcd" ? TestServers.Etcd : TestServers.Netcd;
 
     private static Task<ServerProcess> StartRegistryAsync(TemporaryDirectory directory, string program) => ServerProcess.StartAsync(
         ProgramOf(program), OptionsOf(directory, "service", program == "netcd" ? ["--discovery-service"] : []));
 
-    /// <summary>The only member of a cluster of one, which serves already.</summary>
-    private static async Task<ServerProcess> FoundAloneAsync(TemporaryDirectory directory, string url)
+    /// <summary>Starts a single-member cluster and waits until it serves.</summary>
+    private static async Task<ServerProcess> BootstrapSingleMemberAsync(TemporaryDirectory directory, string url)
     {
         var first = Launch("netcd", directory, "first", "--discovery", url);
         await Poll.UntilAsync(
@@ -139,7 +139,7 @@ public sealed class DiscoveryTests
         }
         catch (IOException)
         {
-            return 0; // It does not serve yet.
+            return 0; // Not serving yet.
         }
     }
 }

@@ -4,13 +4,15 @@ using Netcd.TestKit.Certificates;
 
 namespace Netcd.EndToEnd.Tests.Discovery;
 
-/// <summary>Members of netcd and etcd, a proxy and a gateway find a cluster by the records of a real DNS server, and speak TLS.</summary>
+/// <summary>
+/// netcd and etcd members, a proxy and a gateway discover a cluster through SRV records on a real DNS server, and use TLS.
+/// </summary>
 [Collection(ClusterCollection.Name)]
 public sealed class DnsTests
 {
     private static readonly string[] Hosts = ["n1.example.com", "n2.example.com", "n3.example.com", "127.0.0.1"];
 
-    /// <summary>What certificates of members are made out to: their hosts if the authority is theirs, else the domain.</summary>
+    /// <summary>The names in the peer certificates: the hosts if the cluster has its own CA, otherwise the domain.</summary>
     public static TheoryData<string[], string[]> Members => new()
     {
         { Hosts, ["--peer-trusted-ca-file", "/ca.pem"] },
@@ -18,15 +20,15 @@ public sealed class DnsTests
     };
 
     [Theory, MemberData(nameof(Members))]
-    public async Task Records_lead_to_the_cluster(string[] names, string[] flags)
+    public async Task The_cluster_is_discovered_through_SRV_records(string[] names, string[] flags)
     {
         using var certificates = new CertificateFolder();
-        using var machine = new OwnMachine();
+        using var machine = new IsolatedMachine();
         machine.Copy(certificates.Authority.File);
         foreach (var issued in new[]
         {
-            certificates.Authority.Issue("peer", new CertificateWishes { Hosts = names }),
-            certificates.Authority.Issue("server", new CertificateWishes { Hosts = [.. Hosts, "example.com"] }),
+            certificates.Authority.Issue("peer", new CertificateSpec { Hosts = names }),
+            certificates.Authority.Issue("server", new CertificateSpec { Hosts = [.. Hosts, "example.com"] }),
         })
         {
             machine.Copy(issued.CertFile);

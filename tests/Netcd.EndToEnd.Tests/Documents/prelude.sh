@@ -29,7 +29,7 @@ answers() {
 
 # The README serves in one shell and goes on in another.
 eng/run.sh() { setpriv --pdeathsig KILL -- "$REPOSITORY/eng/run.sh" --data-dir "$PWD/default.etcd" "$@" & }
-# What follows stands in for commands that take too long: StandIn.cs has them, and the reasons.
+# What follows stands in for commands that take too long: CommandSubstitute.cs has them, and the reasons.
 
 # The script, and the arguments that it is given.
 check_script() {

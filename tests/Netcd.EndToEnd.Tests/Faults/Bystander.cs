@@ -3,7 +3,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>An honest client that writes and reads while others misbehave, and takes the time of each answer.</summary>
+/// <summary>A well-behaved client that writes and reads while others misbehave, and measures each request's latency.</summary>
 internal sealed class Bystander(int port) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -12,14 +12,14 @@ internal sealed class Bystander(int port) : IAsyncDisposable
 
     public void Start() => _working = Task.Run(WorkAsync);
 
-    /// <summary>Ends the work and gives what is worth telling; fails if an answer was not a success.</summary>
+    /// <summary>Stops the client and returns a latency summary. Fails if any request failed.</summary>
     public async Task<string> FinishAsync()
     {
         await _stop.CancelAsync();
         await _working;
         Assert.NotEmpty(_milliseconds);
         _milliseconds.Sort();
-        return $"another client meanwhile: {_milliseconds.Count} answers, p50 {At(0.5):f1} ms, p99 {At(0.99):f1} ms, "
+        return $"another client meanwhile: {_milliseconds.Count} answers, p50 {Percentile(0.5):f1} ms, p99 {Percentile(0.99):f1} ms, "
             + $"longest {_milliseconds[^1]:f1} ms";
     }
 
@@ -30,14 +30,15 @@ internal sealed class Bystander(int port) : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private double At(double share) => _milliseconds[(int)(share * (_milliseconds.Count - 1))];
+    private double Percentile(double fraction) => _milliseconds[(int)(fraction * (_milliseconds.Count - 1))];
 
     private async Task WorkAsync()
     {
         using var connection = await RawConnection.OpenAsync(port);
         do
         {
-            foreach (var request in (RawRequest[])[RawRequest.WithForm("PUT", "/v2/keys/bystander", "value=x"), RawRequest.Get("/v2/keys/bystander")])
+            foreach (var request in
+                (RawRequest[])[RawRequest.WithForm("PUT", "/v2/keys/bystander", "value=x"), RawRequest.Get("/v2/keys/bystander")])
             {
                 var started = Stopwatch.GetTimestamp();
                 var response = await connection.ExchangeAsync(request);

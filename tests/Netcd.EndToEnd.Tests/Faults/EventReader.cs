@@ -3,25 +3,25 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>Follows all events below a key through crashes, always from the index after the last one seen.</summary>
+/// <summary>Watches all events under a key across crashes, always resuming after the last index seen.</summary>
 internal sealed class EventReader(int port)
 {
     private readonly List<AcknowledgedWrite> _seen = [];
     private ulong _lastIndex;
 
-    /// <summary>In the order of arrival; complete only after <see cref="ReadAsync"/> ended.</summary>
+    /// <summary>The events in order of arrival. Complete only after <see cref="ReadAsync"/> has returned.</summary>
     public IReadOnlyList<AcknowledgedWrite> Seen => _seen;
 
     public ulong LastIndex => Volatile.Read(ref _lastIndex);
 
-    /// <summary>Reads until an event of <paramref name="lastKey"/> came.</summary>
+    /// <summary>Reads until an event for <paramref name="lastKey"/> arrives.</summary>
     public async Task ReadAsync(string lastKey)
     {
-        var isOver = false;
-        while (!isOver)
+        var isDone = false;
+        while (!isDone)
         {
             using var connection = await Poll.UntilAsync($"a server listens on {port}", TryOpenAsync, () => "");
-            isOver = await ReadConnectionAsync(connection, lastKey);
+            isDone = await ReadConnectionAsync(connection, lastKey);
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed class EventReader(int port)
         }
     }
 
-    /// <summary>False if the connection broke before the last event.</summary>
+    /// <summary>Returns false if the connection broke before the last event.</summary>
     private async Task<bool> ReadConnectionAsync(RawConnection connection, string lastKey)
     {
         while (true)

@@ -6,13 +6,13 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>Requests that no honest client sends, to a real etcd and to netcd: the same answer, and both go on.</summary>
+/// <summary>Sends malformed and hostile requests to a real etcd and to netcd. Both must respond alike and keep serving.</summary>
 public sealed class HostileRequestTests(ITestOutputHelper output)
 {
     private const int MiB = 1024 * 1024;
-    private const int PeakKiBMax = 300 * 1024;
+    private const int MaxPeakKiB = 300 * 1024;
 
-    /// <summary>What is wrong, and what is sent.</summary>
+    /// <summary>Pairs of a description and the raw request.</summary>
     public static TheoryData<string, string> Requests => new()
     {
         { "NUL in a key", Put("/v2/keys/a%00b", "value=x") },
@@ -62,16 +62,16 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public async Task The_answers_are_those_of_etcd()
+    public async Task The_responses_match_etcd()
     {
         using var directory = new TemporaryDirectory();
-        using var etcd = await ServerProcess.StartAsync(Programs.Etcd, Options(directory, "etcd"));
-        using var netcd = await ServerProcess.StartAsync(Programs.Netcd, Options(directory, "netcd"));
+        using var etcd = await ServerProcess.StartAsync(TestServers.Etcd, Options(directory, "etcd"));
+        using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, Options(directory, "netcd"));
         List<string> differences = [];
         foreach (var row in Requests)
         {
             var (name, request) = ((string)row[0], (string)row[1]);
-            var (theirs, ours) = (await AnswerAsync(etcd, request), await AnswerAsync(netcd, request));
+            var (theirs, ours) = (await ExchangeAsync(etcd, request), await ExchangeAsync(netcd, request));
             if (theirs != ours)
             {
                 differences.Add($"{name}\n  etcd:  {theirs}\n  netcd: {ours}");
@@ -84,16 +84,16 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_TTL_that_passes_the_end_of_time_ends_the_key_at_once_as_in_etcd()
+    public async Task A_TTL_that_overflows_expires_the_key_immediately_as_in_etcd()
     {
         using var directory = new TemporaryDirectory();
-        using var etcd = await ServerProcess.StartAsync(Programs.Etcd, Options(directory, "etcd"));
-        using var netcd = await ServerProcess.StartAsync(Programs.Netcd, Options(directory, "netcd"));
+        using var etcd = await ServerProcess.StartAsync(TestServers.Etcd, Options(directory, "etcd"));
+        using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, Options(directory, "netcd"));
         var put = Put("/v2/keys/ttl?noValueOnSuccess=true", "value=x&ttl=9223372036854775807");
-        Assert.Equal(await AnswerAsync(etcd, put), await AnswerAsync(netcd, put));
+        Assert.Equal(await ExchangeAsync(etcd, put), await ExchangeAsync(netcd, put));
 
-        const string Wait = "GET /v2/keys/ttl?wait=true&waitIndex=5 HTTP/1.1\r\nHost: a\r\n\r\n"; // The PUT was 4.
-        var (theirs, ours) = (await AnswerAsync(etcd, Wait), await AnswerAsync(netcd, Wait));
+        const string Wait = "GET /v2/keys/ttl?wait=true&waitIndex=5 HTTP/1.1\r\nHost: a\r\n\r\n"; // The PUT had index 4.
+        var (theirs, ours) = (await ExchangeAsync(etcd, Wait), await ExchangeAsync(netcd, Wait));
 
         Assert.Contains("\"action\":\"expire\"", ours, StringComparison.Ordinal);
         Assert.Equal(WithoutTimes(theirs), WithoutTimes(ours));
@@ -103,11 +103,11 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
     [InlineData(10 * MiB)]
     [InlineData((10 * MiB) + 1)]
     [InlineData(30 * MiB)]
-    public async Task A_body_at_the_limit_of_10_MiB_is_answered_as_etcd_does_and_memory_stays_bounded(int bodyBytes)
+    public async Task A_body_around_the_10_MiB_limit_is_handled_as_in_etcd_and_memory_stays_bounded(int bodyBytes)
     {
         using var directory = new TemporaryDirectory();
-        using var etcd = await ServerProcess.StartAsync(Programs.Etcd, Options(directory, "etcd"));
-        using var netcd = await ServerProcess.StartAsync(Programs.Netcd, Options(directory, "netcd"));
+        using var etcd = await ServerProcess.StartAsync(TestServers.Etcd, Options(directory, "etcd"));
+        using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, Options(directory, "netcd"));
         var request = RawRequest.WithForm("PUT", "/v2/keys/big?noValueOnSuccess=true", "value=" + new string('v', bodyBytes - 6));
         await using var bystander = new Bystander(netcd.Options.ClientPort);
         bystander.Start();
@@ -117,15 +117,15 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
         Assert.Equal(theirs.Status, ours.Status);
         Assert.Equal(
             theirs.Body.Replace("POST too large", "POST too large: the limit is 10485760 bytes", StringComparison.Ordinal), ours.Body);
-        Report(netcd, $"body of {bodyBytes} bytes: {ours.Status}; {await bystander.FinishAsync()}");
+        AssertPeakMemory(netcd, $"body of {bodyBytes} bytes: {ours.Status}; {await bystander.FinishAsync()}");
     }
 
     [Fact]
-    public async Task Heads_of_one_MiB_are_served_or_refused_as_in_etcd_and_do_not_pile_up()
+    public async Task Headers_of_one_MiB_are_served_or_refused_as_in_etcd_and_memory_stays_bounded()
     {
         using var directory = new TemporaryDirectory();
-        using var etcd = await ServerProcess.StartAsync(Programs.Etcd, Options(directory, "etcd"));
-        using var netcd = await ServerProcess.StartAsync(Programs.Netcd, Options(directory, "netcd"));
+        using var etcd = await ServerProcess.StartAsync(TestServers.Etcd, Options(directory, "etcd"));
+        using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, Options(directory, "netcd"));
         foreach (var bytes in (int[])[MiB - 1000, (2 * MiB) + 1])
         {
             var request = $"GET /v2/keys/ HTTP/1.1\r\nHost: a\r\nX: {new string('x', bytes)}\r\n\r\n";
@@ -144,18 +144,18 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
 
         Assert.Equal(200, (await netcd.GetAsync("/v2/keys/")).Status);
         open.ForEach(connection => connection.Dispose());
-        Report(netcd, $"50 half-sent heads of 1 MiB; {await bystander.FinishAsync()}");
+        AssertPeakMemory(netcd, $"50 half-sent heads of 1 MiB; {await bystander.FinishAsync()}");
     }
 
-    private void Report(ServerProcess server, string what)
+    private void AssertPeakMemory(ServerProcess server, string what)
     {
-        var figures = ProcessFigures.Of(server.Id);
-        output.WriteLine($"{what}; {figures}");
-        Assert.InRange(figures.PeakKiB, 0, PeakKiBMax);
+        var usage = ProcessResourceUsage.Of(server.Id);
+        output.WriteLine($"{what}; {usage}");
+        Assert.InRange(usage.PeakKiB, 0, MaxPeakKiB);
     }
 
-    /// <summary>Status and body, without what differs from member to member; or that the connection was closed.</summary>
-    private static async Task<string> AnswerAsync(ServerProcess server, string request)
+    /// <summary>Sends a raw request and returns the status and body, or "closed" if the connection was closed.</summary>
+    private static async Task<string> ExchangeAsync(ServerProcess server, string request)
     {
         using var connection = await server.ConnectAsync();
         await connection.SendAsync(Encoding.Latin1.GetBytes(request));
@@ -170,13 +170,18 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
         }
     }
 
-    private static string WithoutTimes(string answer) => Regex.Replace(answer, "\"(expiration|ttl)\":[^,}]+", "$1");
+    private static string WithoutTimes(string response) => Regex.Replace(response, "\"(expiration|ttl)\":[^,}]+", "$1");
 
     private static async Task<string> StatusAsync(ServerProcess server, string request) =>
-        (await AnswerAsync(server, request)).Split(' ')[0];
+        (await ExchangeAsync(server, request)).Split(' ')[0];
 
     private static ServerOptions Options(TemporaryDirectory directory, string name) =>
-        new() { DataDir = directory.Child(name), AdvertisedPeerUrl = "http://127.0.0.1:2380", AdvertisedClientUrl = "http://127.0.0.1:2379" };
+        new()
+        {
+            DataDir = directory.Child(name),
+            AdvertisedPeerUrl = "http://127.0.0.1:2380",
+            AdvertisedClientUrl = "http://127.0.0.1:2379",
+        };
 
     private static string Put(string target, string body) =>
         $"PUT {target} HTTP/1.1\r\nHost: a\r\nContent-Type: {RawRequest.Form}\r\nContent-Length: {body.Length}\r\n\r\n{body}";

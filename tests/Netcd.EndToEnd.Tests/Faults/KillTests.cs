@@ -5,25 +5,26 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>SIGKILL at random moments under 64 writers of the v2 API and two of the v3 API, while snapshots and segment cuts happen often.</summary>
+/// <summary>Sends SIGKILL at random times under 64 v2 writers and two v3 writers, with frequent snapshots and WAL segment cuts.</summary>
 public sealed class KillTests(ITestOutputHelper output)
 {
     private const int Writers = 64;
     private const int Seed = 20261121;
     private const string LastKey = "/kept/end";
 
-    // 64 MB to a segment: at 50 KB a write there is a new one every four kills, and a snapshot or two between two kills.
-    private const int WritesMax = 600;
+    // A segment has 64 MB. At 50 KB per write, that gives a new segment every four kills and one or two snapshots between kills.
+    private const int MaxWrites = 600;
     private const int ValueBytes = 50_000;
 
-    // The history has 1000 events; a reader further behind would miss some for a reason other than a crash.
-    private const int EventsBehindMax = 500;
+    // The history holds 1000 events. A reader that lags further would miss events even without a crash.
+    private const int MaxEventLag = 500;
 
-    // Two snapshots and five segments are kept, and a start may stop before it has purged.
-    private const int FilesMax = 8;
+    // Two snapshots and five segments are retained, and a process may be killed before it purges.
+    private const int MaxFiles = 8;
 
-    private readonly KeptWriter[] _writers = [.. Enumerable.Range(0, Writers).Select(number => new KeptWriter(number, ValueBytes))];
-    private readonly RevisionWriter[] _revisionWriters = [new(number: 1, valueBytes: 1000), new(number: 2, valueBytes: 1000)];
+    private readonly V2CounterWriter[] _writers =
+        [.. Enumerable.Range(0, Writers).Select(number => new V2CounterWriter(number, ValueBytes))];
+    private readonly V3CounterWriter[] _v3Writers = [new(number: 1, valueBytes: 1000), new(number: 2, valueBytes: 1000)];
 
     [Fact]
     public async Task Nothing_acknowledged_is_lost_and_each_event_is_seen_once_and_in_order()
@@ -36,34 +37,35 @@ public sealed class KillTests(ITestOutputHelper output)
         var reading = reader.ReadAsync(LastKey);
         for (var kill = 0; kill < kills; kill++)
         {
-            using var server = await ServerProcess.StartAsync(Programs.Netcd, options);
+            using var server = await ServerProcess.StartAsync(TestServers.Netcd, options);
             await AssertKeptAsync(server, kill);
             using var stop = new CancellationTokenSource();
             var writing = Task.WhenAll(
             [
                 .. _writers.Select(writer => writer.WriteAsync(options.ClientPort, MayWrite, stop.Token)),
-                .. _revisionWriters.Select(writer => writer.WriteAsync(options.ClientPort, MayWrite, stop.Token)),
+                .. _v3Writers.Select(writer => writer.WriteAsync(options.ClientPort, MayWrite, stop.Token)),
             ]);
-            var enough = Acknowledged() + random.Next(20, WritesMax);
+            var target = Acknowledged() + random.Next(20, MaxWrites);
             await Poll.UntilAsync(
-                $"{enough} writes are acknowledged (seed {Seed}, kill {kill})", () => Acknowledged() >= enough || server.HasExited);
+                $"{target} writes are acknowledged (seed {Seed}, kill {kill})", () => Acknowledged() >= target || server.HasExited);
             Assert.False(server.HasExited, server.Log);
             await server.KillAsync();
             await stop.CancelAsync();
             await writing;
         }
 
-        using var last = await ServerProcess.StartAsync(Programs.Netcd, options);
+        using var last = await ServerProcess.StartAsync(TestServers.Netcd, options);
         await AssertKeptAsync(last, kills);
         await last.SendAsync(RawRequest.WithForm("PUT", "/v2/keys" + LastKey, "value=0x"));
         await reading;
         AssertEachEventOnceAndInOrder(reader);
-        Assert.All(_revisionWriters, static writer => Assert.NotEqual(0, writer.Acknowledged));
+        Assert.All(_v3Writers, static writer => Assert.NotEqual(0, writer.Acknowledged));
         output.WriteLine(
-            $"{kills} kills, {Acknowledged()} + {_revisionWriters.Sum(writer => writer.Acknowledged)} writes acknowledged, none lost, {reader.Seen.Count} events in order (seed {Seed}); "
+            $"{kills} kills, {Acknowledged()} + {_v3Writers.Sum(writer => writer.Acknowledged)} writes acknowledged, none "
+                + $"lost, {reader.Seen.Count} events in order (seed {Seed}); "
             + AssertFewFiles(options.DataDir));
 
-        bool MayWrite() => LastIndex() < reader.LastIndex + EventsBehindMax;
+        bool MayWrite() => LastIndex() < reader.LastIndex + MaxEventLag;
     }
 
     private async Task AssertKeptAsync(ServerProcess server, int kill)
@@ -76,7 +78,7 @@ public sealed class KillTests(ITestOutputHelper output)
                 await writer.AssertKeptAsync(connection);
             }
 
-            foreach (var writer in _revisionWriters)
+            foreach (var writer in _v3Writers)
             {
                 await writer.AssertKeptAsync(connection);
             }
@@ -98,13 +100,13 @@ public sealed class KillTests(ITestOutputHelper output)
         Assert.All(_writers.SelectMany(writer => writer.Acknowledged), write => Assert.Contains(write, seen));
     }
 
-    /// <summary>A crash-loop does not fill the disk.</summary>
+    /// <summary>Checks that a crash loop does not fill the disk.</summary>
     private static string AssertFewFiles(string dataDirectory)
     {
         var files = new DirectoryInfo(Path.Combine(dataDirectory, "member")).GetFiles("*", SearchOption.AllDirectories);
-        Assert.InRange(files.Count(file => file.Extension == ".snap"), 1, FilesMax);
-        Assert.InRange(files.Count(file => file.Extension == ".wal"), 1, FilesMax);
-        Assert.InRange(files.Count(file => file.Extension == ".broken"), 0, FilesMax);
+        Assert.InRange(files.Count(file => file.Extension == ".snap"), 1, MaxFiles);
+        Assert.InRange(files.Count(file => file.Extension == ".wal"), 1, MaxFiles);
+        Assert.InRange(files.Count(file => file.Extension == ".broken"), 0, MaxFiles);
         return $"{files.Length} files of {files.Sum(file => file.Length) / 1_000_000} MB, "
             + $"{files.Count(file => file.Extension == ".broken")} of them copies of torn segments";
     }

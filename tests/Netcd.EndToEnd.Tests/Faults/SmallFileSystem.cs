@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>A file system in memory of limited size, mounted for one test. Needs the right to mount.</summary>
+/// <summary>A size-limited tmpfs, mounted for one test. Needs permission to mount.</summary>
 internal sealed class SmallFileSystem : IDisposable
 {
     private static readonly Dictionary<string, string> NoEnvironment = [];
@@ -21,7 +21,8 @@ internal sealed class SmallFileSystem : IDisposable
         {
             mounted._mountPoint.Dispose();
             Assert.Fail(
-                $"This test fills up a file system of its own and must be allowed to mount one: run it as root. mount says: {mount.Errors}");
+                $"This test fills up a file system of its own and must be allowed to mount one: run it as root. mount "
+                    + $"says: {mount.Errors}");
         }
 
         return mounted;
@@ -29,10 +30,10 @@ internal sealed class SmallFileSystem : IDisposable
 
     public string Child(string name) => _mountPoint.Child(name);
 
-    /// <summary>Takes up space that <see cref="Free"/> gives back.</summary>
-    public void Load(int megabytes) => File.WriteAllBytes(_ballast, new byte[megabytes * 1024 * 1024]);
+    /// <summary>Occupies space until <see cref="Free"/> is called.</summary>
+    public void Occupy(int megabytes) => File.WriteAllBytes(_ballast, new byte[megabytes * 1024 * 1024]);
 
-    /// <summary>Takes up all space that is left, until <see cref="Free"/>.</summary>
+    /// <summary>Occupies all remaining space until <see cref="Free"/> is called.</summary>
     public void Fill()
     {
         using var ballast = File.Create(_ballast);
@@ -47,7 +48,7 @@ internal sealed class SmallFileSystem : IDisposable
         }
         catch (IOException)
         {
-            // Full.
+            // The file system is full.
         }
     }
 

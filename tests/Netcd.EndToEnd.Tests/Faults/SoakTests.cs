@@ -7,17 +7,17 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>Mixed load with snapshots, watches and expiry for a long time: memory and handles are flat at the end.</summary>
+/// <summary>Runs a long mixed load with snapshots, watches and expiry. Memory and handle counts must be flat at the end.</summary>
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Clients = 8;
     private const int Keys = 5000;
     private const int Samples = 200;
-    private const double ToleranceShare = 0.10;
-    private const int ToleranceKiB = 16 * 1024; // The heap of the runtime breathes by a few MB.
+    private const double ToleranceFraction = 0.10;
+    private const int ToleranceKiB = 16 * 1024; // The runtime's heap fluctuates by a few MB.
     private const int ToleranceHandles = 20;
 
-    /// <summary>20 minutes in the long run, or NETCD_SOAK_SECONDS; in CI just long enough that the load itself is tried.</summary>
+    /// <summary>20 minutes in the long run, or NETCD_SOAK_SECONDS. In CI, just long enough to exercise the load itself.</summary>
     private static int Seconds =>
         int.TryParse(Environment.GetEnvironmentVariable("NETCD_SOAK_SECONDS"), CultureInfo.InvariantCulture, out var seconds)
             ? seconds
@@ -28,10 +28,10 @@ public sealed class SoakTests(ITestOutputHelper output)
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = 2000 };
-        using var server = await ServerProcess.StartAsync(Programs.Netcd, options);
-        List<ProcessFigures> samples = [];
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, options);
+        List<ProcessResourceUsage> samples = [];
         var clock = Stopwatch.StartNew();
-        bool GoesOn()
+        bool KeepRunning()
         {
             if (server.HasExited || clock.Elapsed >= TimeSpan.FromSeconds(Seconds))
             {
@@ -42,7 +42,7 @@ public sealed class SoakTests(ITestOutputHelper output)
             {
                 if (samples.Count < Samples * (clock.Elapsed / TimeSpan.FromSeconds(Seconds)))
                 {
-                    samples.Add(ProcessFigures.Of(server.Id)); // Due; the next client takes it.
+                    samples.Add(ProcessResourceUsage.Of(server.Id)); // Whichever client checks first takes a sample that is due.
                 }
             }
 
@@ -50,7 +50,7 @@ public sealed class SoakTests(ITestOutputHelper output)
         }
 
         var requests = (await Task.WhenAll(
-            Enumerable.Range(0, Clients).Select(seed => WorkAsync(options.ClientPort, seed, GoesOn)))).Sum();
+            Enumerable.Range(0, Clients).Select(seed => WorkAsync(options.ClientPort, seed, KeepRunning)))).Sum();
 
         Assert.False(server.HasExited, server.Log);
         var (second, last) = (samples[(samples.Count / 4)..(samples.Count / 2)], samples[(samples.Count * 3 / 4)..]);
@@ -62,26 +62,26 @@ public sealed class SoakTests(ITestOutputHelper output)
         Assert.InRange(handlesNow, 0, handlesThen + ToleranceHandles);
         if (Seconds >= 120)
         {
-            // A shorter run is over before the heap has found its size.
-            Assert.InRange(residentNow, 0, (residentThen * (1 + ToleranceShare)) + ToleranceKiB);
+            // A shorter run finishes before the heap size has stabilized.
+            Assert.InRange(residentNow, 0, (residentThen * (1 + ToleranceFraction)) + ToleranceKiB);
         }
     }
 
-    private static double Median(List<ProcessFigures> samples, Func<ProcessFigures, long> figure) =>
-        samples.Select(figure).Order().ElementAt(samples.Count / 2);
+    private static double Median(List<ProcessResourceUsage> samples, Func<ProcessResourceUsage, long> metric) =>
+        samples.Select(metric).Order().ElementAt(samples.Count / 2);
 
-    /// <summary>Writes with and without TTL, reads, lists, deletes, compares and watches; returns how often.</summary>
-    private static async Task<int> WorkAsync(int port, int seed, Func<bool> goesOn)
+    /// <summary>Writes with and without TTL, reads, lists, deletes, compares and watches. Returns the number of requests.</summary>
+    private static async Task<int> WorkAsync(int port, int seed, Func<bool> keepRunning)
     {
         var random = new Random(seed);
         var requests = 0;
-        while (goesOn())
+        while (keepRunning())
         {
-            // New connections now and then, so that leaks of theirs would show.
+            // Reconnect periodically to expose per-connection leaks.
             using var connection = await RawConnection.OpenAsync(port);
             using var watch = await RawConnection.OpenAsync(port);
             await watch.SendAsync(RawRequest.Get($"/v2/keys/soak?wait=true&recursive=true{(seed % 2 == 0 ? "&stream=true" : "")}").Bytes);
-            for (var i = 0; i < 500 && goesOn(); i++, requests++)
+            for (var i = 0; i < 500 && keepRunning(); i++, requests++)
             {
                 var response = await connection.ExchangeAsync(Next(random));
                 Assert.True(response.Status is 200 or 201 or 404 or 412, $"seed {seed}: {response.Status} {response.Body}");

@@ -13,19 +13,19 @@ public sealed class InstallingTests
     [InlineData("debian-package.sh")]
     [InlineData("from-etcd.sh")]
     [InlineData("other-linux.sh")]
-    public Task The_manual_is_right_about_a_new_Debian(string script) => RunAsync("exec sh $1/booted-debian.sh $2 $3 $4", script);
+    public Task The_documented_steps_work_on_a_fresh_Debian(string script) => RunAsync("exec sh $1/booted-debian.sh $2 $3 $4", script);
 
     [Fact]
-    public Task The_manual_is_right_about_containers() =>
+    public Task The_documented_steps_work_in_a_container() =>
         RunAsync("exec unshare --mount --net --pid --fork --kill-child --mount-proc bash $1/$4 $2 $3 $1", "container.sh");
 
     private static async Task RunAsync(string command, string script)
     {
         using var directory = new TemporaryDirectory();
-        Assert.True(File.Exists(ShippedFile.Path)); // The packages were made together with it.
+        Assert.True(File.Exists(ShippedBinary.Path)); // The packages are built together with this file.
 
-        var run = await ShippedFile.ShellAsync(
-            command, Path.Combine(AppContext.BaseDirectory, "Installing"), directory.Path, Page.Repository, script);
+        var run = await ShippedBinary.ShellAsync(
+            command, Path.Combine(AppContext.BaseDirectory, "Installing"), directory.Path, DocPage.Repository, script);
 
         Assert.True(run.Status == 0, run.Output + run.Errors);
     }

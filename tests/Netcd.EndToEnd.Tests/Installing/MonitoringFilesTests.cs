@@ -5,22 +5,22 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Installing;
 
-/// <summary>The example files for Prometheus and Grafana are valid, and ask for nothing that netcd does not count.</summary>
+/// <summary>The example files for Prometheus and Grafana are valid and use only metrics that netcd exports.</summary>
 public sealed partial class MonitoringFilesTests
 {
-    private static readonly string Folder = Path.Combine(Page.Repository, "packaging", "monitoring");
+    private static readonly string Folder = Path.Combine(DocPage.Repository, "packaging", "monitoring");
 
     [Theory]
     [InlineData("rules", "netcd.rules.yml")]
     [InlineData("config", "prometheus.yml")]
-    public Task Prometheus_takes_its_files(string kind, string file) => RunPromtoolAsync("check", kind, Path.Combine(Folder, file));
+    public Task Prometheus_accepts_its_files(string kind, string file) => RunPromtoolAsync("check", kind, Path.Combine(Folder, file));
 
     [Fact]
-    public Task Each_alert_comes_up_in_its_trouble_and_none_without() => RunPromtoolAsync(
-        "test", "rules", Path.Combine(Page.Repository, "tests", "Netcd.EndToEnd.Tests", "Installing", "alerts.yml"));
+    public Task Each_alert_fires_on_its_condition_and_not_otherwise() => RunPromtoolAsync(
+        "test", "rules", Path.Combine(DocPage.Repository, "tests", "Netcd.EndToEnd.Tests", "Installing", "alerts.yml"));
 
     [Fact]
-    public async Task Prometheus_understands_the_queries_of_the_dashboard()
+    public async Task Prometheus_parses_the_dashboard_queries()
     {
         using var directory = new TemporaryDirectory();
         var panels = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(Folder, "dashboard.json")))!["panels"]!.AsArray();
@@ -39,21 +39,21 @@ public sealed partial class MonitoringFilesTests
     public async Task Each_series_exists(string file)
     {
         using var directory = new TemporaryDirectory();
-        using var server = await Programs.StartNetcdAsync(directory);
+        using var server = await TestServers.StartNetcdAsync(directory);
         await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"));
         await server.GetAsync("/v2/keys/none");
         await server.GetAsync("/livez");
         var metrics = (await server.GetAsync("/metrics")).Body;
 
-        // Those of other members appear with the first of them (PeerMetricsTests).
-        var wanted = Series().Matches(await File.ReadAllTextAsync(Path.Combine(Page.Repository, file)))
-            .Select(match => match.Value).Where(name => !OfPeers().IsMatch(name)).Distinct();
+        // Per-peer series exist only once there is a peer; PeerMetricsTests covers them.
+        var wanted = Series().Matches(await File.ReadAllTextAsync(Path.Combine(DocPage.Repository, file)))
+            .Select(match => match.Value).Where(name => !PeerSeries().IsMatch(name)).Distinct();
 
         Assert.All(wanted, name => Assert.Contains($"\n{name}", metrics, StringComparison.Ordinal));
     }
 
     [GeneratedRegex("^etcd_network_(peer|active)")]
-    private static partial Regex OfPeers();
+    private static partial Regex PeerSeries();
 
     private static async Task RunPromtoolAsync(params string[] arguments)
     {

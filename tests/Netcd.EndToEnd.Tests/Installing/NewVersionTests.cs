@@ -3,7 +3,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Installing;
 
-/// <summary>A new version that is put in the place of the one that runs.</summary>
+/// <summary>Replaces the binary of a running server with a new version.</summary>
 public sealed class NewVersionTests
 {
     [Theory]
@@ -12,23 +12,24 @@ public sealed class NewVersionTests
     [InlineData("install -m 755 $1 $2", true)]
     [InlineData("cp $1 $2.new && mv -f $2.new $2", true)]
     [InlineData("tar -cC ${1%/*} netcd | tar -xC ${2%/*}", true)]
-    public async Task A_new_version_copied_over_a_running_one_does_it_no_harm(string copy, bool isReplaced)
+    public async Task Copying_a_new_version_over_a_running_one_is_harmless(string copy, bool isReplaced)
     {
         using var directory = new TemporaryDirectory();
         var installed = directory.Child("bin/netcd");
         var next = directory.Child("next/netcd");
-        // By other processes: one that is started while this one has a program open for writing would keep it from being run.
-        var prepared = await ShippedFile.ShellAsync(
-            "mkdir ${2%/*} ${3%/*}; cp $1 $2; cp $1 $3; echo next version >>$3", ShippedFile.Path, installed, next);
+        // Copy in a child process. If this process had the binary open for writing, a concurrently started child would inherit the
+        // descriptor and make exec fail.
+        var prepared = await ShippedBinary.ShellAsync(
+            "mkdir ${2%/*} ${3%/*}; cp $1 $2; cp $1 $3; echo next version >>$3", ShippedBinary.Path, installed, next);
         Assert.Equal(string.Empty, prepared.Errors);
-        var program = Programs.Netcd with { Path = installed };
+        var program = TestServers.Netcd with { Path = installed };
         var options = new ServerOptions { DataDir = directory.Child("data") };
         using (var running = await ServerProcess.StartAsync(program, options))
         {
-            var copied = await ShippedFile.ShellAsync(copy, next, installed);
+            var copied = await ShippedBinary.ShellAsync(copy, next, installed);
 
             Assert.Equal(isReplaced, copied.Status == 0);
-            // Code that did not run before must still be there.
+            // Code that has not run yet must still be loadable.
             Assert.Equal(201, (await running.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/foo", "value=bar"))).Status);
             Assert.Equal(200, (await running.GetAsync("/v2/keys/?recursive=true&sorted=true")).Status);
             Assert.Equal(200, (await running.GetAsync("/v2/members")).Status);

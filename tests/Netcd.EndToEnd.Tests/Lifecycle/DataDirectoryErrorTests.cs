@@ -12,28 +12,28 @@ public sealed class DataDirectoryErrorTests : IDisposable
     private string DataDir => _directory.Child("data");
 
     [Fact]
-    public async Task A_directory_that_another_server_holds_is_named()
+    public async Task A_directory_locked_by_another_server_is_reported()
     {
-        using var first = await ServerProcess.StartAsync(Programs.Netcd, Options());
+        using var first = await ServerProcess.StartAsync(TestServers.Netcd, Options());
 
-        Refusal.AssertSays(await RunAsync(), status: 1, LockedLine("member"));
+        FailedStart.AssertErrors(await RunAsync(), status: 1, LockedLine("member"));
         Assert.Equal(200, (await first.GetAsync("/v2/keys/")).Status);
     }
 
     [Fact]
-    public async Task A_directory_that_a_real_etcd_holds_is_named()
+    public async Task A_directory_locked_by_a_real_etcd_is_reported()
     {
-        using var first = await ServerProcess.StartAsync(Programs.Etcd, Options());
+        using var first = await ServerProcess.StartAsync(TestServers.Etcd, Options());
 
-        Refusal.AssertSays(await RunAsync(), status: 1, LockedLine("member/wal/0000000000000000-0000000000000000.wal"));
+        FailedStart.AssertErrors(await RunAsync(), status: 1, LockedLine("member/wal/0000000000000000-0000000000000000.wal"));
     }
 
     [Fact]
-    public async Task A_data_directory_that_is_a_file_is_named()
+    public async Task A_data_directory_that_is_a_file_is_reported()
     {
         await File.WriteAllTextAsync(DataDir, "not a directory");
 
-        Refusal.AssertSays(
+        FailedStart.AssertErrors(
             await RunAsync(),
             status: 1,
             $"C | etcdmain: Data directory: {DataDir} is a file, not a directory. " +
@@ -41,12 +41,12 @@ public sealed class DataDirectoryErrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_directory_with_both_roles_is_named()
+    public async Task A_directory_with_both_member_and_proxy_data_is_reported()
     {
         Directory.CreateDirectory(Path.Combine(DataDir, "member"));
         Directory.CreateDirectory(Path.Combine(DataDir, "proxy"));
 
-        Refusal.AssertSays(
+        FailedStart.AssertErrors(
             await RunAsync(),
             status: 1,
             $"C | etcdmain: Data directory: {DataDir} holds both a member and a proxy directory. " +
@@ -54,9 +54,9 @@ public sealed class DataDirectoryErrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_log_is_named()
+    public async Task A_corrupt_WAL_is_reported()
     {
-        using (var server = await ServerProcess.StartAsync(Programs.Netcd, Options()))
+        using (var server = await ServerProcess.StartAsync(TestServers.Netcd, Options()))
         {
             await server.KillAsync();
         }
@@ -70,10 +70,10 @@ public sealed class DataDirectoryErrorTests : IDisposable
             file.WriteByte((byte)~value);
         }
 
-        var ended = await RunAsync();
+        var result = await RunAsync();
 
-        Assert.Equal(1, ended.Status);
-        var line = Assert.Single(Refusal.Reasons(ended)); // What the damage looks like depends on random IDs.
+        Assert.Equal(1, result.Status);
+        var line = Assert.Single(FailedStart.ErrorLines(result)); // The details of the corruption depend on random IDs.
         Assert.StartsWith($"C | etcdmain: WAL {segment} is damaged at byte ", line, StringComparison.Ordinal);
         Assert.EndsWith(
             "The file was not changed. Restore the data directory from a backup, or remove this member from its cluster " +
@@ -82,7 +82,7 @@ public sealed class DataDirectoryErrorTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    private Task<ChildProcess.Finished> RunAsync() => Refusal.RunAsync(Options().Arguments());
+    private Task<ChildProcess.ExitResult> RunAsync() => FailedStart.RunAsync(Options().Arguments());
 
     private string LockedLine(string name) =>
         $"C | etcdmain: Data directory: {Path.Combine(DataDir, name)} is locked by another process. " +

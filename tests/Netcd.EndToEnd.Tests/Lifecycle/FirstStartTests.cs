@@ -5,7 +5,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Lifecycle;
 
-/// <summary>What images, units and charts of etcd have around them when the server starts for the first time.</summary>
+/// <summary>The first start in the environments that etcd's images, systemd units and charts provide.</summary>
 public sealed class FirstStartTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -13,27 +13,27 @@ public sealed class FirstStartTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Who_waits_is_told_that_clients_are_served()
+    public async Task Readiness_is_sent_to_the_systemd_notify_socket()
     {
         var path = _directory.Child("notify");
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint(path));
         using var server = await ServerProcess.StartAsync(
-            Programs.Netcd, Options() with { Environment = new Dictionary<string, string> { ["NOTIFY_SOCKET"] = path } });
+            TestServers.Netcd, Options() with { Environment = new Dictionary<string, string> { ["NOTIFY_SOCKET"] = path } });
 
         var received = new byte[64];
 
         Assert.Equal("READY=1", Encoding.ASCII.GetString(received, 0, await socket.ReceiveAsync(received)));
     }
 
-    /// <summary>Also after the member has lived there: the log is found again by another path to it.</summary>
+    /// <summary>Also on a restart, where the WAL is found through a different path.</summary>
     [Fact]
-    public async Task The_data_directory_may_have_other_files_and_the_log_in_it()
+    public async Task The_data_directory_may_contain_other_files_and_the_WAL_directory()
     {
         var data = _directory.Child("data");
         Directory.CreateDirectory(Path.Combine(data, "wal"));
         await File.WriteAllTextAsync(Path.Combine(data, "version.txt"), "3.4.23/etcd2");
-        using (var first = await ServerProcess.StartAsync(Programs.Netcd, Options() with { Extra = ["--wal-dir", $"{data}/wal/"] }))
+        using (var first = await ServerProcess.StartAsync(TestServers.Netcd, Options() with { Extra = ["--wal-dir", $"{data}/wal/"] }))
         {
             Assert.Equal(201, (await first.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"))).Status);
             Assert.Contains("version.txt does not belong in the data directory", first.Log, StringComparison.Ordinal);
@@ -43,20 +43,20 @@ public sealed class FirstStartTests : IDisposable
 
         Directory.CreateSymbolicLink(_directory.Child("link"), data);
         using var second = await ServerProcess.StartAsync(
-            Programs.Netcd, Options() with { Extra = ["--wal-dir", _directory.Child("link/wal")] });
+            TestServers.Netcd, Options() with { Extra = ["--wal-dir", _directory.Child("link/wal")] });
 
         Assert.Equal(200, (await second.GetAsync("/v2/keys/a")).Status);
     }
 
-    /// <summary>It may wait for the others for ever, and an operator who forgot the flag looks for the reason.</summary>
+    /// <summary>The member may wait for its peers forever, and an operator who forgot the flag needs to see why.</summary>
     [Fact]
-    public async Task A_member_without_a_data_dir_says_at_once_which_one_it_takes()
+    public async Task A_member_without_a_data_dir_logs_the_default_immediately()
     {
         var options = Options();
         options = options with { InitialCluster = $"n1={options.PeerUrl},n2=http://127.0.0.1:{FreePorts.Take()}" };
         using var waiting = ChildProcess.Start(
             "/bin/sh",
-            ["-c", "cd \"$0\" && exec \"$@\"", _directory.Path, Programs.Netcd.Path, .. WithoutDataDir(options.Arguments())],
+            ["-c", "cd \"$0\" && exec \"$@\"", _directory.Path, TestServers.Netcd.Path, .. WithoutDataDir(options.Arguments())],
             options.Environment);
 
         await Poll.UntilAsync(
@@ -65,10 +65,10 @@ public sealed class FirstStartTests : IDisposable
         Assert.DoesNotContain("ready to serve", waiting.Errors, StringComparison.Ordinal);
     }
 
-    public static TheoryData<string> Both => ["etcd", "netcd"];
+    public static TheoryData<string> Servers => ["etcd", "netcd"];
 
-    [Theory, MemberData(nameof(Both))]
-    public async Task A_configuration_file_stands_for_all_flags(string program)
+    [Theory, MemberData(nameof(Servers))]
+    public async Task A_configuration_file_replaces_all_flags(string program)
     {
         var options = Options();
         var file = _directory.Child("etcd.yml");
@@ -85,7 +85,7 @@ public sealed class FirstStartTests : IDisposable
             enable-v2: true
             """);
         using var server = await ServerProcess.StartAsync(
-            program == "etcd" ? Programs.Etcd : Programs.Netcd, options with { Extra = ["--config-file", file] });
+            program == "etcd" ? TestServers.Etcd : TestServers.Netcd, options with { Extra = ["--config-file", file] });
 
         Assert.Equal(201, (await server.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"))).Status);
         Assert.True(Directory.Exists(_directory.Child("from-file/member")));

@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Lifecycle;
 
 public sealed class LogTests
 {
-    /// <summary>What a cluster of one tells in its life, in any order.</summary>
+    /// <summary>The messages that a single-member cluster logs during its lifetime, in any order.</summary>
     private static readonly string[] Events =
     [
         "configuring peer listeners", "configuring client listeners", "starting an etcd server", "starting local member",
@@ -19,32 +19,32 @@ public sealed class LogTests
     ];
 
     [Fact]
-    public async Task The_structured_log_tells_what_that_of_etcd_tells()
+    public async Task The_structured_log_has_the_same_messages_and_fields_as_etcd()
     {
         using var directory = new TemporaryDirectory();
-        var etcd = await StructuredLogAsync(Programs.Etcd, directory);
-        var netcd = await StructuredLogAsync(Programs.Netcd, directory);
+        var etcd = await StructuredLogAsync(TestServers.Etcd, directory);
+        var netcd = await StructuredLogAsync(TestServers.Netcd, directory);
 
-        Assert.Empty(Events.Except(etcd.Keys)); // Or this test would be wrong.
+        Assert.Empty(Events.Except(etcd.Keys)); // Otherwise the test itself is wrong.
         Assert.Empty(Events.Except(netcd.Keys));
         foreach (var message in Events)
         {
-            // netcd knows no more than etcd of an event, in the same order, and each value is of the same kind.
+            // Apart from its "netcd-" fields, netcd logs a subset of etcd's fields, in the same order and with the same JSON kinds.
             Assert.Equal(
                 etcd[message].Where(field => netcd[message].Contains(field)),
                 netcd[message].Where(field => !field.StartsWith("netcd-", StringComparison.Ordinal)));
         }
     }
 
-    /// <summary>nohup starts a program with this signal ignored.</summary>
+    /// <summary>nohup starts a program with SIGHUP ignored.</summary>
     [Theory]
     [InlineData("")]
     [InlineData("trap '' HUP; ")]
-    public async Task A_hang_up_reopens_the_log_files_and_does_not_end_the_member(string before)
+    public async Task SIGHUP_reopens_the_log_files_and_does_not_stop_the_member(string before)
     {
         using var directory = new TemporaryDirectory();
         var (log, audit) = (directory.Child("etcd.log"), directory.Child("audit"));
-        var shell = new ServerProgram("netcd", "/bin/sh", ["-c", before + "exec \"$0\" \"$@\"", Programs.Netcd.Path]);
+        var shell = new ServerProgram("netcd", "/bin/sh", ["-c", before + "exec \"$0\" \"$@\"", TestServers.Netcd.Path]);
         using var server = await ServerProcess.StartAsync(shell, new ServerOptions
         {
             DataDir = directory.Child("data"),
@@ -64,7 +64,9 @@ public sealed class LogTests
         Assert.Empty(server.Log);
     }
 
-    /// <summary>A console that is only written to sends them all the same, and they stand in each log taken from a terminal.</summary>
+    /// <summary>
+    /// The .NET console emits escape codes even if it is only written to, and they would end up in every log captured from a terminal.
+    /// </summary>
     [Theory]
     [InlineData("--version", "etcd Version: 3.4.23")]
     [InlineData("--no-such-flag", "flag provided but not defined: -no-such-flag")]
@@ -73,7 +75,7 @@ public sealed class LogTests
     {
         using var directory = new TemporaryDirectory();
         var arguments = argument.Length > 0 ? [argument] : new ServerOptions { DataDir = directory.Child("data") }.Arguments();
-        var command = $"'{Programs.Netcd.Path}' {string.Join(' ', arguments)}";
+        var command = $"'{TestServers.Netcd.Path}' {string.Join(' ', arguments)}";
         using var terminal = ChildProcess.Start(
             "/usr/bin/script", ["-qfec", command, "/dev/null"], new Dictionary<string, string> { ["TERM"] = "xterm-256color" });
 
@@ -82,7 +84,7 @@ public sealed class LogTests
         Assert.DoesNotContain('\u001b', terminal.Output);
     }
 
-    /// <summary>The messages of two starts, with the names and kinds of their fields.</summary>
+    /// <summary>Starts a server twice and returns its log messages with the names and kinds of their fields.</summary>
     private static async Task<Dictionary<string, string[]>> StructuredLogAsync(ServerProgram program, TemporaryDirectory directory)
     {
         var log = directory.Child(program.Name + ".log");

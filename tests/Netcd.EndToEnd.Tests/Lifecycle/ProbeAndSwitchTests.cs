@@ -13,7 +13,7 @@ public sealed class ProbeAndSwitchTests : IDisposable
     [InlineData("CORRUPT", "[-]data_corruption failed: alarm activated: CORRUPT\n")]
     public async Task Only_corruption_makes_a_member_unready(string alarm, string line)
     {
-        using var server = await ServerProcess.StartAsync(Programs.Netcd, new ServerOptions { DataDir = _folder.Child("data") });
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = _folder.Child("data") });
 
         Assert.Equal(200, await PostAsync(server, "/v3/maintenance/alarm", $$"""{"action":"ACTIVATE","memberID":1,"alarm":"{{alarm}}"}"""));
 
@@ -29,13 +29,13 @@ public sealed class ProbeAndSwitchTests : IDisposable
     public async Task Turning_the_v2_API_off_closes_it_and_keeps_its_keys()
     {
         var options = new ServerOptions { DataDir = _folder.Child("data") };
-        using (var before = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var before = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
             Assert.Equal(201, await PostAsync(before, "/v2/keys/queue?value=1", ""));
             await before.StopAsync();
         }
 
-        using (var off = await ServerProcess.StartAsync(Programs.Netcd, options with { Extra = ["--enable-v2=false"] }))
+        using (var off = await ServerProcess.StartAsync(TestServers.Netcd, options with { Extra = ["--enable-v2=false"] }))
         {
             foreach (var path in new[] { "/v2/keys/queue", "/v2/members", "/v2/auth/users", "/v2/stats/self", "/v2/machines" })
             {
@@ -46,7 +46,7 @@ public sealed class ProbeAndSwitchTests : IDisposable
             await off.StopAsync();
         }
 
-        using var after = await ServerProcess.StartAsync(Programs.Netcd, options);
+        using var after = await ServerProcess.StartAsync(TestServers.Netcd, options);
         Assert.Equal(200, (await after.GetAsync("/v2/keys/queue")).Status);
     }
 

@@ -8,25 +8,25 @@ public sealed class ShutdownTests
     [Theory]
     [InlineData(UnixSignal.Terminate, 143)]
     [InlineData(UnixSignal.Interrupt, 130)]
-    public async Task A_signal_ends_the_server_with_the_status_of_that_signal(UnixSignal signal, int status)
+    public async Task A_signal_stops_the_server_with_the_matching_exit_status(UnixSignal signal, int status)
     {
         using var directory = new TemporaryDirectory();
-        using var server = await Programs.StartNetcdAsync(directory);
+        using var server = await TestServers.StartNetcdAsync(directory);
 
         server.Signal(signal);
 
         Assert.Equal(status, await server.WaitForExitAsync());
     }
 
-    /// <summary>As a shell without job control starts what follows it with "&amp;".</summary>
+    /// <summary>A shell without job control starts background ("&amp;") commands this way.</summary>
     [Theory]
     [InlineData(UnixSignal.Terminate, 143)]
     [InlineData(UnixSignal.Interrupt, 130)]
-    public async Task A_signal_ends_a_server_that_was_started_with_it_ignored(UnixSignal signal, int status)
+    public async Task A_signal_stops_a_server_that_was_started_with_it_ignored(UnixSignal signal, int status)
     {
         using var directory = new TemporaryDirectory();
         var shell = new ServerProgram(
-            "netcd", "/bin/sh", ["-c", "trap '' INT TERM; exec \"$0\" \"$@\"", Programs.Netcd.Path]);
+            "netcd", "/bin/sh", ["-c", "trap '' INT TERM; exec \"$0\" \"$@\"", TestServers.Netcd.Path]);
         using var server = await ServerProcess.StartAsync(shell, new ServerOptions { DataDir = directory.Child("data") });
 
         server.Signal(signal);
@@ -35,10 +35,10 @@ public sealed class ShutdownTests
     }
 
     [Fact]
-    public async Task Stopping_cuts_off_waiting_clients_without_a_last_chunk()
+    public async Task Stopping_disconnects_watchers_without_a_final_chunk()
     {
         using var directory = new TemporaryDirectory();
-        using var server = await Programs.StartNetcdAsync(directory);
+        using var server = await TestServers.StartNetcdAsync(directory);
         using var watch = await server.ConnectAsync();
         await watch.SendAsync(RawRequest.Get("/v2/keys/foo?wait=true").Bytes);
         Assert.Equal(200, (await watch.ReadHeadAsync()).Status);
@@ -53,14 +53,14 @@ public sealed class ShutdownTests
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data") };
-        using (var server = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var server = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
             Assert.Equal(3UL, (await server.GetAsync("/v2/keys/")).EtcdIndex);
             await server.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/foo", "value=bar"));
             await server.StopAsync();
         }
 
-        using var again = await ServerProcess.StartAsync(Programs.Netcd, options);
+        using var again = await ServerProcess.StartAsync(TestServers.Netcd, options);
         var response = await again.GetAsync("/v2/keys/foo");
 
         Assert.Equal(5UL, response.EtcdIndex);

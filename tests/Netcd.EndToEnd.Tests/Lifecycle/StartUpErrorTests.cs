@@ -3,8 +3,8 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Lifecycle;
 
 /// <summary>
-/// What an operator sees when flags or variables are wrong: for each mistake one line that names the flag and says what
-/// to do, and nothing else.
+/// What an operator sees when flags or environment variables are wrong: exactly one line per error, which names the flag and says what
+/// to do.
 /// </summary>
 public sealed class StartUpErrorTests : IDisposable
 {
@@ -46,8 +46,8 @@ public sealed class StartUpErrorTests : IDisposable
     [InlineData(
         "--initial-cluster-state=maybe",
         "invalid value \"maybe\" for flag -initial-cluster-state: invalid value (give new or existing)")]
-    public async Task A_flag_that_cannot_be_read_has_one_line(string arguments, string line) =>
-        Refusal.AssertSays(await RunAsync(arguments), status: 2, line);
+    public async Task An_unparsable_flag_prints_one_line(string arguments, string line) =>
+        FailedStart.AssertErrors(await RunAsync(arguments), status: 2, line);
 
     [Theory]
     [InlineData("stray", "'stray' is not a valid flag (remove it: only flags and their values are taken)")]
@@ -70,11 +70,11 @@ public sealed class StartUpErrorTests : IDisposable
         "KeyFile and CertFile must both be present[key: , cert: a.pem] (give both --cert-file and --key-file)")]
     [InlineData(
         "--discovery http://127.0.0.1:1",
-        "--discovery: http://127.0.0.1:1 is no URL of a discovery service " +
+        "--discovery: http://127.0.0.1:1 is not a discovery service URL " +
         "(it looks like http://10.0.0.1:2379/v2/keys/_etcd/registry/TOKEN)")]
     [InlineData(
         "--discovery http://127.0.0.1:1/new --discovery-proxy http://[",
-        "--discovery-proxy: http://[ is no URL of an HTTP proxy (it looks like http://10.0.0.1:3128)")]
+        "--discovery-proxy: http://[ is not an HTTP proxy URL (it looks like http://10.0.0.1:3128)")]
     [InlineData(
         "--initial-cluster other=http://127.0.0.1:1",
         "couldn't find local name \"default\" in the initial cluster configuration " +
@@ -83,8 +83,8 @@ public sealed class StartUpErrorTests : IDisposable
         "--initial-cluster-state existing",
         "--initial-cluster-state=existing joins a running cluster, but --initial-cluster lists none of its members " +
         "(list all of them, this one included, as the answer to adding it says)")]
-    public async Task A_setting_that_is_wrong_has_one_line(string arguments, string problem) =>
-        Refusal.AssertSays(await RunAsync(arguments), status: 1, Verifying(problem));
+    public async Task An_invalid_setting_prints_one_line(string arguments, string problem) =>
+        FailedStart.AssertErrors(await RunAsync(arguments), status: 1, FlagErrorLine(problem));
 
     [Theory]
     [InlineData(
@@ -102,86 +102,87 @@ public sealed class StartUpErrorTests : IDisposable
         "KeyFile and CertFile must both be present[key: a.pem, cert: ] (give both --cert-file and ETCD_KEY_FILE)")]
     [InlineData(
         "ETCD_DISCOVERY", "http://127.0.0.1:1",
-        "ETCD_DISCOVERY: http://127.0.0.1:1 is no URL of a discovery service " +
+        "ETCD_DISCOVERY: http://127.0.0.1:1 is not a discovery service URL " +
         "(it looks like http://10.0.0.1:2379/v2/keys/_etcd/registry/TOKEN)")]
-    public async Task A_variable_that_is_wrong_has_one_line(string variable, string value, string problem)
+    public async Task An_invalid_environment_variable_prints_one_line(string variable, string value, string problem)
     {
-        var ended = await Refusal.RunAsync([], new Dictionary<string, string> { [variable] = value });
+        var result = await FailedStart.RunAsync([], new Dictionary<string, string> { [variable] = value });
 
-        Refusal.AssertSays(ended, status: 1, Verifying(problem));
+        FailedStart.AssertErrors(result, status: 1, FlagErrorLine(problem));
     }
 
     [Fact]
-    public async Task Mistakes_that_do_not_follow_from_each_other_are_all_told() =>
-        Refusal.AssertSays(
+    public async Task Independent_errors_are_all_reported() =>
+        FailedStart.AssertErrors(
             await RunAsync("--bogus --max-wals x --heartbeat-interval 0 --initial-cluster-state existing"),
             status: 2,
-            Verifying("--heartbeat-interval must be >0 (set to 0ms)"),
-            Verifying(
+            FlagErrorLine("--heartbeat-interval must be >0 (set to 0ms)"),
+            FlagErrorLine(
                 "--initial-cluster-state=existing joins a running cluster, but --initial-cluster lists none of its " +
                 "members (list all of them, this one included, as the answer to adding it says)"),
             "flag provided but not defined: -bogus (see netcd --help)",
             "invalid value \"x\" for flag -max-wals: parse error (give a whole number from 0 to 2147483647)");
 
     [Fact]
-    public async Task A_client_port_in_use_is_named()
+    public async Task A_client_port_in_use_is_reported()
     {
-        using var first = await ServerProcess.StartAsync(Programs.Netcd, Options());
+        using var first = await ServerProcess.StartAsync(TestServers.Netcd, Options());
         var options = Options() with { DataDir = _directory.Child("other"), ClientPort = first.Options.ClientPort };
 
-        Refusal.AssertSays(
-            await Refusal.RunAsync(options.Arguments()),
+        FailedStart.AssertErrors(
+            await FailedStart.RunAsync(options.Arguments()),
             status: 1,
             $"C | etcdmain: listen tcp 127.0.0.1:{options.ClientPort}: bind: address already in use " +
             "(stop the process that listens there or change --listen-client-urls)");
     }
 
     [Fact]
-    public async Task A_peer_port_in_use_is_named()
+    public async Task A_peer_port_in_use_is_reported()
     {
-        using var first = await ServerProcess.StartAsync(Programs.Netcd, Options());
+        using var first = await ServerProcess.StartAsync(TestServers.Netcd, Options());
         var options = Options() with { DataDir = _directory.Child("other"), PeerPort = first.Options.PeerPort };
 
-        Refusal.AssertSays(
-            await Refusal.RunAsync(options.Arguments()),
+        FailedStart.AssertErrors(
+            await FailedStart.RunAsync(options.Arguments()),
             status: 1,
             $"C | etcdmain: listen tcp 127.0.0.1:{options.PeerPort}: bind: address already in use " +
             "(stop the process that listens there or change --listen-peer-urls)");
     }
 
     [Fact]
-    public async Task A_host_that_does_not_resolve_is_named() =>
-        Refusal.AssertSays(
+    public async Task A_host_that_does_not_resolve_is_reported() =>
+        FailedStart.AssertErrors(
             await RunAsync($"--listen-peer-urls http://nosuch.invalid:1 --data-dir {_directory.Child("data")}"),
             status: 1,
             "C | etcdmain: listen tcp: lookup nosuch.invalid: no such host " +
             "(give a name that resolves or an address in --listen-peer-urls)");
 
     [Fact]
-    public async Task A_failure_that_nobody_foresaw_is_told_before_the_end()
+    public async Task An_unexpected_exception_is_logged_before_exit()
     {
-        var ended = await RunAsync($"--data-dir {_directory.Child("data")} --listen-peer-urls http://{new string('a', 300)}:1");
+        var result = await RunAsync($"--data-dir {_directory.Child("data")} --listen-peer-urls http://{new string('a', 300)}:1");
 
-        Assert.Equal(1, ended.Status);
-        Assert.Contains("this is a bug in netcd", Assert.Single(Refusal.Reasons(ended)), StringComparison.Ordinal);
+        Assert.Equal(1, result.Status);
+        Assert.Contains("this is a bug in netcd", Assert.Single(FailedStart.ErrorLines(result)), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("coproc { read; }; exec 3>&${COPROC[1]}; echo >&3; wait $COPROC_PID; \"$@\" --help >&3", 141, "")] // As by "| head".
+    // A closed pipe, as with "| head".
+    [InlineData("coproc { read; }; exec 3>&${COPROC[1]}; echo >&3; wait $COPROC_PID; \"$@\" --help >&3", 141, "")]
     [InlineData("\"$@\" --version >/dev/full", 1, "The output can't be written: No space left on device\n")]
-    public async Task An_output_that_takes_no_more_is_no_bug(string command, int status, string errors)
+    public async Task An_unwritable_stdout_is_not_reported_as_a_bug(string command, int status, string errors)
     {
-        var ended = await ChildProcess.RunAsync(
-            "/bin/bash", ["-c", $"{command}; echo $?", "bash", Programs.Netcd.Path, .. Programs.Netcd.Arguments],
+        var result = await ChildProcess.RunAsync(
+            "/bin/bash", ["-c", $"{command}; echo $?", "bash", TestServers.Netcd.Path, .. TestServers.Netcd.Arguments],
             new Dictionary<string, string>());
 
-        Assert.Equal(($"{status}\n", errors), (ended.Output, ended.Errors));
+        Assert.Equal(($"{status}\n", errors), (result.Output, result.Errors));
     }
 
-    /// <summary>Without a data directory, so that a refusal is also shown to say nothing of its default.</summary>
-    private static Task<ChildProcess.Finished> RunAsync(string arguments) => Refusal.RunAsync(arguments.Split(' '));
+    /// <summary>Passes no data directory, which also checks that a failed start does not warn about the default one.</summary>
+    private static Task<ChildProcess.ExitResult> RunAsync(string arguments) => FailedStart.RunAsync(arguments.Split(' '));
 
-    private static string Verifying(string problem) =>
+    private static string FlagErrorLine(string problem) =>
         $"E | etcdmain: error verifying flags, {problem}. See 'netcd --help'.";
 
     private ServerOptions Options() => new() { DataDir = _directory.Child("data") };

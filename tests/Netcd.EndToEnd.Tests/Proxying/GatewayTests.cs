@@ -4,21 +4,22 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Proxying;
 
-/// <summary>One address before all members, for connections of any kind: <c>gateway start</c>.</summary>
+/// <summary><c>gateway start</c>: a TCP proxy with one address in front of all members.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class GatewayTests
 {
     public static TheoryData<string> Servers => ["etcd", "netcd"];
 
     [Theory, MemberData(nameof(Servers))]
-    public async Task Connections_go_to_a_member_that_can_be_reached(string server)
+    public async Task Connections_go_to_a_reachable_member(string server)
     {
         using var directory = new TemporaryDirectory();
         using var first = await StartMemberAsync(directory, "first");
         using var second = await StartMemberAsync(directory, "second");
         var port = FreePorts.Take();
         using var gateway = Start(
-            server, "--endpoints", $"127.0.0.1:{first.Options.ClientPort},127.0.0.1:{second.Options.ClientPort}", "--listen-addr", $"127.0.0.1:{port}");
+            server, "--endpoints", $"127.0.0.1:{first.Options.ClientPort},127.0.0.1:{second.Options.ClientPort}", "--listen-addr",
+            $"127.0.0.1:{port}");
         await Poll.UntilAsync("it takes connections", () => CanConnectAsync(port), () => gateway.Errors);
 
         Assert.Equal(["first", "second"], await NamesAsync(port));
@@ -29,9 +30,9 @@ public sealed class GatewayTests
         Assert.Equal(143, await gateway.WaitForExitAsync());
     }
 
-    /// <summary>What logrotate sends to members reaches a gateway beside them, too.</summary>
+    /// <summary>The SIGHUP that logrotate sends to members also reaches a gateway on the same machine.</summary>
     [Fact]
-    public async Task A_hang_up_does_not_end_it()
+    public async Task SIGHUP_does_not_stop_the_gateway()
     {
         var port = FreePorts.Take();
         using var gateway = Start("netcd", "--endpoints", "127.0.0.1:1", "--listen-addr", $"127.0.0.1:{port}");
@@ -47,7 +48,7 @@ public sealed class GatewayTests
     [InlineData("--endpoints", "a:b:c")]
     [InlineData("--retry-delay", "soon")]
     [InlineData("--listen-addr", "127.0.0.1:2379")]
-    public async Task What_cannot_be_used_is_named(string flag, string value)
+    public async Task An_invalid_flag_value_is_reported(string flag, string value)
     {
         using var gateway = Start("netcd", flag, value);
 
@@ -56,10 +57,11 @@ public sealed class GatewayTests
     }
 
     private static ChildProcess Start(string server, params string[] arguments) => ChildProcess.Start(
-        (server == "etcd" ? Programs.Etcd : Programs.Netcd).Path, ["gateway", "start", .. arguments], new Dictionary<string, string>());
+        (server == "etcd" ? TestServers.Etcd : TestServers.Netcd).Path, ["gateway", "start", .. arguments],
+        new Dictionary<string, string>());
 
     private static Task<ServerProcess> StartMemberAsync(TemporaryDirectory directory, string name) =>
-        ServerProcess.StartAsync(Programs.Netcd, new ServerOptions { Name = name, DataDir = directory.Child(name) });
+        ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { Name = name, DataDir = directory.Child(name) });
 
     private static async Task<string?> CanConnectAsync(int port)
     {
@@ -74,7 +76,7 @@ public sealed class GatewayTests
         }
     }
 
-    /// <summary>Who answers ten connections.</summary>
+    /// <summary>Opens ten connections and returns the names of the members that respond.</summary>
     private static async Task<IEnumerable<string>> NamesAsync(int port)
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);

@@ -9,8 +9,8 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Proxying;
 
 /// <summary>
-/// What etcd 2.3 tests its proxy with: etcdctl sets, watches and manages users through it, with the members' own URLs at hand and
-/// without (<c>--no-sync</c>). And what a proxy is for: it finds the cluster again.
+/// Follows etcd 2.3's proxy tests: etcdctl sets, watches and manages users through the proxy, with and without syncing the members'
+/// URLs (<c>--no-sync</c>). Also checks that the proxy rediscovers the cluster.
 /// </summary>
 [Collection(ClusterCollection.Name)]
 public sealed class ProxyTests : IDisposable
@@ -26,7 +26,7 @@ public sealed class ProxyTests : IDisposable
     {
         using var member = await StartMemberAsync(server);
         using var proxy = await StartProxyAsync(PeerUrlOf(member));
-        var etcdctl = new Etcdctl(proxy);
+        var etcdctl = new EtcdctlRunner(proxy);
         foreach (var sync in new[] { "--no-sync", "--debug" })
         {
             Assert.Equal("bar\n", (await etcdctl.RunAsync(sync, "set", $"/{sync}/foo", "bar")).Output);
@@ -47,7 +47,7 @@ public sealed class ProxyTests : IDisposable
         using var proxy = await StartProxyAsync(PeerUrlOf(member));
         var before = (await proxy.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=0"))).EtcdIndex;
 
-        using var watch = new Etcdctl(proxy).Start(sync, "watch", "--recursive", "--forever", "--after-index", $"{before}", "/");
+        using var watch = new EtcdctlRunner(proxy).Start(sync, "watch", "--recursive", "--forever", "--after-index", $"{before}", "/");
         for (var value = 1; value <= 3; value++)
         {
             Assert.Equal(200, (await proxy.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", $"value={value}"))).Status);
@@ -57,7 +57,7 @@ public sealed class ProxyTests : IDisposable
     }
 
     [Fact]
-    public async Task Events_of_a_stream_do_not_wait_for_the_next_one()
+    public async Task Stream_events_are_flushed_immediately()
     {
         using var member = await StartMemberAsync("netcd");
         using var proxy = await StartProxyAsync(PeerUrlOf(member));
@@ -77,7 +77,7 @@ public sealed class ProxyTests : IDisposable
     {
         using var member = await StartMemberAsync("netcd");
         using var proxy = await StartProxyAsync(PeerUrlOf(member));
-        var etcdctl = new Etcdctl(proxy);
+        var etcdctl = new EtcdctlRunner(proxy);
 
         Assert.Equal("User root created\n", (await etcdctl.RunAsync("--no-sync", "user", "add", "root:pw")).Output);
         Assert.Equal("User x created\n", (await etcdctl.RunAsync("--no-sync", "user", "add", "x:y")).Output);
@@ -88,14 +88,14 @@ public sealed class ProxyTests : IDisposable
     }
 
     [Fact]
-    public async Task It_follows_a_cluster_whose_members_have_all_changed_and_finds_it_after_a_restart()
+    public async Task The_proxy_follows_a_replacement_of_all_members_even_across_a_restart()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members: 1));
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 1));
         var old = cluster.Members[0];
         var options = ProxyOptions($"{old.Name}={old.Options.PeerUrl}", "--proxy-refresh-interval", "100");
-        using (var proxy = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var proxy = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
-            var added = await cluster.AddAsync(Programs.Netcd);
+            var added = await cluster.AddAsync(TestServers.Netcd);
             await added.WaitUntilHealthyAsync();
             await Poll.UntilAsync("both are known", () => EndpointsAsync(proxy, count: 2), () => proxy.Log);
             await cluster.RemoveAsync(old);
@@ -103,23 +103,24 @@ public sealed class ProxyTests : IDisposable
 
             await Poll.UntilAsync("the new one is known", () => EndpointsAsync(proxy, count: 1), () => proxy.Log);
             await Poll.UntilAsync(
-                "the new one leads", () => added.Log.Contains("became leader", StringComparison.Ordinal)); // The one that is gone did.
+                // The removed member was the leader.
+                "the new one leads", () => added.Log.Contains("became leader", StringComparison.Ordinal));
             Assert.Equal(201, (await proxy.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"))).Status);
             Assert.Equal(143, await proxy.StopAsync());
         }
 
-        // The flags still name the member that is gone, and none says that it is a proxy.
-        using var restarted = await ServerProcess.StartAsync(Programs.Netcd, options with { Extra = [] });
+        // The flags still name the removed member, and none of them enables proxy mode.
+        using var restarted = await ServerProcess.StartAsync(TestServers.Netcd, options with { Extra = [] });
 
         Assert.Contains("\"value\":\"1\"", (await restarted.GetAsync("/v2/keys/a")).Body, StringComparison.Ordinal);
         Assert.Contains("already initialized as proxy before", restarted.Log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Clients_notice_nothing_when_the_member_behind_it_is_killed()
+    public async Task Clients_are_unaffected_when_a_member_behind_the_proxy_is_killed()
     {
-        await using var cluster = await ProcessCluster.StartAsync(ClusterOptions.Of(Programs.Netcd, members: 3));
-        // A member that is back is asked again at once, since the others are killed next.
+        await using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 3));
+        // Retry a restarted member immediately, because the others are killed next.
         using var proxy = await StartProxyAsync(
             string.Join(',', cluster.Members.Select(member => $"{member.Name}={member.Options.PeerUrl}")), "--proxy-failure-wait", "1");
         await cluster.Members[0].PutAsync("/a", "1");
@@ -135,7 +136,7 @@ public sealed class ProxyTests : IDisposable
     }
 
     [Fact]
-    public async Task It_speaks_TLS_with_clients_and_with_members_that_want_certificates()
+    public async Task The_proxy_uses_TLS_with_clients_and_with_members_that_require_certificates()
     {
         using var folder = new CertificateFolder();
         var own = folder.Authority.Issue("node");
@@ -145,11 +146,17 @@ public sealed class ProxyTests : IDisposable
             "--peer-cert-file", own.CertFile, "--peer-key-file", own.KeyFile, "--peer-trusted-ca-file", folder.Authority.File,
             "--peer-client-cert-auth",
         ];
-        var member = new ServerOptions { DataDir = _directory.Child("member"), HasPeerTls = true, SecureClientPort = FreePorts.Take(), Extra = files };
+        var member = new ServerOptions
+        {
+            DataDir = _directory.Child("member"),
+            HasPeerTls = true,
+            SecureClientPort = FreePorts.Take(),
+            Extra = files,
+        };
         member = member with { AdvertisedClientUrl = member.SecureClientUrl };
-        using var server = await ServerProcess.StartAsync(Programs.Netcd, member);
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, member);
         var proxy = ProxyOptions($"{member.Name}={member.PeerUrl}", files) with { SecureClientPort = FreePorts.Take() };
-        using var running = await ServerProcess.StartAsync(Programs.Netcd, proxy);
+        using var running = await ServerProcess.StartAsync(TestServers.Netcd, proxy);
 
         var put = await ChildProcess.RunAsync(
             "/usr/bin/curl",
@@ -172,10 +179,10 @@ public sealed class ProxyTests : IDisposable
     }
 
     private Task<ServerProcess> StartMemberAsync(string server) => ServerProcess.StartAsync(
-        server == "etcd" ? Programs.Etcd : Programs.Netcd, new ServerOptions { DataDir = _directory.Child("member") });
+        server == "etcd" ? TestServers.Etcd : TestServers.Netcd, new ServerOptions { DataDir = _directory.Child("member") });
 
     private Task<ServerProcess> StartProxyAsync(string cluster, params string[] extra) =>
-        ServerProcess.StartAsync(Programs.Netcd, ProxyOptions(cluster, extra));
+        ServerProcess.StartAsync(TestServers.Netcd, ProxyOptions(cluster, extra));
 
     private ServerOptions ProxyOptions(string cluster, params string[] extra) => new()
     {

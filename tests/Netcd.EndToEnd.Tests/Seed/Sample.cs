@@ -1,7 +1,7 @@
 namespace Netcd.EndToEnd.Tests.Seed;
 
-/// <summary>One sample of <c>samples.txt</c>; its README tells the format.</summary>
-public sealed record Sample(string Title, IReadOnlyList<(char Mark, string Command)> Commands, string Answer)
+/// <summary>One sample from <c>samples.txt</c>. Its README describes the format.</summary>
+public sealed record Sample(string Title, IReadOnlyList<(char Mark, string Command)> Commands, string Response)
 {
     public static IReadOnlyList<Sample> All { get; } = [.. Read()];
 
@@ -13,8 +13,8 @@ public sealed record Sample(string Title, IReadOnlyList<(char Mark, string Comma
             var lines = block.Split('\n');
             var commands = lines.Where(line => line.Length > 2 && line[0] is '$' or '>' or '&')
                 .Select(line => (line[0], line[2..]));
-            var answer = lines.Skip(1).Where(line => line.Length > 0 && line[0] is '{' or '}' or ' ');
-            yield return new Sample(lines[0], [.. commands], string.Join('\n', answer));
+            var response = lines.Skip(1).Where(line => line.Length > 0 && line[0] is '{' or '}' or ' ');
+            yield return new Sample(lines[0], [.. commands], string.Join('\n', response));
         }
     }
 }

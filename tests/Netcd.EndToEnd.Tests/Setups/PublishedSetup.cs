@@ -4,20 +4,20 @@ using YamlDotNet.RepresentationModel;
 
 namespace Netcd.EndToEnd.Tests.Setups;
 
-/// <summary>A file with the settings of a published setup of etcd, and the script that its machine would start etcd with.</summary>
-/// <param name="Text">The file.</param>
-/// <param name="Script">For a shell. The file itself is <c>/setup</c>.</param>
+/// <summary>A published etcd setup: its settings file, and the script that would start etcd with it.</summary>
+/// <param name="Text">The file's content.</param>
+/// <param name="Script">A shell script, which finds the file at <c>/setup</c>.</param>
 internal sealed partial record PublishedSetup(string Text, string Script)
 {
     private static readonly string[] Folders =
         ["tests/Netcd.EndToEnd.Tests/Setups/Published", "tests/Netcd.Tests/Configuration/Files/Published"];
 
-    /// <summary>Their names: files of variables, units of systemd, compose files and configuration files.</summary>
+    /// <summary>The setups' file names: environment files, systemd units, compose files and configuration files.</summary>
     public static IEnumerable<string> Names => Files.Select(Path.GetFileName).OfType<string>().Order(StringComparer.Ordinal);
 
-    private static IEnumerable<string> Files => Folders.SelectMany(folder => Directory.GetFiles(Path.Combine(Page.Repository, folder)));
+    private static IEnumerable<string> Files => Folders.SelectMany(folder => Directory.GetFiles(Path.Combine(DocPage.Repository, folder)));
 
-    /// <summary>Every host that its URLs name, besides this machine.</summary>
+    /// <summary>All hosts in the setup's URLs, except local ones.</summary>
     public IEnumerable<string> Hosts => HostOfUrl().Matches(Text).Select(url => url.Groups[1].Value.Trim('[', ']'))
         .Where(host => host is not ("localhost" or "0.0.0.0" or "::1") && !host.StartsWith("127.", StringComparison.Ordinal)).Distinct();
 
@@ -27,14 +27,14 @@ internal sealed partial record PublishedSetup(string Text, string Script)
         return new PublishedSetup(text, name switch
         {
             _ when name.EndsWith(".env", StringComparison.Ordinal) => "set -a; . /setup; exec etcd",
-            _ when name.EndsWith(".service", StringComparison.Ordinal) => OfUnit(text),
-            _ when name.EndsWith(".compose.yml", StringComparison.Ordinal) => OfCompose(text),
+            _ when name.EndsWith(".service", StringComparison.Ordinal) => ScriptFromUnit(text),
+            _ when name.EndsWith(".compose.yml", StringComparison.Ordinal) => ScriptFromCompose(text),
             _ => "exec etcd --config-file /setup",
         });
     }
 
-    /// <summary>Quotes and variables mean nearly the same to systemd and to a shell.</summary>
-    private static string OfUnit(string text)
+    /// <summary>Converts a systemd unit to a script. systemd and the shell treat quotes and variables almost alike.</summary>
+    private static string ScriptFromUnit(string text)
     {
         var lines = text.Replace("\\\n", " ", StringComparison.Ordinal).Replace("%m", "4d2a", StringComparison.Ordinal).Split('\n');
         return string.Join('\n', [.. Values("Environment=").Select(value => $"export {value}"), $"exec {Values("ExecStart=").Single()}"]);
@@ -43,8 +43,8 @@ internal sealed partial record PublishedSetup(string Text, string Script)
             lines.Where(line => line.StartsWith(key, StringComparison.Ordinal)).Select(line => line[key.Length..]);
     }
 
-    /// <summary>The first service; files of the first version have no section for services.</summary>
-    private static string OfCompose(string text)
+    /// <summary>Converts the first service to a script. Version 1 compose files have no services section.</summary>
+    private static string ScriptFromCompose(string text)
     {
         var yaml = new YamlStream();
         yaml.Load(new StringReader(text));
@@ -58,7 +58,8 @@ internal sealed partial record PublishedSetup(string Text, string Script)
             _ => [],
         };
         var words = string.Join(' ', Words("entrypoint"), Words("command"));
-        return string.Join('\n', [.. variables.Select(variable => $"export '{variable}'"), $"exec {(words.Trim().Length > 0 ? words : "etcd")}"]);
+        return string.Join(
+            '\n', [.. variables.Select(variable => $"export '{variable}'"), $"exec {(words.Trim().Length > 0 ? words : "etcd")}"]);
 
         YamlNode? Child(string key) => service.Children.TryGetValue(key, out var child) ? child : null;
 

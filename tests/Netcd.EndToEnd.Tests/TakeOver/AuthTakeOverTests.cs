@@ -4,7 +4,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-/// <summary>A real etcd 3.4.23 starts on a directory in which netcd turned authentication on, and the other way round.</summary>
+/// <summary>A real etcd 3.4.23 starts on a directory in which netcd enabled authentication, and vice versa.</summary>
 public sealed class AuthTakeOverTests
 {
     private const string Root = "root:secret";
@@ -18,9 +18,9 @@ public sealed class AuthTakeOverTests
         var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = withSnapshots ? 5 : null };
         var audited = options with { Extra = ["--audit-log", directory.Child("audit")] };
 
-        var first = await RunAsync(Programs.Netcd, audited, "netcd", before: null);
-        var second = await RunAsync(Programs.Etcd, options, "etcd", first);
-        await RunAsync(Programs.Netcd, audited, "again", second);
+        var first = await RunAsync(TestServers.Netcd, audited, "netcd", before: null);
+        var second = await RunAsync(TestServers.Etcd, options, "etcd", first);
+        await RunAsync(TestServers.Netcd, audited, "again", second);
 
         var log = await File.ReadAllTextAsync(directory.Child("audit"));
         Assert.Contains("\"user\":\"netcd\",\"method\":\"PUT\",\"path\":\"/v2/keys/netcd\",\"status\":201", log, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class AuthTakeOverTests
     {
         foreach (var login in new[] { Root, "netcd:pw of netcd, ünï", "again:pw of again, ünï" })
         {
-            var basic = Login.Header(login).Value["Basic ".Length..];
+            var basic = BasicAuth.Header(login).Value["Basic ".Length..];
             var password = login[(login.IndexOf(':', StringComparison.Ordinal) + 1)..];
             Assert.True(text.IndexOf(Encoding.UTF8.GetBytes(password)) < 0, $"{password} is in {where}.");
             Assert.True(text.IndexOf(Encoding.UTF8.GetBytes(basic)) < 0, $"{basic} is in {where}.");
@@ -52,7 +52,7 @@ public sealed class AuthTakeOverTests
         }
         else
         {
-            Assert.Equal(before, await ShownAsync(server));
+            Assert.Equal(before, await ReadStateAsync(server));
             await AssertAsync(200, server, "GET", "/v2/keys/netcd", "netcd:pw of netcd, ünï");
             await AssertAsync(401, server, "GET", "/v2/keys/netcd", "netcd:pw of etcd, ünï");
             await AssertAsync(401, server, "GET", "/v2/keys/other", "netcd:pw of netcd, ünï");
@@ -65,13 +65,13 @@ public sealed class AuthTakeOverTests
             200, server, "PUT", $"/v2/auth/users/{user}", Root,
             $$"""{"user":"{{user}}","password":"pw of {{user}}, \u00fcn\u00ef","roles":["{{user}}"]}""");
         await AssertAsync(201, server, "PUT", $"/v2/keys/{user}", $"{user}:pw of {user}, ünï", "value=1");
-        var shown = await ShownAsync(server);
+        var state = await ReadStateAsync(server);
         await server.StopAsync();
         AssertNoPassword(Encoding.UTF8.GetBytes(server.Log), $"what {program.Name} logged");
-        return shown;
+        return state;
     }
 
-    private static async Task<string> ShownAsync(ServerProcess server) =>
+    private static async Task<string> ReadStateAsync(ServerProcess server) =>
         await AssertAsync(200, server, "GET", "/v2/auth/users", Root)
         + await AssertAsync(200, server, "GET", "/v2/auth/roles", Root)
         + await AssertAsync(200, server, "GET", "/v2/keys/?sorted=true", Root);
@@ -79,10 +79,10 @@ public sealed class AuthTakeOverTests
     private static async Task<string> AssertAsync(
         int status, ServerProcess server, string method, string target, string login, string? body = null)
     {
-        var answer = await server.SendAsync(Login.Request(method, target, login, body));
+        var response = await server.SendAsync(BasicAuth.Request(method, target, login, body));
         Assert.True(
-            answer.Status == status,
-            $"{server.Program.Name}: {method} {target} as {login} is {answer.Status} {answer.Body}\n{server.Log}");
-        return answer.Body;
+            response.Status == status,
+            $"{server.Program.Name}: {method} {target} as {login} is {response.Status} {response.Body}\n{server.Log}");
+        return response.Body;
     }
 }

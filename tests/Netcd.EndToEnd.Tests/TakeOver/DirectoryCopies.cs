@@ -5,17 +5,19 @@ namespace Netcd.EndToEnd.Tests.TakeOver;
 /// <summary>The two ways to copy a data directory.</summary>
 internal static class DirectoryCopies
 {
-    /// <summary>As operators do while the member runs; gives what etcdctl says if it fails.</summary>
+    /// <summary>
+    /// Runs <c>etcdctl backup</c>, as operators do while the member runs. Returns etcdctl's output on failure, otherwise null.
+    /// </summary>
     public static async Task<string?> TryBackUpAsync(string data, string copy)
     {
-        var done = await ChildProcess.RunAsync(
+        var result = await ChildProcess.RunAsync(
             "/usr/bin/etcdctl",
             ["backup", "--data-dir", data, "--backup-dir", copy],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "2" });
-        return done.Status == 0 ? null : done.Output + done.Errors;
+        return result.Status == 0 ? null : result.Output + result.Errors;
     }
 
-    /// <summary>File by file, of a member that does not run.</summary>
+    /// <summary>Copies the directory of a stopped member file by file.</summary>
     public static void Copy(string from, string to)
     {
         Directory.CreateDirectory(to);

@@ -8,18 +8,18 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-/// <summary>netcd opens directories that real servers wrote and shows what those servers showed.</summary>
+/// <summary>netcd opens directories written by real etcd servers and serves the same data.</summary>
 public sealed class FixtureTakeOverTests
 {
     [Theory]
     [InlineData("etcd-2.3.8-single")]
     [InlineData("etcd-2.3.8-kill9")]
     [InlineData("etcd-3.4.23-v2")]
-    public async Task Netcd_shows_what_the_real_server_showed(string name)
+    public async Task Netcd_serves_the_same_data_as_the_real_server(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         var facts = Facts(fixture);
-        using var server = await ServerProcess.StartAsync(Programs.Netcd, Options(fixture, facts));
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, Options(fixture, facts));
 
         var keys = await server.GetAsync("/v2/keys/?recursive=true&sorted=true");
         VisibleState.AssertSame(facts["keys"]?["body"], keys.Body);
@@ -39,9 +39,9 @@ public sealed class FixtureTakeOverTests
         using var fixture = EtcdFixture.Unpack("etcd-2.3.8-auth");
         var facts = Facts(fixture);
         var options = Options(fixture, facts);
-        using (var server = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var server = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
-            var keys = await server.SendAsync(Login.Request("GET", "/v2/keys/?recursive=true&sorted=true", "root:root-pw-1"));
+            var keys = await server.SendAsync(BasicAuth.Request("GET", "/v2/keys/?recursive=true&sorted=true", "root:root-pw-1"));
             VisibleState.AssertSame(facts["keys"]?["body"], keys.Body);
             Assert.Equal(Text(facts["cluster_id"]), keys.Header("X-Etcd-Cluster-Id"));
             VisibleState.AssertSame(facts["members"]?["body"], (await server.GetAsync("/v2/members")).Body);
@@ -50,17 +50,17 @@ public sealed class FixtureTakeOverTests
             await server.StopAsync();
         }
 
-        using var again = await ServerProcess.StartAsync(Programs.Netcd, options);
+        using var again = await ServerProcess.StartAsync(TestServers.Netcd, options);
         Assert.Equal(401, await StatusAsync(again, "GET", "/v2/keys/pub/x", "alice:alice-pw"));
         Assert.NotEqual(401, await StatusAsync(again, "GET", "/v2/keys/pub/x", "bob:bob-pw"));
     }
 
-    /// <summary>etcd 3.4 itself opens no directory of 2.3 that has a snapshot; netcd makes it one of 3.4 when told to.</summary>
+    /// <summary>etcd 3.4 cannot open a 2.3 directory that has a snapshot. netcd converts it to the 3.4 format on request.</summary>
     [Fact]
-    public async Task The_passwords_of_a_directory_of_2_3_work_in_etcd_3_4_after_netcd_made_it_one_of_3_4()
+    public async Task Passwords_from_etcd_2_3_work_in_etcd_3_4_after_netcd_converts_the_directory()
     {
         using var untouched = EtcdFixture.Unpack("etcd-2.3.8-auth");
-        using (var etcd = ServerProcess.Launch(Programs.Etcd, Options(untouched, Facts(untouched))))
+        using (var etcd = ServerProcess.Launch(TestServers.Etcd, Options(untouched, Facts(untouched))))
         {
             Assert.NotEqual(0, await etcd.WaitForExitAsync());
             Assert.Contains("failed to find database snapshot file", etcd.Log, StringComparison.Ordinal);
@@ -72,10 +72,16 @@ public sealed class FixtureTakeOverTests
         var converting = options with { Extra = ["--dialect", "3.4"] };
         var before = facts["keys"]?["body"];
         var password = "alice-pw";
-        foreach (var (program, flags) in new[] { (Programs.Netcd, converting), (Programs.Etcd, options), (Programs.Netcd, options), (Programs.Etcd, options) })
+        foreach (var (program, flags) in new[]
+        {
+            (TestServers.Netcd, converting),
+            (TestServers.Etcd, options),
+            (TestServers.Netcd, options),
+            (TestServers.Etcd, options),
+        })
         {
             using var server = await ServerProcess.StartAsync(program, flags);
-            VisibleState.AssertSame(before, await RootSeesAsync(server, "/v2/keys/?recursive=true&sorted=true"));
+            VisibleState.AssertSame(before, await GetAsRootAsync(server, "/v2/keys/?recursive=true&sorted=true"));
             VisibleState.AssertSame(facts["members"]?["body"], (await server.GetAsync("/v2/members")).Body);
             Assert.NotEqual(401, await StatusAsync(server, "GET", "/v2/keys/pub/x", $"alice:{password}"));
             Assert.Equal(401, await StatusAsync(server, "GET", "/v2/keys/priv/x", $"alice:{password}"));
@@ -84,16 +90,16 @@ public sealed class FixtureTakeOverTests
             Assert.NotEqual(401, await StatusAsync(server, "PUT", $"/v2/keys/priv/{program.Name}", "bob:bob-pw"));
 
             password += "x";
-            var changed = await server.SendAsync(Login.Request(
+            var changed = await server.SendAsync(BasicAuth.Request(
                 "PUT", "/v2/auth/users/alice", "root:root-pw-1", $$"""{"user":"alice","password":"{{password}}"}"""));
             Assert.Equal(200, changed.Status);
-            before = JsonNode.Parse(Encoding.Latin1.GetBytes(await RootSeesAsync(server, "/v2/keys/?recursive=true&sorted=true")));
+            before = JsonNode.Parse(Encoding.Latin1.GetBytes(await GetAsRootAsync(server, "/v2/keys/?recursive=true&sorted=true")));
             await server.StopAsync();
         }
     }
 
-    private static async Task<string> RootSeesAsync(ServerProcess server, string target) =>
-        (await server.SendAsync(Login.Request("GET", target, "root:root-pw-1"))).Body;
+    private static async Task<string> GetAsRootAsync(ServerProcess server, string target) =>
+        (await server.SendAsync(BasicAuth.Request("GET", target, "root:root-pw-1"))).Body;
 
     private static async Task AssertLoginsAsync(ServerProcess server)
     {
@@ -107,40 +113,40 @@ public sealed class FixtureTakeOverTests
     }
 
     private static async Task<int> StatusAsync(ServerProcess server, string method, string target, string login) =>
-        (await server.SendAsync(Login.Request(method, target, login, method == "PUT" ? "value=1" : null))).Status;
+        (await server.SendAsync(BasicAuth.Request(method, target, login, method == "PUT" ? "value=1" : null))).Status;
 
     [Theory]
     [InlineData("etcd-2.3.8-single")]
     [InlineData("etcd-2.3.8-kill9")]
-    public async Task A_directory_of_2_3_stays_one_that_2_3_can_read(string name)
+    public async Task A_2_3_directory_stays_readable_by_etcd_2_3(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
         var options = Options(fixture, Facts(fixture));
-        using (var server = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var server = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
             for (var i = 0; i < 40; i++)
             {
                 await server.SendAsync(RawRequest.WithForm("PUT", $"/v2/keys/new/{i}", "value=1"));
             }
 
-            await AssertNoZeroTailAsync(server, options); // A crash now must not leave one either.
+            await AssertNoZeroTailAsync(server, options); // A crash at this point must not leave a zero tail either.
             await server.StopAsync();
             await AssertNoZeroTailAsync(server, options);
         }
 
         Assert.False(File.Exists(Path.Combine(options.DataDir, "member", "snap", "db")));
-        using var again = await ServerProcess.StartAsync(Programs.Netcd, options);
+        using var again = await ServerProcess.StartAsync(TestServers.Netcd, options);
         Assert.Equal(200, (await again.GetAsync("/v2/keys/new/39")).Status);
         Assert.Contains("2.3.8", (await again.GetAsync("/version")).Body, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_directory_of_3_4_goes_to_netcd_and_back_and_forth()
+    public async Task Netcd_and_etcd_can_alternate_on_a_3_4_directory()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
         var options = Options(fixture, Facts(fixture));
         VisibleState? before = null;
-        foreach (var program in new[] { Programs.Netcd, Programs.Etcd, Programs.Netcd, Programs.Etcd })
+        foreach (var program in new[] { TestServers.Netcd, TestServers.Etcd, TestServers.Netcd, TestServers.Etcd })
         {
             using var server = await ServerProcess.StartAsync(program, options);
             if (before is not null)
@@ -156,7 +162,7 @@ public sealed class FixtureTakeOverTests
 
     private static JsonNode Facts(EtcdFixture fixture)
     {
-        var facts = JsonNode.Parse(fixture.Facts.GetRawText())!; // An object, never "null".
+        var facts = JsonNode.Parse(fixture.Facts.GetRawText())!; // Always an object, never "null".
         return facts["state_recovered_by_etcd"] ?? facts["state_before_shutdown"]
             ?? throw new FormatException("The facts lack a state.");
     }
@@ -174,7 +180,8 @@ public sealed class FixtureTakeOverTests
         };
     }
 
-    // The start that is being tested publishes; in the facts of a recovery that is counted already.
+    // The start under test publishes the member's attributes, which takes one index. The facts recorded after a recovery already
+    // include it.
     private static ulong ExpectedIndex(EtcdFixture fixture, JsonNode facts) =>
         Number(Text(facts["final_headers"]?["X-Etcd-Index"])) +
         (fixture.Facts.TryGetProperty("state_recovered_by_etcd", out _) ? 0UL : 1UL);
@@ -185,7 +192,7 @@ public sealed class FixtureTakeOverTests
         {
             var response = await server.GetAsync($"/v2/keys{path}?sorted=true");
             Assert.Equal(Text(expected?["status"]), response.Status.ToString(CultureInfo.InvariantCulture));
-            if (response.Status == 200) // Errors carry the index, which has moved on.
+            if (response.Status == 200) // Errors contain the current index, which has advanced.
             {
                 VisibleState.AssertSame(expected?["body"], response.Body);
             }
@@ -201,7 +208,7 @@ public sealed class FixtureTakeOverTests
         }
     }
 
-    // 2.3 takes zero bytes after the last record for a damaged one.
+    // etcd 2.3 treats zero bytes after the last record as a corrupt record.
     private static async Task AssertNoZeroTailAsync(ServerProcess server, ServerOptions options)
     {
         var folder = Path.Combine(options.DataDir, "member", "wal");
@@ -212,13 +219,13 @@ public sealed class FixtureTakeOverTests
         Assert.True(tail.Trim(' ', '\n', '0').Length > 0, $"{last} ends in {tail}.\n{server.Log}");
     }
 
-    // By a program, because .NET respects the lock that the server holds.
+    // Uses an external program, because .NET honors the server's file lock.
     private static async Task<string> TailAsync(string file)
     {
-        var ended = await ChildProcess.RunAsync(
+        var result = await ChildProcess.RunAsync(
             "/bin/sh", ["-c", "tail -c 8 \"$1\" | od -An -tx1", "sh", file], new Dictionary<string, string>());
-        Assert.Equal(0, ended.Status);
-        return ended.Output;
+        Assert.Equal(0, result.Status);
+        return result.Output;
     }
 
     private static JsonObject Fields(JsonNode? node) => node as JsonObject ?? [];

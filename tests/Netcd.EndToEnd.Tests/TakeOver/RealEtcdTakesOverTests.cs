@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-/// <summary>A real etcd 3.4.23 starts on a directory of netcd, and netcd on that directory again.</summary>
+/// <summary>A real etcd 3.4.23 starts on netcd's data directory, and then netcd starts on it again.</summary>
 public sealed class RealEtcdTakesOverTests
 {
     private const int FewEntries = 20;
@@ -26,22 +26,22 @@ public sealed class RealEtcdTakesOverTests
             SnapshotCount = withSnapshots ? FewEntries : null,
         };
 
-        var (first, firstHistory) = await RunAsync(Programs.Netcd, options, "/first", killed);
+        var (first, firstHistory) = await RunAsync(TestServers.Netcd, options, "/first", killed);
         Assert.Equal(withSnapshots, Directory.GetFiles(Path.Combine(options.DataDir, "member", "snap"), "*.snap").Length > 0);
 
-        var (second, secondHistory) = await RunAsync(Programs.Etcd, options, "/second", killed, first, firstHistory);
-        await RunAsync(Programs.Netcd, options, "/third", killed, second, secondHistory);
+        var (second, secondHistory) = await RunAsync(TestServers.Etcd, options, "/second", killed, first, firstHistory);
+        await RunAsync(TestServers.Netcd, options, "/third", killed, second, secondHistory);
     }
 
     private static Task<(VisibleState State, IReadOnlyList<string> History)> RunAsync(
-        ServerProgram program, ServerOptions options, string top, bool killed) =>
-        RunAsync(program, options, top, killed, before: null, historyBefore: []);
+        ServerProgram program, ServerOptions options, string directory, bool killed) =>
+        RunAsync(program, options, directory, killed, before: null, historyBefore: []);
 
-    // Starts a server, compares what it shows with what the server before it showed, writes, and ends it.
+    // Starts a server, compares its state with the previous server's, writes, and stops it.
     private static async Task<(VisibleState State, IReadOnlyList<string> History)> RunAsync(
         ServerProgram program,
         ServerOptions options,
-        string top,
+        string directory,
         bool killed,
         VisibleState? before,
         IReadOnlyList<string> historyBefore)
@@ -54,7 +54,7 @@ public sealed class RealEtcdTakesOverTests
             Assert.Equal(historyBefore, await VisibleState.HistoryAsync(server, Indexes(before)));
         }
 
-        await Workload.WriteAsync(server, top);
+        await TakeOverWorkload.WriteAsync(server, directory);
         var state = await VisibleState.ReadAsync(server);
         var history = await VisibleState.HistoryAsync(server, Indexes(state));
         if (killed)
@@ -69,7 +69,7 @@ public sealed class RealEtcdTakesOverTests
         return (state, history);
     }
 
-    // Some indexes of the past that have a client's event at or after them.
+    // Returns some past indexes that have a client event at or after them.
     private static IEnumerable<ulong> Indexes(VisibleState state) =>
         Enumerable.Range(1, 12).Select(step => state.Index * (ulong)step / 13);
 }

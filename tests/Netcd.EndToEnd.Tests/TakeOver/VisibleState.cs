@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-/// <summary>What clients of a member see; two members that show equal texts hold the same data.</summary>
+/// <summary>The state that a member's clients see. Two members with equal states hold the same data.</summary>
 internal sealed record VisibleState(ulong Index, string ClusterId, string Keys, string Members)
 {
     public static async Task<VisibleState> ReadAsync(ServerProcess server)
@@ -14,24 +14,24 @@ internal sealed record VisibleState(ulong Index, string ClusterId, string Keys, 
         return new VisibleState(
             keys.EtcdIndex,
             keys.Header("X-Etcd-Cluster-Id") ?? "none",
-            WithoutClocks(keys.Body),
+            WithoutTtls(keys.Body),
             members.Body);
     }
 
-    /// <summary>The events that a member still knows of the past, one text per index asked for.</summary>
+    /// <summary>Reads the member's event history, one event per given index.</summary>
     public static async Task<IReadOnlyList<string>> HistoryAsync(ServerProcess server, IEnumerable<ulong> indexes)
     {
         List<string> events = [];
         foreach (var index in indexes)
         {
             var response = await server.GetAsync($"/v2/keys/?wait=true&recursive=true&waitIndex={index}");
-            events.Add(WithoutClocks(response.Body));
+            events.Add(WithoutTtls(response.Body));
         }
 
         return events;
     }
 
-    /// <summary>Both say the same, apart from remaining TTLs.</summary>
+    /// <summary>Asserts that both are equal, ignoring remaining TTLs.</summary>
     public static void AssertSame(JsonNode? expected, string latin1Json)
     {
         RemoveTtl(expected);
@@ -42,8 +42,8 @@ internal sealed record VisibleState(ulong Index, string ClusterId, string Keys, 
             $"expected {expected?.ToJsonString()}\nactual   {actual?.ToJsonString()}");
     }
 
-    /// <summary>The same JSON without the remaining TTLs, which fall with time; expirations stay.</summary>
-    public static string WithoutClocks(string latin1Json)
+    /// <summary>Removes the remaining TTLs, which decrease over time. Keeps the expiration times.</summary>
+    public static string WithoutTtls(string latin1Json)
     {
         var root = JsonNode.Parse(Encoding.Latin1.GetBytes(latin1Json))
             ?? throw new FormatException($"Not JSON: {latin1Json}");

@@ -10,7 +10,7 @@ using Netcd.Wire;
 
 namespace Netcd.EndToEnd.Tests.Telemetry;
 
-/// <summary>An OpenTelemetry collector that keeps the names of what it gets, with gRPC or with HTTP.</summary>
+/// <summary>An OpenTelemetry collector, over gRPC or HTTP, that records the names of what it receives.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
     private const int FrameHeaderBytes = 5;
@@ -24,7 +24,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(
             IPAddress.Loopback, port, listen => listen.Protocols = isGrpc ? HttpProtocols.Http2 : HttpProtocols.Http1));
         _server = builder.Build();
-        _server.Run(isGrpc ? AnswerGrpcAsync : AnswerHttpAsync);
+        _server.Run(isGrpc ? HandleGrpcAsync : HandleHttpAsync);
     }
 
     public ConcurrentQueue<ReceivedSpan> Spans { get; } = [];
@@ -32,8 +32,8 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <summary>The names of metrics.</summary>
     public ConcurrentQueue<string> Metrics { get; } = [];
 
-    /// <summary>Who sent it all, such as <c>service.name=etcd</c>.</summary>
-    public ConcurrentQueue<string> Senders { get; } = [];
+    /// <summary>The resource attributes received, such as <c>service.name=etcd</c>.</summary>
+    public ConcurrentQueue<string> ResourceAttributes { get; } = [];
 
     public static async Task<OtlpReceiver> StartAsync(int port, bool isGrpc)
     {
@@ -44,19 +44,19 @@ internal sealed class OtlpReceiver : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    private async Task AnswerHttpAsync(HttpContext context)
+    private async Task HandleHttpAsync(HttpContext context)
     {
-        Take(await ReadAsync(context.Request), isTraces: context.Request.Path == "/v1/traces");
+        RecordRequest(await ReadAsync(context.Request), isTraces: context.Request.Path == "/v1/traces");
         context.Response.ContentType = "application/x-protobuf";
     }
 
-    private async Task AnswerGrpcAsync(HttpContext context)
+    private async Task HandleGrpcAsync(HttpContext context)
     {
         var body = await ReadAsync(context.Request);
-        Take(body[FrameHeaderBytes..], context.Request.Path.Value!.Contains("TraceService", StringComparison.Ordinal));
+        RecordRequest(body[FrameHeaderBytes..], context.Request.Path.Value!.Contains("TraceService", StringComparison.Ordinal));
         context.Response.ContentType = "application/grpc";
         context.Response.DeclareTrailer("grpc-status");
-        await context.Response.Body.WriteAsync(new byte[FrameHeaderBytes]); // An answer without fields.
+        await context.Response.Body.WriteAsync(new byte[FrameHeaderBytes]); // An empty response message.
         context.Response.AppendTrailer("grpc-status", "0");
     }
 
@@ -67,17 +67,17 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         return body.ToArray();
     }
 
-    /// <summary>Both kinds of requests have the same layers: by sender, then by source, then one by one.</summary>
-    private void Take(byte[] request, bool isTraces)
+    /// <summary>Trace and metric requests nest alike: resource, then scope, then items.</summary>
+    private void RecordRequest(byte[] request, bool isTraces)
     {
-        foreach (var bySender in Fields(request, number: 1))
+        foreach (var byResource in Fields(request, number: 1))
         {
-            foreach (var attribute in Fields(bySender, number: 1).SelectMany(sender => Fields(sender, number: 1)))
+            foreach (var attribute in Fields(byResource, number: 1).SelectMany(resource => Fields(resource, number: 1)))
             {
-                Senders.Enqueue($"{Text(attribute, number: 1)}={Text(Fields(attribute, number: 2).Single(), number: 1)}");
+                ResourceAttributes.Enqueue($"{Text(attribute, number: 1)}={Text(Fields(attribute, number: 2).Single(), number: 1)}");
             }
 
-            foreach (var item in Fields(bySender, number: 2).SelectMany(source => Fields(source, number: 2)))
+            foreach (var item in Fields(byResource, number: 2).SelectMany(scope => Fields(scope, number: 2)))
             {
                 if (isTraces)
                 {
@@ -115,5 +115,5 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     }
 }
 
-/// <summary>One step of a trace.</summary>
+/// <summary>One span of a trace.</summary>
 internal sealed record ReceivedSpan(string Name, string Trace, string Id, string Parent);

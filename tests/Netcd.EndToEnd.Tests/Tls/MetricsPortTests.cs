@@ -4,7 +4,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>Ports for /health and /metrics alone (--listen-metrics-urls), with and without TLS, beside those of an etcd.</summary>
+/// <summary>Compares the ports for /health and /metrics only (--listen-metrics-urls) with etcd's, with and without TLS.</summary>
 public sealed class MetricsPortTests : IDisposable
 {
     private static readonly (string Method, string Target)[] Requests =
@@ -18,11 +18,11 @@ public sealed class MetricsPortTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task They_answer_as_etcd_does_and_want_a_certificate_over_TLS_only()
+    public async Task Metrics_ports_respond_as_in_etcd_and_require_a_certificate_only_over_TLS()
     {
         var (own, client) = (_tls.Authority.Issue("server"), _tls.Authority.Issue("client"));
-        List<string> answers = [];
-        foreach (var program in new[] { Programs.Etcd, Programs.Netcd })
+        List<string> responses = [];
+        foreach (var program in new[] { TestServers.Etcd, TestServers.Netcd })
         {
             var (plain, secure) = (FreePorts.Take(), FreePorts.Take());
             using var server = await ServerProcess.StartAsync(program, new ServerOptions
@@ -35,29 +35,30 @@ public sealed class MetricsPortTests : IDisposable
                 ],
             });
 
-            answers.Add(await AnswersAsync(plain));
+            responses.Add(await ResponsesAsync(plain));
             Assert.Contains("process_open_fds ", (await SendAsync(plain, "GET", "/metrics")).Body, StringComparison.Ordinal);
             string[] trusting = ["-sS", "--cacert", _tls.Authority.File, $"https://127.0.0.1:{secure}/health"];
             Assert.NotEqual(0, (await CurlAsync(trusting)).Status);
             Assert.Equal(
-                "{\"health\":\"true\"}", (await CurlAsync([.. trusting, "--cert", client.CertFile, "--key", client.KeyFile])).Output.Trim());
+                "{\"health\":\"true\"}",
+                (await CurlAsync([.. trusting, "--cert", client.CertFile, "--key", client.KeyFile])).Output.Trim());
         }
 
-        Assert.Equal(answers[0], answers[1]);
+        Assert.Equal(responses[0], responses[1]);
     }
 
-    /// <summary>What is answered to all requests, but for the time.</summary>
-    private static async Task<string> AnswersAsync(int port)
+    /// <summary>Returns the responses to all requests, without the Date header.</summary>
+    private static async Task<string> ResponsesAsync(int port)
     {
-        List<string> answers = [];
+        List<string> responses = [];
         foreach (var (method, target) in Requests)
         {
-            var answer = await SendAsync(port, method, target);
-            var headers = answer.Head.Headers.Where(header => header.Name != "Date").Select(header => $"{header.Name}: {header.Value}");
-            answers.Add($"{method} {target}\n{answer.Head.StatusLine}\n{string.Join('\n', headers)}\n\n{answer.Body}\n");
+            var response = await SendAsync(port, method, target);
+            var headers = response.Head.Headers.Where(header => header.Name != "Date").Select(header => $"{header.Name}: {header.Value}");
+            responses.Add($"{method} {target}\n{response.Head.StatusLine}\n{string.Join('\n', headers)}\n\n{response.Body}\n");
         }
 
-        return string.Join('\n', answers);
+        return string.Join('\n', responses);
     }
 
     private static async Task<RawResponse> SendAsync(int port, string method, string target)
@@ -66,6 +67,6 @@ public sealed class MetricsPortTests : IDisposable
         return await connection.ExchangeAsync(RawRequest.Create(method, target, headers: [], body: null));
     }
 
-    private static Task<ChildProcess.Finished> CurlAsync(string[] arguments) =>
+    private static Task<ChildProcess.ExitResult> CurlAsync(string[] arguments) =>
         ChildProcess.RunAsync("/usr/bin/curl", arguments, new Dictionary<string, string>());
 }

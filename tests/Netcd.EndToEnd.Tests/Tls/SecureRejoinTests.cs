@@ -4,7 +4,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>A member that lost its directory rejoins a cluster that wants certificates and passwords.</summary>
+/// <summary>A member that lost its data directory rejoins a cluster that requires certificates and passwords.</summary>
 public sealed class SecureRejoinTests : IDisposable
 {
     private const string Password = "a-long-secret";
@@ -22,7 +22,7 @@ public sealed class SecureRejoinTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task A_wiped_member_rejoins_over_TLS_with_private_authorities_and_the_password_of_root()
+    public async Task A_wiped_member_rejoins_over_TLS_with_private_CAs_and_the_root_password()
     {
         await using var cluster = await ProcessCluster.StartAsync(Options());
         var member = (await cluster.FollowersAsync())[0];
@@ -52,7 +52,7 @@ public sealed class SecureRejoinTests : IDisposable
         Assert.DoesNotContain(Password, member.Log, StringComparison.Ordinal);
     }
 
-    private static async Task EnableAuthAsync(ClusterMember member)
+    private static async Task EnableAuthAsync(ProcessMember member)
     {
         (string, string)[] json = [("Content-Type", "application/json")];
         var root = $"{{\"user\":\"root\",\"password\":\"{Password}\"}}";
@@ -60,14 +60,14 @@ public sealed class SecureRejoinTests : IDisposable
         Assert.Equal(200, (await member.SendAsync(RawRequest.Create("PUT", "/v2/auth/enable", [], body: null))).Status);
     }
 
-    private ClusterOptions Options()
+    private ProcessClusterOptions Options()
     {
         var (server, peer) = (_clients.Issue("server"), _peers.Issue("peer"));
-        return ClusterOptions.Of(Programs.Netcd, members: 3) with
+        return ProcessClusterOptions.Of(TestServers.Netcd, members: 3) with
         {
             HasPeerTls = true,
             HasClientTls = true,
-            Extra =
+            ExtraFlags =
             [
                 "--cert-file", server.CertFile, "--key-file", server.KeyFile, "--trusted-ca-file", _clients.File, "--client-cert-auth",
                 "--peer-cert-file", peer.CertFile, "--peer-key-file", peer.KeyFile, "--peer-trusted-ca-file", _peers.File,

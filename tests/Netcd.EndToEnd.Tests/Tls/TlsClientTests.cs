@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>The clients that people use, over https beside http.</summary>
+/// <summary>Common clients over HTTPS, on a server that also serves HTTP.</summary>
 public sealed class TlsClientTests : IAsyncLifetime, IDisposable
 {
     private static readonly Dictionary<string, string> VersionTwo = new() { ["ETCDCTL_API"] = "2" };
@@ -21,7 +21,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         var own = _tls.Authority.Issue("server");
-        _server = await ServerProcess.StartAsync(Programs.Netcd, new ServerOptions
+        _server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions
         {
             DataDir = _tls.Child("data"),
             SecureClientPort = _port,
@@ -55,17 +55,17 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Curl_without_a_certificate_or_without_trust_is_refused_and_the_log_says_why()
+    public async Task Curl_without_a_certificate_or_without_the_CA_fails_and_the_log_says_why()
     {
-        var stranger = await ChildProcess.RunAsync(
+        var withoutCertificate = await ChildProcess.RunAsync(
             "/usr/bin/curl", ["-sS", "--cacert", _tls.Authority.File, $"{Url}/version"], new Dictionary<string, string>());
-        var distrustful = await ChildProcess.RunAsync(
+        var withoutCa = await ChildProcess.RunAsync(
             "/usr/bin/curl", ["-sS", $"{Url}/version"], new Dictionary<string, string>());
 
-        Assert.NotEqual(0, stranger.Status);
-        Assert.NotEqual(0, distrustful.Status);
-        await Poll.UntilAsync("both are told", () => Said("tls: client didn't provide a certificate")
-            && Said("remote error: tls: unknown certificate authority"));
+        Assert.NotEqual(0, withoutCertificate.Status);
+        Assert.NotEqual(0, withoutCa.Status);
+        await Poll.UntilAsync("both are told", () => HasLogged("tls: client didn't provide a certificate")
+            && HasLogged("remote error: tls: unknown certificate authority"));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_client_of_dotnet_watches_and_writes()
+    public async Task A_dotnet_client_watches_and_writes()
     {
         using var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
@@ -97,7 +97,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
             X509Certificate2.CreateFromPemFile(_tls.Good.CertFile, _tls.Good.KeyFile), additionalCertificates: null, offline: true);
         using var http = new HttpClient(handler);
 
-        // From an index that is yet to come, so that it does not matter which of the two arrives first.
+        // Watch from an index at or before the write, so that it does not matter which request arrives first.
         var watch = http.GetStringAsync(new Uri($"{Url}/v2/keys/w?wait=true&waitIndex=1"));
         using var form = new FormUrlEncodedContent([new("value", "1")]);
         using var put = await http.PutAsync(new Uri($"{Url}/v2/keys/w"), form);
@@ -106,9 +106,9 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
         Assert.Contains("\"value\":\"1\"", await watch, StringComparison.Ordinal);
     }
 
-    private bool Said(string reason) => Server.Log.Contains($"(error \"{reason}\"", StringComparison.Ordinal);
+    private bool HasLogged(string reason) => Server.Log.Contains($"(error \"{reason}\"", StringComparison.Ordinal);
 
-    private Task<ChildProcess.Finished> CurlAsync(string[] arguments) => ChildProcess.RunAsync(
+    private Task<ChildProcess.ExitResult> CurlAsync(string[] arguments) => ChildProcess.RunAsync(
         "/usr/bin/curl",
         ["-sS", "--cacert", _tls.Authority.File, "--cert", _tls.Good.CertFile, "--key", _tls.Good.KeyFile, .. arguments],
         new Dictionary<string, string>());

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>Members that talk over TLS and ask each other for certificates.</summary>
+/// <summary>Members that use mutual TLS with each other.</summary>
 public sealed class TlsClusterTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
@@ -15,33 +15,33 @@ public sealed class TlsClusterTests : IDisposable
     [Fact]
     public async Task Three_members_serve_over_TLS()
     {
-        await using var cluster = await ProcessCluster.StartAsync(Options([Programs.Netcd, Programs.Netcd, Programs.Netcd]));
+        await using var cluster = await ProcessCluster.StartAsync(Options([TestServers.Netcd, TestServers.Netcd, TestServers.Netcd]));
 
-        await EveryWay.AssertAsync(cluster);
-        await EveryWay.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
     }
 
     [Fact]
-    public async Task Etcd_and_netcd_lead_one_another_over_TLS()
+    public async Task Etcd_and_netcd_each_lead_a_mixed_cluster_over_TLS()
     {
-        await using var cluster = await ProcessCluster.StartAsync(Options([Programs.Etcd, Programs.Netcd, Programs.Netcd]));
+        await using var cluster = await ProcessCluster.StartAsync(Options([TestServers.Etcd, TestServers.Netcd, TestServers.Netcd]));
 
         foreach (var member in cluster.Members.Take(2)) // One of each kind.
         {
             await cluster.MakeLeaderAsync(member);
-            await EveryWay.AssertAsync(cluster);
+            await ReplicationCheck.AssertAsync(cluster);
         }
     }
 
     [Fact]
-    public async Task A_member_with_a_certificate_of_somebody_else_stays_outside_and_both_sides_say_why()
+    public async Task A_member_with_a_certificate_from_an_unknown_CA_is_rejected_and_logged_in_both_directions()
     {
-        await using var cluster = await ProcessCluster.StartAsync(Options([Programs.Netcd, Programs.Netcd, Programs.Netcd]));
-        using var strangers = new TestAuthority("strangers", _tls.Path);
-        var outsider = (await cluster.FollowersAsync())[0]; // A write may come to nothing when its leader dies.
+        await using var cluster = await ProcessCluster.StartAsync(Options([TestServers.Netcd, TestServers.Netcd, TestServers.Netcd]));
+        using var unknownCa = new TestAuthority("strangers", _tls.Path);
+        var outsider = (await cluster.FollowersAsync())[0]; // Use a follower: a write may be lost if the leader dies.
         var others = cluster.Members.Where(member => member != outsider).ToArray();
         await outsider.KillAsync();
-        var own = strangers.Issue("own");
+        var own = unknownCa.Issue("own");
         outsider.Options = outsider.Options with { Extra = Flags(own, _tls.Authority) };
 
         outsider.Launch();
@@ -58,11 +58,11 @@ public sealed class TlsClusterTests : IDisposable
         await others[1].PutAsync("/two", "are enough");
     }
 
-    private ClusterOptions Options(IReadOnlyList<ServerProgram> programs) => new()
+    private ProcessClusterOptions Options(IReadOnlyList<ServerProgram> programs) => new()
     {
         Programs = programs,
         HasPeerTls = true,
-        Extra = Flags(_tls.Authority.Issue("member"), _tls.Authority),
+        ExtraFlags = Flags(_tls.Authority.Issue("member"), _tls.Authority),
     };
 
     private static string[] Flags(IssuedCertificate own, TestAuthority trusted) =>

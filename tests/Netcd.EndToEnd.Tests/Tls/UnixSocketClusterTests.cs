@@ -16,12 +16,12 @@ public sealed class UnixSocketClusterTests : IDisposable
     public async Task A_member_joins_and_replicates(string scheme)
     {
         var (a, b) = ($"{scheme}://{_folder.Child("a.sock")}", $"{scheme}://{_folder.Child("b.sock")}");
-        using var first = await ServerProcess.StartAsync(Programs.Netcd, OptionsOf("a", a));
+        using var first = await ServerProcess.StartAsync(TestServers.Netcd, OptionsOf("a", a));
         await CurlAsync("a", "/v2/keys/k", "-XPUT", "-d", "value=early");
 
         Assert.Contains(b, await CurlAsync("a", "/v2/members", "--json", $$"""{"peerURLs":["{{b}}"]}"""), StringComparison.Ordinal);
         using var second = await ServerProcess.StartAsync(
-            Programs.Netcd, OptionsOf("b", b) with { InitialCluster = $"a={a},b={b}", JoinsExisting = true });
+            TestServers.Netcd, OptionsOf("b", b) with { InitialCluster = $"a={a},b={b}", JoinsExisting = true });
 
         Assert.Contains(
             "\"value\":\"early\"", await CurlAsync("b", "/v2/keys/k?prevValue=early", "-XPUT", "-d", "value=late"),

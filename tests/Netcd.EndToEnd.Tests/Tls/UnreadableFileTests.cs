@@ -5,8 +5,8 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>Files that netcd may not read: the start ends with a line that names the flag and the file.</summary>
-[UnsupportedOSPlatform("windows")] // It has no modes.
+/// <summary>If netcd lacks permission to read a file, startup fails with a line that names the flag and the file.</summary>
+[UnsupportedOSPlatform("windows")] // Windows has no Unix file modes.
 public sealed class UnreadableFileTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
@@ -18,7 +18,7 @@ public sealed class UnreadableFileTests : IDisposable
     [InlineData("--key-file")]
     [InlineData("--trusted-ca-file")]
     [InlineData("--client-crl-file")]
-    public async Task A_file_without_permission_is_named(string flag)
+    public async Task An_unreadable_file_is_reported(string flag)
     {
         var own = _tls.Authority.Issue("own");
         Dictionary<string, string> files = new()
@@ -30,16 +30,17 @@ public sealed class UnreadableFileTests : IDisposable
         };
         File.SetUnixFileMode(files[flag], UnixFileMode.None);
 
-        var ended = await ChildProcess.RunAsync(
-            "/usr/bin/setpriv", [.. WithoutPrivilege, Programs.Netcd.Path, .. files.SelectMany(file => new[] { file.Key, file.Value })],
+        var result = await ChildProcess.RunAsync(
+            "/usr/bin/setpriv", [.. WithoutPrivilege, TestServers.Netcd.Path, .. files.SelectMany(file => new[] { file.Key, file.Value })],
             new Dictionary<string, string>());
 
-        Refusal.AssertSays(
-            ended, status: 1,
-            $"E | etcdmain: error verifying flags, {flag}: open {files[flag]}: permission denied (let the user that netcd runs as read it). See 'netcd --help'.");
+        FailedStart.AssertErrors(
+            result, status: 1,
+            $"E | etcdmain: error verifying flags, {flag}: open {files[flag]}: permission denied (let the user that netcd runs as read "
+                + $"it). See 'netcd --help'.");
     }
 
-    /// <summary>Root reads whatever it likes but for these capabilities (capabilities(7)); others have none to lose.</summary>
+    /// <summary>Drops the capabilities that let root read any file (capabilities(7)). Other users have none to drop.</summary>
     private static string[] WithoutPrivilege => Environment.IsPrivilegedProcess
         ? ["--inh-caps", "-all", "--bounding-set", "-dac_override,-dac_read_search", "--"]
         : ["--"];

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Tls;
 
-/// <summary>Weak certificates of clients are served or refused as by the real etcd beside it.</summary>
+/// <summary>Weak client certificates are accepted or rejected as by a real etcd.</summary>
 public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) : IClassFixture<WeakCertificateTests.Servers>
 {
     private static readonly string Client = Path.Combine(AppContext.BaseDirectory, "Tls", "weak_client.py");
@@ -13,35 +13,35 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
     public static TheoryData<string, int?, string, string> Certificates => new()
     {
         { "rsa", 2048, "SHA256", "served" },
-        { "rsa", 1024, "SHA256", "served" }, // Its key is the client's own risk.
+        { "rsa", 1024, "SHA256", "served" }, // A weak key is the client's own risk.
         { "ecdsa", 1024, "SHA256", "served" },
-        { "ecdsa", null, "SHA1", "refused" }, // Anybody could have forged it.
+        { "ecdsa", null, "SHA1", "refused" }, // Anyone could have forged this signature.
         { "rsa", null, "SHA1", "refused" },
         { "rsa", 2048, "MD5", "refused" },
     };
 
     [Theory]
     [MemberData(nameof(Certificates))]
-    public async Task A_certificate_is_taken_as_by_etcd(string authority, int? rsaBits, string digest, string expected)
+    public async Task A_certificate_is_accepted_or_rejected_as_by_etcd(string authority, int? rsaBits, string digest, string expected)
     {
         var issued = servers.Authority(authority).Issue(
-            $"{authority}-{rsaBits}-{digest}", new CertificateWishes { RsaBits = rsaBits, Digest = new HashAlgorithmName(digest) });
+            $"{authority}-{rsaBits}-{digest}", new CertificateSpec { RsaBits = rsaBits, Digest = new HashAlgorithmName(digest) });
         foreach (var version in new[] { "TLSv1_2", "TLSv1_3" })
         {
             foreach (var (program, port) in servers.Ports)
             {
-                var ended = await ChildProcess.RunAsync(
+                var result = await ChildProcess.RunAsync(
                     "/usr/bin/python3", [Client, port.ToString(CultureInfo.InvariantCulture), version, issued.CertFile, issued.KeyFile],
                     new Dictionary<string, string>());
 
                 Assert.True(
-                    ended is { Status: 0 } && ended.Output == $"{expected}\n",
-                    $"{program} with {version}: {ended.Output}{ended.Errors}");
+                    result is { Status: 0 } && result.Output == $"{expected}\n",
+                    $"{program} with {version}: {result.Output}{result.Errors}");
             }
         }
     }
 
-    /// <summary>An etcd and a netcd that take certificates of two authorities.</summary>
+    /// <summary>An etcd and a netcd that trust two CAs.</summary>
     public sealed class Servers : IAsyncLifetime, IDisposable
     {
         private readonly CertificateFolder _directory = new();
@@ -55,7 +55,7 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
             _rsa = _directory.NewAuthority("rsa", rsaBits: 2048);
         }
 
-        /// <summary>Where clients are answered over TLS, by the name of the program.</summary>
+        /// <summary>The TLS client port of each program, by name.</summary>
         public Dictionary<string, int> Ports { get; } = [];
 
         public TestAuthority Authority(string name) => name == "rsa" ? _rsa : _ecdsa;
@@ -65,7 +65,7 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
             var own = _ecdsa.Issue("server");
             var authorities = _directory.Child("authorities.pem");
             await File.WriteAllTextAsync(authorities, _ecdsa.Pem + _rsa.Pem);
-            foreach (var program in new[] { Programs.Etcd, Programs.Netcd })
+            foreach (var program in new[] { TestServers.Etcd, TestServers.Netcd })
             {
                 var port = FreePorts.Take();
                 Ports.Add(program.Name, port);

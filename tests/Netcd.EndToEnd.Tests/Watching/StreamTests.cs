@@ -3,7 +3,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Watching;
 
-/// <summary>Where netcd's streams are better than etcd's; <c>docs/compatibility.md</c> names each.</summary>
+/// <summary>Cases in which netcd's streaming watches improve on etcd's. <c>docs/compatibility.md</c> lists each.</summary>
 public sealed class StreamTests
 {
     [Theory]
@@ -20,7 +20,7 @@ public sealed class StreamTests
         await PutAsync(server, "/v2/keys/k", "value=2");
         await server.SendAsync(RawRequest.Create("DELETE", "/v2/keys/k?prevValue=2", headers: [], body: null));
         await PutAsync(server, "/v2/keys/k", "value=3&ttl=1");
-        await server.GetAsync("/v2/keys/k?wait=true&waitIndex=9"); // The first write was 4.
+        await server.GetAsync("/v2/keys/k?wait=true&waitIndex=9"); // The first write had index 4.
         await PutAsync(server, "/v2/keys/k", "value=4");
 
         Assert.Equal(
@@ -29,7 +29,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_stream_from_the_past_goes_on_into_the_present()
+    public async Task A_stream_from_a_past_index_continues_with_live_events()
     {
         using var directory = new TemporaryDirectory();
         using var server = await StartAsync(directory);
@@ -55,7 +55,7 @@ public sealed class StreamTests
         using var stream = await OpenAsync(server, "/v2/keys/big?wait=true&stream=true");
         var value = "value=" + new string('v', 200_000);
 
-        // Nobody reads the stream: first the sockets' buffers fill up, then the server's queue of 100 events.
+        // The stream is never read, so first the socket buffers fill up, then the server's queue of 100 events.
         await Poll.UntilAsync(
             "the slow watcher is gone",
             async () =>
@@ -71,7 +71,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_watcher_whose_client_went_away_is_freed()
+    public async Task A_watcher_is_freed_when_its_client_disconnects()
     {
         using var directory = new TemporaryDirectory();
         using var server = await StartAsync(directory);
@@ -91,7 +91,7 @@ public sealed class StreamTests
     }
 
     private static Task<ServerProcess> StartAsync(TemporaryDirectory directory) =>
-        Programs.StartNetcdAsync(directory);
+        TestServers.StartNetcdAsync(directory);
 
     private static async Task<RawConnection> OpenAsync(ServerProcess server, string target)
     {

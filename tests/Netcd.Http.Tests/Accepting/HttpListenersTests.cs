@@ -10,57 +10,57 @@ namespace Netcd.Http.Tests.Accepting;
 public sealed class HttpListenersTests
 {
     [Fact]
-    public async Task Each_socket_answers_with_its_own_handler_and_stopping_cuts_what_waits()
+    public async Task Each_socket_uses_its_own_handler_and_stopping_closes_open_connections()
     {
         var sockets = new[] { Listen(), Listen() };
-        await using var listeners = new HttpListeners(new ConnectionLimit(100, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+        await using var listeners = new HttpListeners(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
         listeners.Add(sockets[0], Handler("client"));
         listeners.Add(sockets[1], Handler("peer"));
-        using var early = await RequestAsync(sockets[0]); // Sent before anybody accepts.
+        using var early = await RequestAsync(sockets[0]); // Sent before the listeners start accepting.
         await listeners.StartAsync(CancellationToken.None);
         using var other = await RequestAsync(sockets[1]);
 
         Assert.EndsWith("\r\n\r\nclient", await ReadAsync(early), StringComparison.Ordinal);
-        var answer = await ReadAsync(other);
-        Assert.EndsWith("\r\n\r\npeer", answer, StringComparison.Ordinal);
-        Assert.DoesNotContain("Server:", answer, StringComparison.OrdinalIgnoreCase);
+        var response = await ReadAsync(other);
+        Assert.EndsWith("\r\n\r\npeer", response, StringComparison.Ordinal);
+        Assert.DoesNotContain("Server:", response, StringComparison.OrdinalIgnoreCase);
 
-        var place = PlaceOf(sockets[0]);
+        var endPoint = EndPointOf(sockets[0]);
         await listeners.StopAsync();
         Assert.True(await IsClosedAsync(early));
         Assert.ThrowsAny<SocketException>(() =>
         {
             using var late = new TcpClient();
-            late.Connect(place);
+            late.Connect(endPoint);
         });
     }
 
     [Fact]
-    public async Task Who_finds_no_place_free_waits_until_another_has_gone()
+    public async Task At_the_limit_a_new_connection_waits_until_another_closes()
     {
         await using var listeners = new HttpListeners(
-            new ConnectionLimit(1, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+            new ConnectionLimit(1, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
         var socket = await StartAsync(listeners);
         using var first = await RequestAsync(socket);
         Assert.EndsWith("\r\n\r\nclient", await ReadAsync(first), StringComparison.Ordinal);
 
         using var second = await RequestAsync(socket);
-        var answer = ReadAsync(second);
-        await AskAgainAsync(first);
-        Assert.False(answer.IsCompleted);
+        var response = ReadAsync(second);
+        await RequestAgainAsync(first);
+        Assert.False(response.IsCompleted);
         first.Close();
 
-        Assert.EndsWith("\r\n\r\nclient", await answer, StringComparison.Ordinal);
+        Assert.EndsWith("\r\n\r\nclient", await response, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Where_idle_connections_make_room_the_one_that_has_waited_longest_ends()
+    public async Task Eviction_closes_the_connection_that_has_been_idle_longest()
     {
         await using var listeners = new HttpListeners(
-            new ConnectionLimit(2, EndsIdle: true, Advice: ""), NullLoggerFactory.Instance);
+            new ConnectionLimit(2, EvictsIdle: true, Advice: ""), NullLoggerFactory.Instance);
         var socket = await StartAsync(listeners);
         using var silent = new TcpClient();
-        await silent.ConnectAsync(PlaceOf(socket));
+        await silent.ConnectAsync(EndPointOf(socket));
         using var second = await RequestAsync(socket);
         await ReadAsync(second);
 
@@ -68,20 +68,20 @@ public sealed class HttpListenersTests
 
         Assert.EndsWith("\r\n\r\nclient", await ReadAsync(third), StringComparison.Ordinal);
         Assert.True(await IsClosedAsync(silent));
-        await AskAgainAsync(second);
+        await RequestAgainAsync(second);
     }
 
     [Theory]
     [InlineData("GET / HTTP/1.1\r\n")]
     [InlineData("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf")]
-    public async Task One_that_falls_silent_within_its_request_makes_room_too(string said)
+    public async Task A_connection_that_stalls_mid_request_is_evicted_too(string partialRequest)
     {
         await using var listeners = new HttpListeners(
-            new ConnectionLimit(1, EndsIdle: true, Advice: ""), NullLoggerFactory.Instance);
+            new ConnectionLimit(1, EvictsIdle: true, Advice: ""), NullLoggerFactory.Instance);
         var socket = await StartAsync(listeners);
         using var silent = new TcpClient();
-        await silent.ConnectAsync(PlaceOf(socket));
-        await silent.GetStream().WriteAsync(Encoding.ASCII.GetBytes(said));
+        await silent.ConnectAsync(EndPointOf(socket));
+        await silent.GetStream().WriteAsync(Encoding.ASCII.GetBytes(partialRequest));
 
         using var second = await RequestAsync(socket);
 
@@ -90,9 +90,9 @@ public sealed class HttpListenersTests
     }
 
     [Fact]
-    public async Task Stopping_does_not_wait_for_those_without_a_place()
+    public async Task Stopping_does_not_wait_for_queued_connections()
     {
-        var listeners = new HttpListeners(new ConnectionLimit(1, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+        var listeners = new HttpListeners(new ConnectionLimit(1, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
         var socket = await StartAsync(listeners);
         using var first = await RequestAsync(socket);
         await ReadAsync(first);
@@ -111,23 +111,23 @@ public sealed class HttpListenersTests
         return socket;
     }
 
-    private static async Task AskAgainAsync(TcpClient client)
+    private static async Task RequestAgainAsync(TcpClient client)
     {
         await client.GetStream().WriteAsync("GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray());
         Assert.EndsWith("\r\n\r\nclient", await ReadAsync(client), StringComparison.Ordinal);
     }
 
     private static HttpConnectionHandler Handler(string body) =>
-        new(new FixedAnswer(Encoding.ASCII.GetBytes(body)), TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
+        new(new FixedResponseHandler(Encoding.ASCII.GetBytes(body)), TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
 
     private static Socket Listen() => ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
 
-    private static IPEndPoint PlaceOf(Socket socket) => Assert.IsType<IPEndPoint>(socket.LocalEndPoint);
+    private static IPEndPoint EndPointOf(Socket socket) => Assert.IsType<IPEndPoint>(socket.LocalEndPoint);
 
     private static async Task<TcpClient> RequestAsync(Socket socket)
     {
         var client = new TcpClient();
-        await client.ConnectAsync(PlaceOf(socket));
+        await client.ConnectAsync(EndPointOf(socket));
         await client.GetStream().WriteAsync("GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray());
         return client;
     }
@@ -138,7 +138,7 @@ public sealed class HttpListenersTests
         return Encoding.ASCII.GetString(buffer, 0, await client.GetStream().ReadAsync(buffer));
     }
 
-    /// <summary>Whether the server is gone: it ended the connection in order, or cut it off.</summary>
+    /// <summary>Whether the server closed or reset the connection.</summary>
     private static async Task<bool> IsClosedAsync(TcpClient client)
     {
         try
@@ -151,7 +151,7 @@ public sealed class HttpListenersTests
         }
     }
 
-    private sealed class FixedAnswer(byte[] body) : IHttpHandler
+    private sealed class FixedResponseHandler(byte[] body) : IHttpHandler
     {
         public ValueTask HandleAsync(HttpExchange exchange)
         {

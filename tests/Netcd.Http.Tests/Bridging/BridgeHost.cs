@@ -9,19 +9,19 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Http.Tests.Bridging;
 
-/// <summary>One handler behind HTTP/1.1 and HTTP/2. Connections of HTTP/2 pass for ones with TLS, by the certificate of alice.</summary>
+/// <summary>Serves one handler over HTTP/1.1 and HTTP/2. HTTP/2 connections simulate TLS with a client certificate for "alice".</summary>
 internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
 {
     private readonly SampleHandler _handler = new();
     private readonly Http2Server _http2 = new(new Http2Options(), static context => context.Response.WriteAsync("gRPC"));
-    private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+    private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
 
     private BridgeHost()
     {
         var http1 = new HttpConnectionHandler(this, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance);
         Http1Url = Add(http1);
-        Http2Url = Add(new Certified(new BridgedHttp2(_http2, http1, TimeProvider.System)));
-        PlainHttp2Url = Add(new BridgedHttp2(_http2, http1, TimeProvider.System));
+        Http2Url = Add(new FakeTlsHandler(new BridgingHttp2Handler(_http2, http1, TimeProvider.System)));
+        PlainHttp2Url = Add(new BridgingHttp2Handler(_http2, http1, TimeProvider.System));
     }
 
     public Uri Http1Url { get; }
@@ -31,7 +31,7 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
     /// <summary>For HTTP/2 without TLS.</summary>
     public Uri PlainHttp2Url { get; }
 
-    /// <summary>Ends when a request has that waits for its client to go.</summary>
+    /// <summary>Completes when a request that waits for its client to disconnect has finished.</summary>
     public TaskCompletionSource WaitEnded { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public static async Task<BridgeHost> StartAsync()
@@ -70,7 +70,7 @@ internal sealed class BridgeHost : IHttpHandler, IAsyncDisposable
         return new Uri($"http://{socket.LocalEndPoint}");
     }
 
-    private sealed class Certified(ConnectionHandler inner) : ConnectionHandler
+    private sealed class FakeTlsHandler(ConnectionHandler inner) : ConnectionHandler
     {
         public override Task OnConnectedAsync(ConnectionContext connection)
         {

@@ -10,18 +10,18 @@ namespace Netcd.Http.Tests.Bridging;
 public sealed class BridgedSocketTests
 {
     [Fact]
-    public async Task A_socket_whose_client_stops_reading_ends()
+    public async Task A_socket_is_aborted_when_its_client_stops_reading()
     {
         var clock = new ManualTime();
         await using var connection = new DefaultConnectionContext();
-        using var client = new DeafClient();
+        using var client = new NonReadingClient();
         var context = new DefaultHttpContext();
         context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/";
         context.Features.Set<IHttpExtendedConnectFeature>(client);
         context.Features.Set<IHttpRequestLifetimeFeature>(client);
         context.Features.Set(new Http1Bridge(new Greeter(), connection, clock));
 
-        var serving = Http1Bridge.Before(static _ => Task.CompletedTask)(context); // Nothing waits before the write to the client.
+        var serving = Http1Bridge.Middleware(static _ => Task.CompletedTask)(context); // Runs synchronously up to the write to the client.
         Assert.False(serving.IsCompleted);
         clock.FireTimers();
 
@@ -35,7 +35,7 @@ public sealed class BridgedSocketTests
             await connection.Transport.Output.WriteAsync("HTTP/1.1 101 Switching Protocols\r\n\r\nhello"u8.ToArray());
     }
 
-    private sealed class DeafClient : MemoryStream, IHttpExtendedConnectFeature, IHttpRequestLifetimeFeature
+    private sealed class NonReadingClient : MemoryStream, IHttpExtendedConnectFeature, IHttpRequestLifetimeFeature
     {
         private readonly Pipe _unread = new(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
 

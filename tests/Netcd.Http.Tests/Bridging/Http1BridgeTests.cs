@@ -8,10 +8,10 @@ using Netcd.Http.Requests;
 
 namespace Netcd.Http.Tests.Bridging;
 
-/// <summary>Requests over HTTP/2 that are not gRPC's.</summary>
+/// <summary>HTTP/2 requests other than gRPC.</summary>
 public sealed class Http1BridgeTests
 {
-    private static readonly string[] OfTheConnection = ["Connection", "Transfer-Encoding", "Date"];
+    private static readonly string[] IgnoredHeaders = ["Connection", "Transfer-Encoding", "Date"];
 
     [Theory]
     [InlineData("GET", "/small", "")]
@@ -32,14 +32,16 @@ public sealed class Http1BridgeTests
     [InlineData("DELETE", "/seen?x=%41", "")]
     [InlineData("POST", "/body", "whole")]
     [InlineData("PUT", "/form?ttl=5", "value=1")]
-    public async Task They_get_the_answers_of_HTTP_1(string method, string target, string body)
+    public async Task HTTP_2_responses_match_those_of_HTTP_1(string method, string target, string body)
     {
         await using var host = await BridgeHost.StartAsync();
 
-        Assert.Equal(await AskAsync(host.Http1Url, HttpVersion.Version11, chunked: false), await AskAsync(host.Http2Url, HttpVersion.Version20, chunked: false));
-        Assert.Equal(await AskAsync(host.Http1Url, HttpVersion.Version11, chunked: true), await AskAsync(host.Http2Url, HttpVersion.Version20, chunked: true));
+        Assert.Equal(await ExchangeAsync(host.Http1Url, HttpVersion.Version11, chunked: false),
+            await ExchangeAsync(host.Http2Url, HttpVersion.Version20, chunked: false));
+        Assert.Equal(await ExchangeAsync(host.Http1Url, HttpVersion.Version11, chunked: true),
+            await ExchangeAsync(host.Http2Url, HttpVersion.Version20, chunked: true));
 
-        async Task<string> AskAsync(Uri url, Version version, bool chunked)
+        async Task<string> ExchangeAsync(Uri url, Version version, bool chunked)
         {
             using var http = ClientOf(url);
             using var request = RequestOf(new HttpMethod(method), target, version);
@@ -51,29 +53,30 @@ public sealed class Http1BridgeTests
                 content.Headers.ContentLength = null;
             }
 
-            using var answer = await http.SendAsync(request);
-            Assert.Equal(version, answer.Version);
-            var headers = answer.Headers.Concat(answer.Content.Headers)
-                .Where(header => !OfTheConnection.Contains(header.Key))
+            using var response = await http.SendAsync(request);
+            Assert.Equal(version, response.Version);
+            var headers = response.Headers.Concat(response.Content.Headers)
+                .Where(header => !IgnoredHeaders.Contains(header.Key))
                 .Select(header => $"{header.Key}: {string.Join(',', header.Value)}").Order(StringComparer.OrdinalIgnoreCase);
-            var trailers = answer.TrailingHeaders.Select(header => $"{header.Key}: {string.Join(',', header.Value)}");
+            var trailers = response.TrailingHeaders.Select(header => $"{header.Key}: {string.Join(',', header.Value)}");
             return string.Join('\n', [
-                $"{(int)answer.StatusCode}", .. headers.Select(InOneCase), await answer.Content.ReadAsStringAsync(), .. trailers.Select(InOneCase)]);
+                $"{(int)response.StatusCode}", .. headers.Select(NormalizeCase), await response.Content.ReadAsStringAsync(),
+                .. trailers.Select(NormalizeCase)]);
         }
     }
 
     [Fact]
-    public async Task They_are_those_of_the_client_with_its_certificate()
+    public async Task Bridged_requests_carry_the_client_certificate()
     {
         await using var host = await BridgeHost.StartAsync();
         using var http = ClientOf(host.Http2Url);
-        using var answer = await http.SendAsync(RequestOf(HttpMethod.Get, "/tls", HttpVersion.Version20));
+        using var response = await http.SendAsync(RequestOf(HttpMethod.Get, "/tls", HttpVersion.Version20));
 
-        Assert.Equal("True alice", await answer.Content.ReadAsStringAsync());
+        Assert.Equal("True alice", await response.Content.ReadAsStringAsync());
     }
 
     [Fact]
-    public async Task Without_TLS_all_are_for_gRPC_and_with_it_those_that_say_so()
+    public async Task Without_TLS_all_requests_go_to_gRPC_and_with_TLS_the_content_type_decides()
     {
         await using var host = await BridgeHost.StartAsync();
         using var plain = ClientOf(host.PlainHttp2Url);
@@ -82,29 +85,30 @@ public sealed class Http1BridgeTests
         call.Content = new ByteArrayContent([]);
         call.Content.Headers.ContentType = new("application/grpc+proto");
 
-        using var ofPlain = await plain.SendAsync(RequestOf(HttpMethod.Get, "/small", HttpVersion.Version20));
-        using var ofCall = await secure.SendAsync(call);
+        using var plainResponse = await plain.SendAsync(RequestOf(HttpMethod.Get, "/small", HttpVersion.Version20));
+        using var callResponse = await secure.SendAsync(call);
 
-        Assert.Equal("gRPC", await ofPlain.Content.ReadAsStringAsync());
-        Assert.Equal("gRPC", await ofCall.Content.ReadAsStringAsync());
+        Assert.Equal("gRPC", await plainResponse.Content.ReadAsStringAsync());
+        Assert.Equal("gRPC", await callResponse.Content.ReadAsStringAsync());
     }
 
     [Fact]
-    public async Task An_answer_comes_while_it_is_written_and_ends_with_its_client()
+    public async Task A_response_is_streamed_and_is_aborted_when_the_client_disconnects()
     {
         await using var host = await BridgeHost.StartAsync();
         using var http = ClientOf(host.Http2Url);
 
-        // Its headers are here, and it waits for its client to go.
-        var answer = await http.SendAsync(RequestOf(HttpMethod.Get, "/wait", HttpVersion.Version20), HttpCompletionOption.ResponseHeadersRead);
+        // The headers arrive while the handler waits for the client to disconnect.
+        var response = await http.SendAsync(
+            RequestOf(HttpMethod.Get, "/wait", HttpVersion.Version20), HttpCompletionOption.ResponseHeadersRead);
         Assert.False(host.WaitEnded.Task.IsCompleted);
-        answer.Dispose();
+        response.Dispose();
 
         await host.WaitEnded.Task.WaitAsync(TimeSpan.FromSeconds(30));
     }
 
     [Fact]
-    public async Task A_handler_that_fails_leaves_no_whole_answer()
+    public async Task A_failing_handler_aborts_the_response()
     {
         await using var host = await BridgeHost.StartAsync();
         using var http = ClientOf(host.Http2Url);
@@ -112,16 +116,16 @@ public sealed class Http1BridgeTests
         await Assert.ThrowsAsync<HttpRequestException>(() => http.SendAsync(RequestOf(HttpMethod.Get, "/panic", HttpVersion.Version20)));
     }
 
-    /// <summary>What HTTP/2 lets through, and what would be two lines or another header in HTTP/1.1.</summary>
+    /// <summary>Input that HTTP/2 lets through but that would inject a line or a header in HTTP/1.1.</summary>
     [Theory]
-    [InlineData("/a b", "x", "y", nameof(HeadProblem.Malformed))]
-    [InlineData("/a HTTP/1.1\r\nX: y", "x", "y", nameof(HeadProblem.Malformed))]
-    [InlineData("/", "x: y\r\nz", "y", nameof(HeadProblem.InvalidHeaderName))]
-    [InlineData("/", "connection:close", "y", nameof(HeadProblem.InvalidHeaderName))]
-    [InlineData("/", "x", "y\r\nz: a", nameof(HeadProblem.InvalidHeaderValue))]
-    [InlineData("/", "x", "y\0", nameof(HeadProblem.InvalidHeaderValue))]
-    [InlineData("/", "x", "y", nameof(HeadProblem.None))]
-    public void Nothing_smuggles_in_a_line(string target, string name, string value, string expected)
+    [InlineData("/a b", "x", "y", nameof(HeadError.Malformed))]
+    [InlineData("/a HTTP/1.1\r\nX: y", "x", "y", nameof(HeadError.Malformed))]
+    [InlineData("/", "x: y\r\nz", "y", nameof(HeadError.InvalidHeaderName))]
+    [InlineData("/", "connection:close", "y", nameof(HeadError.InvalidHeaderName))]
+    [InlineData("/", "x", "y\r\nz: a", nameof(HeadError.InvalidHeaderValue))]
+    [InlineData("/", "x", "y\0", nameof(HeadError.InvalidHeaderValue))]
+    [InlineData("/", "x", "y", nameof(HeadError.None))]
+    public void Header_injection_is_rejected(string target, string name, string value, string expected)
     {
         var context = new DefaultHttpContext();
         context.Request.Method = "GET";
@@ -132,8 +136,8 @@ public sealed class Http1BridgeTests
         Assert.Equal(expected, BridgedRequest.TryWriteHead(context.Request, protocol: null, new Pipe().Writer).ToString());
     }
 
-    /// <summary>HTTP/2 has all names in lower case.</summary>
-    private static string InOneCase(string header) => header.ToUpperInvariant();
+    /// <summary>HTTP/2 sends all header names in lower case.</summary>
+    private static string NormalizeCase(string header) => header.ToUpperInvariant();
 
     private static HttpClient ClientOf(Uri url) =>
         new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { BaseAddress = url };

@@ -3,10 +3,10 @@ using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Tests.Etcd;
 
-/// <summary>Requests as etcd's JSON gateway takes them.</summary>
+/// <summary>Converts requests to the format of etcd's JSON gateway.</summary>
 internal static class GatewayRequest
 {
-    public static (string Path, JsonObject Body) Of(KeyRequest request) => request switch
+    public static (string Path, JsonObject Body) Of(MvccRequest request) => request switch
     {
         RangeRequest range => ("kv/range", Range(range)),
         PutRequest put => ("kv/put", Put(put)),
@@ -37,8 +37,8 @@ internal static class GatewayRequest
         ["value"] = Base64(put.Value),
         ["lease"] = put.Lease,
         ["prev_kv"] = put.WithPrevious,
-        ["ignore_value"] = put.KeepsValue,
-        ["ignore_lease"] = put.KeepsLease,
+        ["ignore_value"] = put.IgnoreValue,
+        ["ignore_lease"] = put.IgnoreLease,
     };
 
     private static JsonObject Delete(DeleteRangeRequest delete) => new()
@@ -55,7 +55,7 @@ internal static class GatewayRequest
         ["failure"] = new JsonArray([.. txn.Failure.Select(Operation)]),
     };
 
-    private static JsonObject Operation(KeyRequest request) => request switch
+    private static JsonObject Operation(MvccRequest request) => request switch
     {
         RangeRequest range => new() { ["request_range"] = Range(range) },
         PutRequest put => new() { ["request_put"] = Put(put) },

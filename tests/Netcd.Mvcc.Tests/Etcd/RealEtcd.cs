@@ -7,7 +7,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Mvcc.Tests.Etcd;
 
-/// <summary>An etcd 3.4.23 of one member that is asked over its JSON gateway.</summary>
+/// <summary>A single-member etcd 3.4.23, accessed through its JSON gateway.</summary>
 internal sealed class RealEtcd : IDisposable
 {
     private readonly HttpClient _http = new();
@@ -15,36 +15,36 @@ internal sealed class RealEtcd : IDisposable
 
     private RealEtcd(ServerProcess process) => _process = process;
 
-    /// <summary>With its newer log: the older one breaks off the answer to a question for a hash that it refuses.</summary>
+    /// <summary>Starts etcd with the zap logger. With the older logger, etcd aborts the response when it rejects a hash request.</summary>
     public static async Task<RealEtcd> StartAsync(string dataDir) => new(await ServerProcess.StartAsync(
         ServerProgram.Etcd, new ServerOptions { DataDir = dataDir, Extra = ["--logger", "zap"] }));
 
-    public async Task<string> ApplyAsync(KeyRequest request)
+    public async Task<string> ApplyAsync(MvccRequest request)
     {
         var (path, body) = GatewayRequest.Of(request);
-        return GatewayAnswer.Of(request, await PostAsync(path, body));
+        return GatewayResponse.Of(request, await PostAsync(path, body));
     }
 
     public async Task<string> GrantAsync(long id)
     {
-        var answer = await PostAsync("lease/grant", new JsonObject { ["ID"] = id, ["TTL"] = 3600 });
-        return ErrorOf(answer) ?? $"granted {GatewayAnswer.Revision(answer)} {id}";
+        var response = await PostAsync("lease/grant", new JsonObject { ["ID"] = id, ["TTL"] = 3600 });
+        return ErrorOf(response) ?? $"granted {GatewayResponse.Revision(response)} {id}";
     }
 
     public async Task<string> RevokeAsync(long id)
     {
-        var answer = await PostAsync("lease/revoke", new JsonObject { ["ID"] = id });
-        return ErrorOf(answer) ?? $"done {GatewayAnswer.Revision(answer)}";
+        var response = await PostAsync("lease/revoke", new JsonObject { ["ID"] = id });
+        return ErrorOf(response) ?? $"done {GatewayResponse.Revision(response)}";
     }
 
-    /// <summary>Returns when the old changes are gone from its file.</summary>
+    /// <summary>Compacts, and returns once the old revisions are physically removed.</summary>
     public async Task<string> CompactAsync(long revision)
     {
-        var answer = await PostAsync("kv/compaction", new JsonObject { ["revision"] = revision, ["physical"] = true });
-        return ErrorOf(answer) ?? $"done {GatewayAnswer.Revision(answer)}";
+        var response = await PostAsync("kv/compaction", new JsonObject { ["revision"] = revision, ["physical"] = true });
+        return ErrorOf(response) ?? $"done {GatewayResponse.Revision(response)}";
     }
 
-    /// <summary>HashKV, as members ask each other for it.</summary>
+    /// <summary>Requests HashKV through the peer endpoint.</summary>
     public async Task<string> HashAsync(long revision)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"{_process.Options.PeerUrl}/members/hashkv"))
@@ -55,12 +55,13 @@ internal sealed class RealEtcd : IDisposable
         var text = await response.Content.ReadAsStringAsync();
         if (!response.IsSuccessStatusCode)
         {
-            return GatewayAnswer.Error($"etcdserver: {text.Trim()}");
+            return GatewayResponse.Error($"etcdserver: {text.Trim()}");
         }
 
         var hash = JsonSerializer.Deserialize<JsonElement>(text);
         var compacted = hash.TryGetProperty("compact_revision", out var number) ? number.GetInt64() : 0;
-        return $"{hash.GetProperty("hash").GetUInt32()} compacted {compacted} at {hash.GetProperty("header").GetProperty("revision").GetInt64()}";
+        return $"{hash.GetProperty("hash").GetUInt32()} compacted {compacted} at "
+            + $"{hash.GetProperty("header").GetProperty("revision").GetInt64()}";
     }
 
     public Task StopAsync() => _process.StopAsync();
@@ -71,8 +72,8 @@ internal sealed class RealEtcd : IDisposable
         _process.Dispose();
     }
 
-    private static string? ErrorOf(JsonElement answer) =>
-        answer.TryGetProperty("error", out var error) ? GatewayAnswer.Error(error.GetString() ?? "") : null;
+    private static string? ErrorOf(JsonElement response) =>
+        response.TryGetProperty("error", out var error) ? GatewayResponse.Error(error.GetString() ?? "") : null;
 
     private async Task<JsonElement> PostAsync(string path, JsonObject body)
     {

@@ -9,7 +9,7 @@ public sealed class BoundedApplyTests
 
     private static readonly RangeRequest All = new(Text.Range("\0", "\0"));
 
-    private readonly RevisionStore _store = new();
+    private readonly MvccStore _store = new();
 
     public BoundedApplyTests()
     {
@@ -34,20 +34,20 @@ public sealed class BoundedApplyTests
     [InlineData(127, true)]
     public void A_result_with_too_many_keys_is_cut_off_and_the_writes_are_applied(int ranges, bool isTooLarge)
     {
-        var result = Assert.IsType<KeyResult.Txn>(_store.Apply(Txn([.. Enumerable.Repeat(All, ranges), Text.Put("a", "1")])));
+        var result = Assert.IsType<V3Result.Txn>(_store.Apply(Txn([.. Enumerable.Repeat(All, ranges), Text.Put("a", "1")])));
 
         Assert.Equal((isTooLarge, Keys + 2L), (result.IsTooLarge, _store.CurrentRevision));
-        Assert.InRange(result.Results.OfType<KeyResult.Found>().Sum(static found => found.Keys.Count), 40 * Keys, 1_100_000);
-        Assert.Equal(isTooLarge, Assert.IsType<KeyResult.Txn>(_store.Read(Txn([.. Enumerable.Repeat(All, ranges)]))).IsTooLarge);
+        Assert.InRange(result.Results.OfType<V3Result.Found>().Sum(static found => found.Keys.Count), 40 * Keys, 1_100_000);
+        Assert.Equal(isTooLarge, Assert.IsType<V3Result.Txn>(_store.Read(Txn([.. Enumerable.Repeat(All, ranges)]))).IsTooLarge);
     }
 
     [Fact]
     public void Counting_ranges_stop_at_the_scan_limit()
     {
-        var result = Assert.IsType<KeyResult.Txn>(_store.Apply(Txn([.. Enumerable.Repeat(All with { CountOnly = true }, 100_000)])));
+        var result = Assert.IsType<V3Result.Txn>(_store.Apply(Txn([.. Enumerable.Repeat(All with { CountOnly = true }, 100_000)])));
 
         Assert.True(result.IsTooLarge);
-        Assert.InRange(result.Results.OfType<KeyResult.Found>().Sum(static found => found.Count), 15_000_000, 17_000_000);
+        Assert.InRange(result.Results.OfType<V3Result.Found>().Sum(static found => found.Count), 15_000_000, 17_000_000);
     }
 
     [Theory]
@@ -79,14 +79,14 @@ public sealed class BoundedApplyTests
 
         for (var revision = first + 50_000; revision <= _store.CurrentRevision; revision++)
         {
-            var found = (KeyResult.Found)_store.Range(new RangeRequest(Text.Range("busy")) { Revision = revision });
+            var found = (V3Result.Found)_store.Range(new RangeRequest(Text.Range("busy")) { Revision = revision });
             Assert.Equal(revision % 7 == 0 ? null : $"{revision}", found.Keys is [var key] ? Text.Of(key.Fields.Value) : null);
         }
     }
 
     [Fact]
     public void The_largest_limit_returns_all_keys() =>
-        Assert.Equal(Keys, Assert.IsType<KeyResult.Found>(_store.Range(All with { Limit = long.MaxValue })).Keys.Count);
+        Assert.Equal(Keys, Assert.IsType<V3Result.Found>(_store.Range(All with { Limit = long.MaxValue })).Keys.Count);
 
-    private static TxnRequest Txn(KeyRequest[] operations) => new(Compares: [], [.. operations], Failure: []);
+    private static TxnRequest Txn(MvccRequest[] operations) => new(Compares: [], [.. operations], Failure: []);
 }

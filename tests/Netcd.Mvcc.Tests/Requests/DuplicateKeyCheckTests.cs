@@ -25,8 +25,9 @@ public sealed class DuplicateKeyCheckTests
     [Fact]
     public void It_finds_one_duplicate_among_200000_operations()
     {
-        ImmutableArray<KeyRequest> operations =
-            [.. Enumerable.Range(0, 100_000).SelectMany(static i => (KeyRequest[])[Text.Put($"p{i}", ""), Text.Delete($"d{i}", $"d{i}!")])];
+        ImmutableArray<MvccRequest> operations =
+            [.. Enumerable.Range(0, 100_000).SelectMany(
+                static i => (MvccRequest[])[Text.Put($"p{i}", ""), Text.Delete($"d{i}", $"d{i}!")])];
 
         Assert.False(DuplicateKeyCheck.HasDuplicate(new TxnRequest([], operations, operations)));
         Assert.True(DuplicateKeyCheck.HasDuplicate(new TxnRequest([], operations.Add(Text.Put("d77777", "")), [])));
@@ -36,9 +37,9 @@ public sealed class DuplicateKeyCheckTests
     {
         return new TxnRequest([], Branch(), Branch());
 
-        ImmutableArray<KeyRequest> Branch() => [.. Enumerable.Range(0, random.Next(4)).Select(_ => Operation())];
+        ImmutableArray<MvccRequest> Branch() => [.. Enumerable.Range(0, random.Next(4)).Select(_ => Operation())];
 
-        KeyRequest Operation() => random.Next(depth > 0 ? 8 : 5) switch
+        MvccRequest Operation() => random.Next(depth > 0 ? 8 : 5) switch
         {
             0 => Text.Delete(Key()),
             1 => Text.Delete(Key(), random.Next(4) == 0 ? "\0" : Key()),
@@ -50,7 +51,7 @@ public sealed class DuplicateKeyCheckTests
     }
 
     /// <summary>Returns the writes of a branch, or null if it has a duplicate.</summary>
-    private static (HashSet<string> Puts, List<KeyRange> Deletes)? Model(ImmutableArray<KeyRequest> branch)
+    private static (HashSet<string> Puts, List<KeyRange> Deletes)? Model(ImmutableArray<MvccRequest> branch)
     {
         HashSet<string> puts = [];
         List<KeyRange> deletes = [.. branch.OfType<DeleteRangeRequest>().Select(static delete => delete.Keys)];

@@ -4,30 +4,30 @@ namespace Netcd.Mvcc.Tests.Watching;
 
 public sealed class ChangeFeedTests : IDisposable
 {
-    private readonly RevisionStore _store = new();
+    private readonly MvccStore _store = new();
     private readonly ChangeFeed _feed;
     private int _wakes;
 
     public ChangeFeedTests()
     {
         _feed = new ChangeFeed(_store, bytesMax: 1000, () => _wakes++);
-        _feed.Follow(Text.Range("a", "c"));
+        _feed.Subscribe(Text.Range("a", "c"));
     }
 
     [Fact]
-    public void Changes_of_keys_that_it_does_not_follow_do_not_wake_it()
+    public void Changes_to_unwatched_keys_do_not_wake_the_feed()
     {
         _store.Apply(Text.Put("c", "1"));
-        _feed.Leave(Text.Range("a", "c"));
+        _feed.Unsubscribe(Text.Range("a", "c"));
         _store.Apply(Text.Put("a", "1"));
 
         Assert.Equal((0, ("", null, 4)), (_wakes, Take()));
     }
 
     [Fact]
-    public void A_revision_comes_once_and_outlives_a_compaction()
+    public void A_revision_is_delivered_once_and_survives_a_compaction()
     {
-        _feed.Follow(Text.Range("a"));
+        _feed.Subscribe(Text.Range("a"));
         _store.Apply(Text.Put("a", "1"));
         _store.Apply(Text.Delete("a"));
         _store.Apply(Text.Put("z", "1"));
@@ -37,7 +37,7 @@ public sealed class ChangeFeedTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_queued_behind_a_revision_that_did_not_fit_until_that_is_told()
+    public void After_an_overflow_nothing_is_queued_until_the_gap_is_reported()
     {
         _store.Apply(Text.Put("a", "1"));
         _store.Apply(Text.Put("b", new string('x', 1000)));
@@ -51,7 +51,7 @@ public sealed class ChangeFeedTests : IDisposable
     [Theory]
     [InlineData("z", 1503L)]
     [InlineData("a", null)]
-    public void A_revision_with_very_many_changes_is_left_to_the_history_if_it_reaches_the_keys(string end, long? missed)
+    public void A_very_large_revision_is_reported_as_missed_if_it_overlaps_the_watched_keys(string end, long? missed)
     {
         for (var i = 0; i < 1500; i++)
         {
@@ -66,9 +66,9 @@ public sealed class ChangeFeedTests : IDisposable
     }
 
     [Fact]
-    public void What_comes_with_a_snapshot_is_left_to_the_history()
+    public void Revisions_from_a_snapshot_are_reported_as_missed()
     {
-        var loaded = new RevisionStore();
+        var loaded = new MvccStore();
         loaded.Apply(Text.Put("a", "1"));
 
         _store.Restore(loaded);

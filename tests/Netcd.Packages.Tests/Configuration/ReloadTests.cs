@@ -10,18 +10,19 @@ using Netcd.Testing;
 
 namespace Netcd.Packages.Tests.Configuration;
 
-/// <summary>Settings that come from a cluster, through all that keys and members do.</summary>
+/// <summary>Configuration loaded from a cluster, across key changes and member outages.</summary>
 public sealed class ReloadTests
 {
     [Fact]
-    public async Task Settings_follow_their_keys()
+    public async Task Settings_reload_when_their_keys_change()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         await cluster.Client.Keys.SetAsync("/app/Mail/From", "a@example.org");
         await cluster.Client.Keys.SetAsync("/app/Mail/Retries", "3");
         var configuration = new ConfigurationBuilder().AddNetcd("/app/", options => options.Client = ClientOf(cluster)).Build();
         using var root = (IDisposable)configuration;
-        await using var services = new ServiceCollection().Configure<Mail>(configuration.GetSection("Mail")).AddSingleton<IConfiguration>(configuration).BuildServiceProvider();
+        await using var services = new ServiceCollection()
+            .Configure<Mail>(configuration.GetSection("Mail")).AddSingleton<IConfiguration>(configuration).BuildServiceProvider();
         var monitor = services.GetRequiredService<IOptionsMonitor<Mail>>();
         Assert.Equal(("a@example.org", 3), (monitor.CurrentValue.From, monitor.CurrentValue.Retries));
 
@@ -31,12 +32,12 @@ public sealed class ReloadTests
 
         changed = NextOptionsAsync(monitor);
         await cluster.Client.Keys.DeleteAsync("/app/Mail/Retries");
-        Assert.Equal(1, (await changed).Retries); // What the program says itself.
+        Assert.Equal(1, (await changed).Retries); // The default value of the options class.
         Assert.Null(configuration["Mail:Retries"]);
     }
 
     [Fact]
-    public async Task What_was_read_last_stays_while_no_member_answers_and_is_there_for_a_start()
+    public async Task The_last_good_settings_survive_an_outage_and_are_available_at_startup()
     {
         using var directory = new TemporaryDirectory();
         var file = directory.Child("last.json");
@@ -71,7 +72,7 @@ public sealed class ReloadTests
     }
 
     [Fact]
-    public async Task Values_of_JSON_are_sections_and_broken_ones_change_nothing()
+    public async Task JSON_values_become_sections_and_invalid_JSON_changes_nothing()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         await cluster.Client.Keys.SetAsync("/app/Mail", """{"From":"a@example.org","To":["x","y"],"Tls":true,"Port":25}""");
@@ -114,7 +115,7 @@ public sealed class ReloadTests
     }
 
     [Fact]
-    public async Task The_last_good_file_follows_keys_that_go_and_keeps_what_broken_ones_had()
+    public async Task The_last_good_file_drops_deleted_keys_and_keeps_the_old_value_of_invalid_ones()
     {
         using var directory = new TemporaryDirectory();
         await using var cluster = await NetcdTestCluster.StartAsync();
@@ -129,7 +130,7 @@ public sealed class ReloadTests
         await cluster.Members[0].StopAsync();
         Assert.Null(ReadMail());
 
-        // A program that starts, reads and ends.
+        // Simulates a program that starts, reads and exits.
         string? ReadMail()
         {
             using var configuration = (ConfigurationRoot)new ConfigurationBuilder().AddNetcd("/app", options =>
@@ -144,7 +145,7 @@ public sealed class ReloadTests
     }
 
     [Fact]
-    public async Task Changes_are_followed_also_if_the_program_fails_to_report_an_error()
+    public async Task Reloading_continues_if_the_error_callback_throws()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         await cluster.Client.Keys.SetAsync("/app/colour", "blue");
@@ -172,7 +173,7 @@ public sealed class ReloadTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Only_settings_that_are_not_optional_stop_a_start(bool isOptional)
+    public async Task Missing_settings_fail_startup_unless_they_are_optional(bool isOptional)
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         var builder = new ConfigurationBuilder().AddNetcd("/nothing", options =>

@@ -9,8 +9,8 @@ namespace Netcd.Packages.Tests.Embedding;
 
 public sealed class EmbeddedMemberTests
 {
-    /// <summary>What is wrong, and a word of the sentence that says so.</summary>
-    public static TheoryData<Action<EmbeddedMemberOptions>, string> Mistakes => new()
+    /// <summary>Pairs of an invalid option and a fragment of the expected error message.</summary>
+    public static TheoryData<Action<EmbeddedMemberOptions>, string> InvalidOptions => new()
     {
         { options => options.DataDirectory = "", "DataDirectory" },
         { options => options.ListenClientUrls = "127.0.0.1:2379", "ListenClientUrls" },
@@ -28,22 +28,22 @@ public sealed class EmbeddedMemberTests
     };
 
     [Theory]
-    [MemberData(nameof(Mistakes))]
-    public async Task Options_that_do_not_fit_are_refused_before_anything_is_made(Action<EmbeddedMemberOptions> spoil, string word)
+    [MemberData(nameof(InvalidOptions))]
+    public async Task Invalid_options_are_rejected_before_anything_is_created(Action<EmbeddedMemberOptions> invalidate, string fragment)
     {
         using var directory = new TemporaryDirectory();
         var options = OptionsIn(directory);
-        spoil(options);
+        invalidate(options);
 
-        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => EmbeddedMember.StartAsync(options));
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => EmbeddedMember.StartAsync(options));
 
-        Assert.Contains(word, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(fragment, error.Message, StringComparison.Ordinal);
         Assert.Single(options.Problems());
         Assert.False(Directory.Exists(directory.Child("data")));
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_is_named_and_nothing_stays_open()
+    public async Task A_port_in_use_is_reported_and_no_listener_leaks()
     {
         using var directory = new TemporaryDirectory();
         var options = OptionsIn(directory);
@@ -51,23 +51,23 @@ public sealed class EmbeddedMemberTests
         var second = OptionsIn(directory);
         second.ListenPeerUrls = options.ListenPeerUrls;
 
-        var refusal = await Assert.ThrowsAsync<IOException>(() => EmbeddedMember.StartAsync(second));
+        var error = await Assert.ThrowsAsync<IOException>(() => EmbeddedMember.StartAsync(second));
 
-        Assert.Contains($"ListenPeerUrls: {options.ListenPeerUrls}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"ListenPeerUrls: {options.ListenPeerUrls}", error.Message, StringComparison.Ordinal);
         second.ListenPeerUrls = $"http://127.0.0.1:{FreePorts.Take()}";
         second.DataDirectory = directory.Child("other");
-        await using var third = await EmbeddedMember.StartAsync(second); // Its client port was freed.
+        await using var third = await EmbeddedMember.StartAsync(second); // The failed start released its client port.
         await third.Ready;
     }
 
     [Fact]
-    public async Task Data_is_there_after_a_restart()
+    public async Task Data_survives_a_restart()
     {
         using var directory = new TemporaryDirectory();
         var options = OptionsIn(directory);
         await using (var member = await EmbeddedMember.StartAsync(options))
         {
-            using var client = new NetcdClient(member.Endpoints); // Its request waits until the member serves.
+            using var client = new NetcdClient(member.Endpoints); // The request waits until the member is serving.
             await client.Keys.SetAsync("/a", "1");
             Assert.True(await member.IsHealthyAsync());
             Assert.True(member.IsLeader);
@@ -79,7 +79,7 @@ public sealed class EmbeddedMemberTests
         await again.StopAsync();
         Assert.True(again.Completion.IsCompletedSuccessfully);
         Assert.False(await again.IsHealthyAsync());
-        await again.DisposeAsync(); // And once more at the end of the test.
+        await again.DisposeAsync(); // Disposed again at the end of the test, which must be harmless.
     }
 
     private static EmbeddedTls WithoutKey()

@@ -19,7 +19,7 @@ public sealed class EmbeddedTlsTests : IDisposable
     public EmbeddedTlsTests()
     {
         var authority = _folder.NewAuthority("root");
-        var issued = authority.Issue("member", new CertificateWishes { CommonName = "localhost", Hosts = ["127.0.0.1"] });
+        var issued = authority.Issue("member", new CertificateSpec { CommonName = "localhost", Hosts = ["127.0.0.1"] });
         _authorities = [X509Certificate2.CreateFromPem(authority.Pem)];
         _certificate = X509Certificate2.CreateFromPemFile(issued.CertFile, issued.KeyFile);
     }

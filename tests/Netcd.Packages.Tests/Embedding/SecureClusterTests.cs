@@ -10,7 +10,7 @@ namespace Netcd.Packages.Tests.Embedding;
 public sealed class SecureClusterTests
 {
     [Fact]
-    public async Task Members_and_clients_speak_TLS_with_those_who_have_a_certificate()
+    public async Task Members_and_clients_use_mutual_TLS()
     {
         using var directory = new TemporaryDirectory();
         using var authority = new TestAuthority("authority", directory.Path);
@@ -37,9 +37,10 @@ public sealed class SecureClusterTests
 
         await Task.WhenAll(first.Ready, second.Ready);
 
-        using var known = new NetcdClient(new NetcdClientOptions { Endpoints = first.Endpoints, Authorities = tls.Authorities, Certificate = tls.Certificate });
-        using var stranger = new NetcdClient(new NetcdClientOptions { Endpoints = first.Endpoints, Authorities = tls.Authorities });
-        await known.Keys.SetAsync("/a", "1");
-        await Assert.ThrowsAsync<ClusterUnavailableException>(() => stranger.Keys.GetAsync("/a"));
+        using var authenticated = new NetcdClient(
+            new NetcdClientOptions { Endpoints = first.Endpoints, Authorities = tls.Authorities, Certificate = tls.Certificate });
+        using var anonymous = new NetcdClient(new NetcdClientOptions { Endpoints = first.Endpoints, Authorities = tls.Authorities });
+        await authenticated.Keys.SetAsync("/a", "1");
+        await Assert.ThrowsAsync<ClusterUnavailableException>(() => anonymous.Keys.GetAsync("/a"));
     }
 }

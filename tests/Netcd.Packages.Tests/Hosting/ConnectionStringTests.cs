@@ -7,11 +7,11 @@ using Netcd.Testing;
 
 namespace Netcd.Packages.Tests.Hosting;
 
-/// <summary>Clients of clusters that the configuration names, as an Aspire app host does.</summary>
+/// <summary>Clients for clusters named by connection strings, as an Aspire app host provides them.</summary>
 public sealed class ConnectionStringTests
 {
     [Fact]
-    public async Task Each_name_has_a_client_and_a_health_check_of_its_own()
+    public async Task Each_name_has_its_own_client_and_health_check()
     {
         await using var orders = await NetcdTestCluster.StartAsync();
         await using var stock = await NetcdTestCluster.StartAsync();
@@ -33,10 +33,11 @@ public sealed class ConnectionStringTests
     }
 
     [Fact]
-    public void A_name_that_is_missing_is_told()
+    public void A_missing_connection_string_is_reported()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
 
-        Assert.Contains("ConnectionStrings:orders", Assert.Throws<InvalidOperationException>(() => builder.AddKeyedNetcdClient("orders")).Message, StringComparison.Ordinal);
+        Assert.Contains("ConnectionStrings:orders",
+            Assert.Throws<InvalidOperationException>(() => builder.AddKeyedNetcdClient("orders")).Message, StringComparison.Ordinal);
     }
 }

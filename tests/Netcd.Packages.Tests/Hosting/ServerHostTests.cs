@@ -11,17 +11,17 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Hosting;
 
-/// <summary>Members that live as long as a program.</summary>
+/// <summary>Embedded members that run as hosted services.</summary>
 public sealed class ServerHostTests
 {
     [Fact]
-    public async Task A_member_serves_before_other_services_start_and_is_part_of_the_health_of_the_program()
+    public async Task A_member_serves_before_other_services_start_and_has_a_health_check()
     {
         using var directory = new TemporaryDirectory();
         using var host = Build(services =>
         {
             services.AddHostedService<WritesAtStart>();
-            services.AddNetcdServer(options => Place(options, directory.Child("data")));
+            services.AddNetcdServer(options => ConfigureMember(options, directory.Child("data")));
             services.AddHealthChecks().AddNetcdClient().AddNetcdServer();
         });
 
@@ -34,44 +34,45 @@ public sealed class ServerHostTests
         var member = host.Services.GetRequiredService<NetcdServer>().Member;
         await member.StopAsync();
         var report = await health.CheckHealthAsync();
-        Assert.Equal(["netcd", "netcd-server"], report.Entries.Where(entry => entry.Value.Status == HealthStatus.Unhealthy).Select(entry => entry.Key).Order());
+        Assert.Equal(["netcd", "netcd-server"],
+            report.Entries.Where(entry => entry.Value.Status == HealthStatus.Unhealthy).Select(entry => entry.Key).Order());
         await host.StopAsync();
         Assert.True(member.Completion.IsCompletedSuccessfully);
     }
 
     [Fact]
-    public async Task Wrong_options_are_told_at_the_start()
+    public async Task Invalid_options_are_reported_at_startup()
     {
         using var host = Build(services => services.AddNetcdServer(options => options.Name = "a,b"));
 
-        var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
+        var error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
 
-        Assert.Equal(2, refusal.Failures.Count()); // The name, and no data directory.
+        Assert.Equal(2, error.Failures.Count()); // The invalid name and the missing data directory.
     }
 
     [Fact]
-    public async Task A_program_whose_start_fails_ends_its_member_without_a_word()
+    public async Task A_host_that_fails_to_start_stops_its_member_without_logging_an_error()
     {
         using var directory = new TemporaryDirectory();
         using var log = new RecordingLog();
         using (var host = Build(services => services
             .AddSingleton<ILoggerFactory>(log)
-            .AddNetcdServer(options => Place(options, directory.Child("data")))
+            .AddNetcdServer(options => ConfigureMember(options, directory.Child("data")))
             .AddHostedService<FailsAtStart>()))
         {
             await Assert.ThrowsAsync<NotSupportedException>(() => host.StartAsync());
         }
 
-        Assert.False(log.Has("6104") || log.Has("6105"), log.All); // Neither failed nor removed.
+        Assert.False(log.Has("6104") || log.Has("6105"), log.All); // Neither "member failed" nor "member removed" was logged.
     }
 
     [Fact]
-    public async Task Several_members_and_clients_are_told_apart_by_their_keys()
+    public async Task Several_members_and_clients_are_resolved_by_service_key()
     {
         using var directory = new TemporaryDirectory();
         using var host = Build(services => services
-            .AddKeyedNetcdServer("orders", options => Place(options, directory.Child("orders")))
-            .AddKeyedNetcdServer("stock", options => Place(options, directory.Child("stock")))
+            .AddKeyedNetcdServer("orders", options => ConfigureMember(options, directory.Child("orders")))
+            .AddKeyedNetcdServer("stock", options => ConfigureMember(options, directory.Child("stock")))
             .AddKeyedNetcdClient("other", provider => new NetcdClientOptions
             {
                 Endpoints = provider.GetRequiredKeyedService<NetcdServer>("stock").Member.Endpoints,
@@ -93,7 +94,7 @@ public sealed class ServerHostTests
         return builder.Build();
     }
 
-    private static void Place(EmbeddedMemberOptions options, string directory)
+    private static void ConfigureMember(EmbeddedMemberOptions options, string directory)
     {
         options.DataDirectory = directory;
         options.ListenClientUrls = $"http://127.0.0.1:{FreePorts.Take()}";

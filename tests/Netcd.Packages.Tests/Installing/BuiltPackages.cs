@@ -3,13 +3,13 @@ using System.Xml.Linq;
 
 namespace Netcd.Packages.Tests.Installing;
 
-/// <summary>The packages that <c>eng/package.sh</c> has made of this repository.</summary>
+/// <summary>The NuGet packages that <c>eng/package.sh</c> built from this repository.</summary>
 internal static class BuiltPackages
 {
-    /// <summary>The repository itself.</summary>
+    /// <summary>The repository root.</summary>
     public static string Repository { get; } = FindRepository();
 
-    /// <exception cref="InvalidOperationException">There are none.</exception>
+    /// <exception cref="InvalidOperationException">No packages have been built.</exception>
     public static string Folder
     {
         get
@@ -21,18 +21,19 @@ internal static class BuiltPackages
         }
     }
 
-    /// <param name="id">The name of the package.</param>
-    /// <param name="kind">The end of its file's name: <c>nupkg</c>, or <c>snupkg</c> for its symbols.</param>
-    public static ZipArchive Open(string id, string kind) => ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Folder, $"{id}.*.{kind}")));
+    /// <param name="id">The package ID.</param>
+    /// <param name="extension">The file extension: <c>nupkg</c>, or <c>snupkg</c> for symbols.</param>
+    public static ZipArchive Open(string id, string extension) =>
+        ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Folder, $"{id}.*.{extension}")));
 
-    /// <summary>The commit of which a package was made, as it says itself.</summary>
+    /// <summary>Returns the source commit recorded in a package's manifest.</summary>
     public static string CommitOf(string id)
     {
         using var package = Open(id, "nupkg");
-        return ManifestOf(package).Single(fact => fact.Name.LocalName == "repository").Attribute("commit")!.Value;
+        return ManifestOf(package).Single(element => element.Name.LocalName == "repository").Attribute("commit")!.Value;
     }
 
-    /// <summary>What a package says about itself.</summary>
+    /// <summary>Returns the metadata elements of a package's .nuspec.</summary>
     public static IEnumerable<XElement> ManifestOf(ZipArchive package)
     {
         using var manifest = package.Entries.Single(entry => entry.FullName.EndsWith(".nuspec", StringComparison.Ordinal)).Open();

@@ -2,7 +2,7 @@ using System.IO.Compression;
 
 namespace Netcd.Packages.Tests.Installing;
 
-/// <summary>What people see of a package before they run it, and what a debugger finds when they do.</summary>
+/// <summary>Checks each package's metadata, documentation and debug symbols.</summary>
 [Trait("Takes", "Long")]
 public sealed class PackageContentTests
 {
@@ -13,22 +13,23 @@ public sealed class PackageContentTests
     [InlineData("Netcd.Extensions.Configuration")]
     [InlineData("Netcd.Extensions.Hosting")]
     [InlineData("Netcd.Testing")]
-    public void It_has_a_readme_an_icon_a_licence_documentation_and_all_symbols(string id)
+    public void A_package_has_a_readme_an_icon_a_licence_documentation_and_all_symbols(string id)
     {
         using var package = BuiltPackages.Open(id, "nupkg");
         using var symbols = BuiltPackages.Open(id, "snupkg");
         var files = package.Entries.Select(entry => entry.FullName).ToArray();
-        var facts = BuiltPackages.ManifestOf(package).ToDictionary(fact => fact.Name.LocalName, fact => fact.Value);
+        var metadata = BuiltPackages.ManifestOf(package).ToDictionary(element => element.Name.LocalName, element => element.Value);
 
-        Assert.Equal("Apache-2.0", facts["license"]);
-        Assert.Contains(facts["readme"], files);
-        Assert.Contains(facts["icon"], files);
+        Assert.Equal("Apache-2.0", metadata["license"]);
+        Assert.Contains(metadata["readme"], files);
+        Assert.Contains(metadata["icon"], files);
         Assert.Contains($"lib/net10.0/{id}.xml", files);
         Assert.Equal(NamesIn(package, ".dll"), NamesIn(symbols, ".pdb"));
     }
 
     private static IEnumerable<string> NamesIn(ZipArchive package, string extension) => package.Entries
-        .Where(entry => entry.FullName.StartsWith("lib/", StringComparison.Ordinal) && entry.FullName.EndsWith(extension, StringComparison.Ordinal))
+        .Where(entry => entry.FullName.StartsWith("lib/", StringComparison.Ordinal)
+            && entry.FullName.EndsWith(extension, StringComparison.Ordinal))
         .Select(entry => Path.ChangeExtension(entry.FullName, null))
         .Order();
 }

@@ -7,11 +7,11 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Testing;
 
-/// <summary>What a test can do with a cluster in its process.</summary>
+/// <summary>What a test can do with an in-process cluster.</summary>
 public sealed class TestClusterTests
 {
     [Fact]
-    public async Task A_cluster_outlives_a_member_which_comes_back_with_its_data()
+    public async Task A_cluster_survives_a_stopped_member_which_restarts_with_its_data()
     {
         await using var cluster = await NetcdTestCluster.StartAsync(3);
         var leader = await cluster.FindLeaderAsync();
@@ -24,19 +24,21 @@ public sealed class TestClusterTests
         Assert.NotEqual(leader, next);
         using var client = new NetcdClient(leader.Endpoint);
         Assert.Equal("1", (await client.Keys.GetAsync("/a", new ReadOptions { Quorum = true })).Node.Value);
-        await cluster.DisposeAsync(); // And once more at the end of the test.
+        await cluster.DisposeAsync(); // Disposed again at the end of the test, which must be harmless.
     }
 
     [Fact]
-    public async Task A_member_that_is_cut_off_takes_no_writes_and_catches_up()
+    public async Task A_partitioned_member_commits_no_writes_and_catches_up_later()
     {
         await using var cluster = await NetcdTestCluster.StartAsync(3);
         var leader = await cluster.FindLeaderAsync();
-        using var cutOff = new NetcdClient(new NetcdClientOptions { Endpoints = [leader.Endpoint], RequestTimeout = TimeSpan.FromSeconds(1) });
+        using var cutOff = new NetcdClient(
+            new NetcdClientOptions { Endpoints = [leader.Endpoint], RequestTimeout = TimeSpan.FromSeconds(1) });
 
         cluster.Partition(leader);
         var failure = await Assert.ThrowsAnyAsync<NetcdException>(() => cutOff.Keys.SetAsync("/a", "lost"));
-        var others = cluster.CreateClient(options => options with { Endpoints = [.. cluster.Endpoints.Where(endpoint => endpoint != leader.Endpoint)] });
+        var others = cluster.CreateClient(
+            options => options with { Endpoints = [.. cluster.Endpoints.Where(endpoint => endpoint != leader.Endpoint)] });
         Assert.NotEqual(leader, await FindOtherLeaderAsync(cluster, leader));
         await others.Keys.SetAsync("/a", "kept");
         cluster.Heal();
@@ -46,7 +48,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
-    public async Task Time_that_a_test_moves_ends_keys_and_locks()
+    public async Task Advancing_the_clock_expires_keys_and_locks()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         await cluster.Client.Keys.SetAsync("/short", "", new WriteOptions { TimeToLive = TimeSpan.FromMinutes(1) });
@@ -63,7 +65,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
-    public void A_test_may_block_while_it_waits_in_a_context_with_one_thread()
+    public void Blocking_in_a_single_threaded_context_does_not_deadlock()
     {
         SynchronizationContext.SetSynchronizationContext(new BlockedContext());
         try
@@ -80,7 +82,8 @@ public sealed class TestClusterTests
             SynchronizationContext.SetSynchronizationContext(null);
         }
 
-        static T Wait<T>(Task<T> task) => task.Wait(TimeSpan.FromMinutes(1)) ? task.Result : throw new TimeoutException("It waits for the thread that waits for it.");
+        static T Wait<T>(Task<T> task) =>
+            task.Wait(TimeSpan.FromMinutes(1)) ? task.Result : throw new TimeoutException("It waits for the thread that waits for it.");
 
         static async Task<bool> Done(Task task)
         {
@@ -94,7 +97,7 @@ public sealed class TestClusterTests
         () => Task.FromResult(cluster.Members.FirstOrDefault(member => member != old && member.IsLeader)),
         explain: () => $"{old.Endpoint} led before.");
 
-    /// <summary>Its only thread is that which waits, so nothing that is posted to it ever runs.</summary>
+    /// <summary>A context whose only thread is blocked, so posted callbacks never run.</summary>
     private sealed class BlockedContext : SynchronizationContext
     {
         public override void Post(SendOrPostCallback callback, object? state)

@@ -2,10 +2,10 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Raft.Tests.Cluster;
 
-/// <summary>A message under way, with the snapshot that travels beside it, if any.</summary>
-/// <param name="from">Whose link it takes.</param>
-/// <param name="message">What is said; the wish for a transfer names its target as sender.</param>
-/// <param name="snapshot">The data of a message about a snapshot.</param>
+/// <summary>A message in flight, with its snapshot data, if any.</summary>
+/// <param name="from">The member that physically sends it.</param>
+/// <param name="message">The message. A leadership transfer request names its target as the sender.</param>
+/// <param name="snapshot">The data of a snapshot message.</param>
 internal sealed class Envelope(MemberId from, Message message, MemberSnapshot? snapshot)
 {
     public MemberId From => from;

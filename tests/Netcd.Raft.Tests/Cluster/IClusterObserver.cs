@@ -2,18 +2,18 @@ using Netcd.Raft.Log;
 
 namespace Netcd.Raft.Tests.Cluster;
 
-/// <summary>Looks at a member after everything that is done to it, and throws if it sees what must never be.</summary>
+/// <summary>Inspects a member after each operation and throws if an invariant is violated.</summary>
 internal interface IClusterObserver
 {
-    /// <summary>Something was done to the member's node: a message, a tick, a proposal, an advance.</summary>
-    void Called(ClusterMember member);
+    /// <summary>Called after each call to the member's node: a message, tick, proposal or advance.</summary>
+    void Called(RaftMember member);
 
-    /// <summary>Entries are on the member's disk now.</summary>
-    void Saved(ClusterMember member, IReadOnlyList<Entry> entries);
+    /// <summary>Called after entries are written to the member's disk.</summary>
+    void Saved(RaftMember member, IReadOnlyList<Entry> entries);
 
-    /// <summary>The member's state changed, by an entry or by a snapshot.</summary>
-    void Applied(ClusterMember member);
+    /// <summary>Called after the member applies an entry or a snapshot.</summary>
+    void Applied(RaftMember member);
 
-    /// <summary>The member was started from its disk.</summary>
-    void Started(ClusterMember member);
+    /// <summary>Called after the member starts from its disk.</summary>
+    void Started(RaftMember member);
 }

@@ -6,7 +6,7 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Raft.Tests.Cluster;
 
-/// <summary>Logs as the paper draws them: the terms of the entries, from index 1 on.</summary>
+/// <summary>Builds logs as the Raft paper draws them: the entries' terms, starting at index 1.</summary>
 internal static class LogBuilder
 {
     public static ImmutableArray<Entry> OfTerms(params ulong[] terms) =>
@@ -15,8 +15,8 @@ internal static class LogBuilder
     public static Entry Normal(ulong term, ulong index, byte[] data) =>
         new() { Type = EntryType.Normal, Id = new EntryId(term, index), Data = data };
 
-    /// <summary>The entries with which a cluster begins: one addition per member, all in term 1.</summary>
-    public static IReadOnlyList<Entry> Founding(IReadOnlyList<MemberId> members) =>
+    /// <summary>Returns the bootstrap entries: one AddMember per member, all in term 1.</summary>
+    public static IReadOnlyList<Entry> BootstrapEntries(IReadOnlyList<MemberId> members) =>
     [
         .. members.Select((member, position) => new Entry
         {

@@ -3,24 +3,24 @@ using Netcd.Raft.Log;
 namespace Netcd.Raft.Tests.Cluster;
 
 /// <summary>
-/// What a member has saved. Entries and a changed term or vote are synced as they are written; a commit index that
-/// moved alone is written without a sync, so a crash may take it back.
+/// A member's simulated disk. Entries and changes of term or vote are synced when written. A change of the commit index alone is not
+/// synced, so a crash may lose it.
 /// </summary>
-internal sealed class MemberDisk(MemberSnapshot founding, HardState state, IEnumerable<Entry> entries)
+internal sealed class MemberDisk(MemberSnapshot initial, HardState state, IEnumerable<Entry> entries)
 {
     private readonly List<Entry> _entries = [.. entries];
     private HardState _synced = state;
     private HardState _written = state;
 
-    /// <summary>The latest snapshot; the founding one has nothing in it and index 0.</summary>
-    public MemberSnapshot Snapshot { get; private set; } = founding;
+    /// <summary>The latest snapshot. The initial one is empty and has index 0.</summary>
+    public MemberSnapshot Snapshot { get; private set; } = initial;
 
     public IReadOnlyList<Entry> Entries => _entries;
 
     public HardState Synced => _synced;
 
-    /// <summary>What a restart finds.</summary>
-    public RaftState Load() => new()
+    /// <summary>Returns the state that a restart would load.</summary>
+    public PersistedRaftState Load() => new()
     {
         Snapshot = Snapshot.Id,
         Configuration = Snapshot.Configuration,
@@ -31,7 +31,7 @@ internal sealed class MemberDisk(MemberSnapshot founding, HardState state, IEnum
     public static bool NeedsSync(Ready ready) =>
         ready.Entries.Count > 0 || ready.MustSaveState || ready.Snapshot is not null;
 
-    /// <summary>Saves what <paramref name="ready"/> asks for; <paramref name="received"/> is the snapshot named in it.</summary>
+    /// <summary>Saves what <paramref name="ready"/> requires. <paramref name="received"/> is the snapshot that it refers to.</summary>
     public void Save(Ready ready, MemberSnapshot? received)
     {
         if (received is not null)
@@ -55,22 +55,22 @@ internal sealed class MemberDisk(MemberSnapshot founding, HardState state, IEnum
         }
     }
 
-    /// <summary>Takes back what was not synced.</summary>
+    /// <summary>Discards unsynced state.</summary>
     public void LosePower() => _written = _synced;
 
-    /// <summary>Whether the entry is here durably, by itself or within the snapshot.</summary>
+    /// <summary>Whether the entry is durable here, in the log or covered by the snapshot.</summary>
     public bool Holds(EntryId id) =>
         id.Index <= Snapshot.Id.Index || (id.Index <= LastIndex && At(id.Index).Id == id);
 
-    /// <summary>The place of the entry before <paramref name="index"/>.</summary>
+    /// <summary>Returns the ID of the entry before <paramref name="index"/>.</summary>
     public EntryId Before(ulong index) => index == FirstIndex ? Snapshot.Id : At(index - 1).Id;
 
-    /// <summary>Keeps a snapshot of what is applied instead of the entries up to it, durably.</summary>
+    /// <summary>Durably replaces the entries up to the snapshot's index with the snapshot.</summary>
     public void TakeSnapshot(MemberSnapshot snapshot, HardState state)
     {
         _entries.RemoveRange(0, (int)(snapshot.Id.Index + 1 - FirstIndex));
         Snapshot = snapshot;
-        _synced = _written = state; // A commit index below the snapshot would be refused at the next start.
+        _synced = _written = state; // A commit index below the snapshot's index would be rejected at the next start.
     }
 
     private ulong FirstIndex => _entries.Count > 0 ? _entries[0].Index : Snapshot.Id.Index + 1;

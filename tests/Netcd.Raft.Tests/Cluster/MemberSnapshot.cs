@@ -3,8 +3,8 @@ using Netcd.Raft.Membership;
 
 namespace Netcd.Raft.Tests.Cluster;
 
-/// <summary>A snapshot as the harness keeps and sends it: where it was taken, who was a member, and the state.</summary>
-internal sealed record MemberSnapshot(EntryId Id, Configuration Configuration, AppliedState State)
+/// <summary>A snapshot as the harness stores and sends it: its last entry, the configuration and the state.</summary>
+internal sealed record MemberSnapshot(EntryId Id, Configuration Configuration, DigestState State)
 {
     public SnapshotMetadata Metadata => new()
     {

@@ -5,52 +5,52 @@ using Netcd.Raft.Messages;
 namespace Netcd.Raft.Tests.Cluster;
 
 /// <summary>
-/// A cluster in memory. Nothing happens by itself: members tick when told to, and messages lie in the network until
-/// they are delivered. Every step of every member is checked by an observer.
+/// A deterministic in-memory cluster. Members tick only on request, and messages stay in the network until delivered. An observer
+/// checks every step of every member.
 /// </summary>
 internal sealed class RaftCluster
 {
-    private const int DeliveriesMax = 1_000_000; // A cluster that never falls silent is a fault.
+    private const int MaxDeliveries = 1_000_000; // A cluster that never becomes quiescent indicates a bug.
 
-    private readonly SortedDictionary<MemberId, ClusterMember> _members = [];
-    private readonly MemberSnapshot _founding;
+    private readonly SortedDictionary<MemberId, RaftMember> _members = [];
+    private readonly MemberSnapshot _initialSnapshot;
     private readonly IClusterObserver _observer;
 
-    /// <summary>Voters 1..<paramref name="count"/>, down yet, with empty logs and term 0.</summary>
-    private RaftCluster(int count, ClusterOptions options, IClusterObserver observer)
+    /// <summary>Prepares voters 1..<paramref name="count"/> with empty logs and term 0. Does not start them.</summary>
+    private RaftCluster(int count, RaftClusterOptions options, IClusterObserver observer)
     {
         Options = options;
         _observer = observer;
-        FoundingVoters = [.. Enumerable.Range(1, count).Select(id => new MemberId((ulong)id))];
-        var configuration = options.IsFoundedByEntries
+        InitialVoters = [.. Enumerable.Range(1, count).Select(id => new MemberId((ulong)id))];
+        var configuration = options.HasBootstrapEntries
             ? Configuration.Empty
-            : Configuration.Empty with { Voters = [.. FoundingVoters] };
-        _founding = new MemberSnapshot(EntryId.Zero, configuration, new AppliedState());
+            : Configuration.Empty with { Voters = [.. InitialVoters] };
+        _initialSnapshot = new MemberSnapshot(EntryId.Zero, configuration, new DigestState());
     }
 
-    public ClusterOptions Options { get; }
+    public RaftClusterOptions Options { get; }
 
-    public SimulatedNetwork Network { get; } = new();
+    public RaftNetwork Network { get; } = new();
 
-    public IReadOnlyList<MemberId> FoundingVoters { get; }
+    public IReadOnlyList<MemberId> InitialVoters { get; }
 
-    public IEnumerable<ClusterMember> Members => _members.Values;
+    public IEnumerable<RaftMember> Members => _members.Values;
 
-    public IEnumerable<ClusterMember> Running => _members.Values.Where(member => member.IsUp);
+    public IEnumerable<RaftMember> Running => _members.Values.Where(member => member.IsUp);
 
-    public ClusterMember this[MemberId id] => _members[id];
+    public RaftMember this[MemberId id] => _members[id];
 
-    public ClusterMember this[ulong id] => _members[new MemberId(id)];
+    public RaftMember this[ulong id] => _members[new MemberId(id)];
 
-    /// <summary>Voters 1..<paramref name="count"/>, running, checked for safety.</summary>
-    public static RaftCluster Of(int count, ClusterOptions options) => Of(count, options, new SafetyChecks());
+    /// <summary>Starts voters 1..<paramref name="count"/> with safety checks.</summary>
+    public static RaftCluster Of(int count, RaftClusterOptions options) => Of(count, options, new SafetyChecks());
 
-    public static RaftCluster Of(int count, ClusterOptions options, IClusterObserver observer)
+    public static RaftCluster Of(int count, RaftClusterOptions options, IClusterObserver observer)
     {
         var cluster = new RaftCluster(count, options, observer);
-        var entries = options.IsFoundedByEntries ? LogBuilder.Founding(cluster.FoundingVoters) : [];
+        var entries = options.HasBootstrapEntries ? LogBuilder.BootstrapEntries(cluster.InitialVoters) : [];
         var state = new HardState(Term: entries.Count > 0 ? 1UL : 0, MemberId.None, Commit: (ulong)entries.Count);
-        foreach (var id in cluster.FoundingVoters)
+        foreach (var id in cluster.InitialVoters)
         {
             cluster.Start(id, state, entries);
         }
@@ -58,35 +58,35 @@ internal sealed class RaftCluster
         return cluster;
     }
 
-    /// <summary>As <see cref="Of(int, ClusterOptions)"/>, with <paramref name="leader"/> leading and all quiet.</summary>
-    public static RaftCluster Led(int count, ulong leader, ClusterOptions options)
+    /// <summary>Like <see cref="Of(int, RaftClusterOptions)"/>, with <paramref name="leader"/> elected and no messages in flight.</summary>
+    public static RaftCluster WithLeader(int count, ulong leader, RaftClusterOptions options)
     {
         var cluster = Of(count, options);
         cluster.Elect(leader);
         return cluster;
     }
 
-    /// <summary>Starts a member anew from the given log; the member that had this ID before is gone with its disk.</summary>
-    public ClusterMember Start(MemberId id, HardState state, IReadOnlyList<Entry> entries)
+    /// <summary>Starts a fresh member from the given log. Replaces any earlier member with this ID, and its disk.</summary>
+    public RaftMember Start(MemberId id, HardState state, IReadOnlyList<Entry> entries)
     {
-        var disk = new MemberDisk(_founding, state, entries);
-        var member = new ClusterMember(id, Options, disk, Network.Send, _observer);
+        var disk = new MemberDisk(_initialSnapshot, state, entries);
+        var member = new RaftMember(id, Options, disk, Network.Send, _observer);
         _members[id] = member;
         member.Start();
         return member;
     }
 
-    /// <summary>Starts a member anew whose log has entries of these terms; its own term is the last one's.</summary>
-    public ClusterMember StartWithLog(ulong id, params ulong[] terms)
+    /// <summary>Starts a fresh member whose log has these terms. Its current term is that of the last entry.</summary>
+    public RaftMember StartWithLog(ulong id, params ulong[] terms)
     {
         var state = new HardState(terms.LastOrDefault(), MemberId.None, Commit: 0);
         return Start(new MemberId(id), state, LogBuilder.OfTerms(terms));
     }
 
-    /// <summary>Starts a member with an empty disk, as one that joins.</summary>
-    public ClusterMember Join(ulong id) => Start(new MemberId(id), new HardState(), []);
+    /// <summary>Starts a joining member with an empty disk.</summary>
+    public RaftMember Join(ulong id) => Start(new MemberId(id), new HardState(), []);
 
-    /// <summary>Has the member campaign, delivers everything, and sees to it that it leads.</summary>
+    /// <summary>Makes the member campaign, delivers all messages, and asserts that it is the leader.</summary>
     public void Elect(ulong id)
     {
         Campaign(id);
@@ -98,16 +98,16 @@ internal sealed class RaftCluster
 
     public bool Propose(ulong id, string command)
     {
-        var isTaken = false;
-        this[id].Do(node => isTaken = node.Propose(System.Text.Encoding.UTF8.GetBytes(command)));
-        return isTaken;
+        var isAccepted = false;
+        this[id].Do(node => isAccepted = node.Propose(System.Text.Encoding.UTF8.GetBytes(command)));
+        return isAccepted;
     }
 
     public bool ProposeConfChange(ulong id, ConfChangeType type, ulong member)
     {
-        var isTaken = false;
-        this[id].Do(node => isTaken = node.ProposeConfChange(LogBuilder.ChangeOf(type, new MemberId(member))));
-        return isTaken;
+        var isAccepted = false;
+        this[id].Do(node => isAccepted = node.ProposeConfChange(LogBuilder.ChangeOf(type, new MemberId(member))));
+        return isAccepted;
     }
 
     public void Tick(ulong id, int count)
@@ -118,7 +118,7 @@ internal sealed class RaftCluster
         }
     }
 
-    /// <summary>One tick of every member that runs, in the order of their IDs, and everything that follows.</summary>
+    /// <summary>Ticks every running member in ID order and delivers the resulting messages, <paramref name="count"/> times.</summary>
     public void TickAll(int count)
     {
         for (var tick = 0; tick < count; tick++)
@@ -132,40 +132,40 @@ internal sealed class RaftCluster
         }
     }
 
-    /// <summary>Delivers until nothing is under way but what waits for members whose disk is held.</summary>
+    /// <summary>Delivers messages until only those for members blocked on their disk remain.</summary>
     public void Settle()
     {
         for (var count = 0; NextDeliverable() is { } envelope; count++)
         {
-            Assert.InRange(count, 0, DeliveriesMax);
+            Assert.InRange(count, 0, MaxDeliveries);
             Deliver(envelope);
         }
     }
 
-    /// <summary>Whether the recipient takes something in now; if not, the message waits.</summary>
+    /// <summary>Whether the recipient accepts input now. If not, the message waits.</summary>
     public bool CanDeliver(Envelope envelope) =>
         !_members.TryGetValue(envelope.To, out var member) || !member.IsBlocked;
 
-    /// <summary>Takes the message out of the network and hands it over. False if it was lost.</summary>
+    /// <summary>Removes the message from the network and delivers it. Returns false if it was lost.</summary>
     public bool Deliver(Envelope envelope)
     {
         Network.Remove(envelope);
-        return HandOver(envelope);
+        return TryDeliver(envelope);
     }
 
-    /// <summary>Hands a message over and leaves it in the network, from where it will arrive again.</summary>
-    public bool DeliverCopy(Envelope envelope) => HandOver(envelope);
+    /// <summary>Delivers a duplicate: the message stays in the network and will arrive again.</summary>
+    public bool DeliverCopy(Envelope envelope) => TryDeliver(envelope);
 
-    /// <summary>Loses a message; the sender of a snapshot hears of it, as from a broken connection.</summary>
+    /// <summary>Drops a message. The sender of a snapshot is notified, as on a broken connection.</summary>
     public void Drop(Envelope envelope)
     {
         Network.Remove(envelope);
         ReportSnapshot(envelope, isReceived: false);
     }
 
-    public void Drop(Func<Message, bool> which)
+    public void Drop(Func<Message, bool> predicate)
     {
-        foreach (var envelope in Network.InFlight.Where(envelope => which(envelope.Message)).ToList())
+        foreach (var envelope in Network.InFlight.Where(envelope => predicate(envelope.Message)).ToList())
         {
             Drop(envelope);
         }
@@ -173,7 +173,7 @@ internal sealed class RaftCluster
 
     private Envelope? NextDeliverable() => Network.InFlight.FirstOrDefault(CanDeliver);
 
-    private bool HandOver(Envelope envelope)
+    private bool TryDeliver(Envelope envelope)
     {
         var arrives = _members.TryGetValue(envelope.To, out var to) && to.IsUp && !Network.IsCut(envelope);
         if (arrives)
@@ -189,7 +189,7 @@ internal sealed class RaftCluster
     {
         if (envelope.Snapshot is not null && this[envelope.From] is { IsUp: true } sender)
         {
-            sender.Tell(node => node.ReportSnapshot(envelope.To, isReceived));
+            sender.DoOrEnqueue(node => node.ReportSnapshot(envelope.To, isReceived));
         }
     }
 }

@@ -3,24 +3,24 @@ using Netcd.Raft.Log;
 namespace Netcd.Raft.Tests.Cluster;
 
 /// <summary>
-/// What must hold at every moment whatever happens (Raft, figure 3): election safety, log matching, leader
-/// completeness, state machine safety; and that nothing is committed before a majority of disks holds it.
+/// Checks Raft's safety properties (figure 3 of the paper): election safety, log matching, leader completeness and state machine
+/// safety. Also checks that nothing is committed before a majority of disks has it.
 /// </summary>
 internal sealed class SafetyChecks : IClusterObserver
 {
     private readonly Dictionary<ulong, MemberId> _leaders = []; // By term.
     private readonly Dictionary<EntryId, (EntryId Previous, ulong Digest)> _entries = [];
-    private readonly List<Commitment> _commitments = []; // By index, from 1 on.
-    private readonly Dictionary<ulong, ulong> _digests = []; // Of the state machine, by index.
-    private readonly Dictionary<MemberId, ulong> _commitIndexes = []; // Of the running members.
-    private readonly Dictionary<MemberId, ClusterMember> _members = [];
+    private readonly List<Commitment> _commitments = []; // By index, starting at 1.
+    private readonly Dictionary<ulong, ulong> _digests = []; // State machine digests, by index.
+    private readonly Dictionary<MemberId, ulong> _commitIndexes = []; // Per running member.
+    private readonly Dictionary<MemberId, RaftMember> _members = [];
 
     /// <summary>The highest index that any member knew to be committed.</summary>
     public ulong CommitIndex => (ulong)_commitments.Count;
 
     public int LeaderCount => _leaders.Count;
 
-    public void Started(ClusterMember member)
+    public void Started(RaftMember member)
     {
         _members[member.Id] = member;
         _commitIndexes[member.Id] = member.Disk.Snapshot.Id.Index;
@@ -28,9 +28,9 @@ internal sealed class SafetyChecks : IClusterObserver
         CheckCommitIndex(member);
     }
 
-    public void Called(ClusterMember member)
+    public void Called(RaftMember member)
     {
-        // A sole voter elects itself at once; it acts as leader only when its term is saved.
+        // A sole voter elects itself immediately, but acts as leader only once its term is saved.
         if (member.IsLeader && member.Disk.Synced.Term == member.Node.Term)
         {
             CheckLeader(member);
@@ -39,9 +39,9 @@ internal sealed class SafetyChecks : IClusterObserver
         CheckCommitIndex(member);
     }
 
-    public void Saved(ClusterMember member, IReadOnlyList<Entry> entries) => CheckLogMatching(member, entries);
+    public void Saved(RaftMember member, IReadOnlyList<Entry> entries) => CheckLogMatching(member, entries);
 
-    public void Applied(ClusterMember member)
+    public void Applied(RaftMember member)
     {
         var (index, digest) = member.State;
         Assert.True(_digests.TryAdd(index, digest) || _digests[index] == digest,
@@ -49,7 +49,7 @@ internal sealed class SafetyChecks : IClusterObserver
         Assert.True(index <= CommitIndex, $"{member.Id} applied {index}, which nobody knew to be committed");
     }
 
-    private void CheckLeader(ClusterMember member)
+    private void CheckLeader(RaftMember member)
     {
         var term = member.Node.Term;
         if (_leaders.TryGetValue(term, out var leader))
@@ -62,7 +62,7 @@ internal sealed class SafetyChecks : IClusterObserver
         CheckLeaderCompleteness(member);
     }
 
-    private void CheckLeaderCompleteness(ClusterMember member)
+    private void CheckLeaderCompleteness(RaftMember member)
     {
         var node = member.Node;
         for (var index = member.Disk.Snapshot.Id.Index + 1; index <= CommitIndex; index++)
@@ -74,7 +74,7 @@ internal sealed class SafetyChecks : IClusterObserver
         }
     }
 
-    private void CheckCommitIndex(ClusterMember member)
+    private void CheckCommitIndex(RaftMember member)
     {
         var node = member.Node;
         var (before, after) = (_commitIndexes[member.Id], node.CommitIndex);
@@ -96,23 +96,23 @@ internal sealed class SafetyChecks : IClusterObserver
             _commitments.Add(new Commitment(new EntryId(node.TermAt(index), index), node.Term));
         }
 
-        // The entries before are the same if this one is: log matching is checked entry by entry.
+        // If this entry matches, so do the earlier ones: log matching is checked for every entry.
         Assert.True(CommitmentAt(after).Id == last, $"{member.Id} committed {last} where {CommitmentAt(after).Id} was");
     }
 
-    private void CheckDurability(ClusterMember leader, EntryId id)
+    private void CheckDurability(RaftMember leader, EntryId id)
     {
         var configuration = leader.Node.Configuration;
         var count = configuration.Voters.Count(voter => _members.TryGetValue(voter, out var member) && member.Disk.Holds(id));
         Assert.True(count >= configuration.Quorum, $"{leader.Id} committed {id}, which only {count} disks hold");
     }
 
-    private void CheckLogMatching(ClusterMember member, IReadOnlyList<Entry> entries)
+    private void CheckLogMatching(RaftMember member, IReadOnlyList<Entry> entries)
     {
         foreach (var entry in entries)
         {
             var previous = member.Disk.Before(entry.Index);
-            var fact = (previous, AppliedState.DigestOf(entry.Data.Span, (ulong)entry.Type));
+            var fact = (previous, DigestState.DigestOf(entry.Data.Span, (ulong)entry.Type));
             Assert.True(_entries.TryAdd(entry.Id, fact) || _entries[entry.Id] == fact,
                 $"{entry.Id} at {member.Id} is not what it is at another member");
         }
@@ -120,6 +120,6 @@ internal sealed class SafetyChecks : IClusterObserver
 
     private Commitment CommitmentAt(ulong index) => _commitments[(int)index - 1];
 
-    /// <summary>An entry that was committed, and the term of the member that knew it first: its leader.</summary>
+    /// <summary>A committed entry, and the term of the leader that committed it.</summary>
     private readonly record struct Commitment(EntryId Id, ulong LeaderTerm);
 }

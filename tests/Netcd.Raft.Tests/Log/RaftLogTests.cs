@@ -15,7 +15,7 @@ public class RaftLogTests
     }
 
     [Fact]
-    public void Only_what_is_both_committed_and_stable_is_applicable()
+    public void Only_committed_and_stable_entries_can_be_applied()
     {
         var log = new RaftLog(EntryId.Zero, []);
         log.Append(At(1, 1));
@@ -31,7 +31,7 @@ public class RaftLogTests
     }
 
     [Fact]
-    public void The_commit_index_never_goes_back_nor_beyond_the_log()
+    public void The_commit_index_never_decreases_or_exceeds_the_log()
     {
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2)]);
 
@@ -48,9 +48,9 @@ public class RaftLogTests
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2)]);
         log.CommitTo(1);
 
-        log.Replace([At(2, 2)]);
+        log.AppendFromLeader([At(2, 2)]);
         Assert.Equal(new EntryId(2, 2), log.Last);
-        Assert.Throws<InvariantViolatedException>(() => log.Replace([At(2, 1)]));
+        Assert.Throws<InvariantViolatedException>(() => log.AppendFromLeader([At(2, 1)]));
     }
 
     [Fact]
@@ -63,61 +63,61 @@ public class RaftLogTests
         Assert.Equal(11UL, log.FirstIndex);
     }
 
-    /// <summary>The terms of what a leader sends from index 3 on; the terms of the log, and how much of it is stable.</summary>
+    /// <summary>The terms that a leader sends from index 3 on, the log's resulting terms, and its stable index.</summary>
     public static TheoryData<ulong[], ulong[], ulong> Replacements => new()
     {
         { [], [1, 1, 2, 2, 2], 5 },
-        { [2, 2], [1, 1, 2, 2, 2], 5 }, // A message that came twice: what follows stays.
-        { [2, 2, 2, 2], [1, 1, 2, 2, 2, 2], 5 }, // One that is new.
-        { [2, 3], [1, 1, 2, 3], 3 }, // Another one at index 4: ours goes, with all that follows.
+        { [2, 2], [1, 1, 2, 2, 2], 5 }, // A duplicate message: later entries are kept.
+        { [2, 2, 2, 2], [1, 1, 2, 2, 2, 2], 5 }, // One new entry.
+        { [2, 3], [1, 1, 2, 3], 3 }, // A conflict at index 4 truncates the log from there.
         { [3, 3, 3, 3], [1, 1, 3, 3, 3, 3], 2 },
     };
 
     [Theory, MemberData(nameof(Replacements))]
-    public void A_leaders_entries_replace_ours_from_the_first_that_differs(ulong[] sent, ulong[] terms, ulong stable)
+    public void A_leaders_entries_replace_the_log_from_the_first_conflict(ulong[] sent, ulong[] terms, ulong stable)
     {
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2), At(2, 3), At(2, 4), At(2, 5)]);
         log.CommitTo(2);
 
-        log.Replace([.. sent.Select((term, position) => At(term, 3 + (ulong)position))]);
+        log.AppendFromLeader([.. sent.Select((term, position) => At(term, 3 + (ulong)position))]);
 
         Assert.Equal(terms, Enumerable.Range(1, (int)log.LastIndex).Select(index => log.TermAt((ulong)index)));
         Assert.Equal(stable, log.Stable);
     }
 
     [Fact]
-    public void What_is_committed_is_never_replaced()
+    public void The_entry_at_the_commit_index_is_never_replaced()
     {
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2)]);
         log.CommitTo(2);
 
-        Assert.Throws<InvariantViolatedException>(() => log.Replace([At(2, 2)]));
+        Assert.Throws<InvariantViolatedException>(() => log.AppendFromLeader([At(2, 2)]));
     }
 
     [Theory]
-    [InlineData(1, 0, 1)] // No limit lets nothing through: one entry goes always.
+    [InlineData(1, 0, 1)] // At least one entry is returned, whatever the limit.
     [InlineData(1, 8, 1)] // Each of these entries takes 6 bytes.
     [InlineData(1, 1000, 3)]
     [InlineData(3, 1000, 1)]
     [InlineData(4, 1000, 0)]
-    public void As_many_entries_are_given_as_fit_but_at_least_one(ulong first, int bytesMax, int count)
+    public void As_many_entries_are_returned_as_fit_but_at_least_one(ulong first, int maxBytes, int count)
     {
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2), At(1, 3)]);
 
-        Assert.Equal(count, log.From(first, bytesMax).Count);
+        Assert.Equal(count, log.EntriesFrom(first, maxBytes).Count);
     }
 
     [Fact]
-    public void A_snapshot_takes_the_place_of_the_whole_log()
+    public void A_snapshot_replaces_the_whole_log()
     {
         var log = new RaftLog(EntryId.Zero, [At(1, 1), At(1, 2)]);
 
-        log.RestartAt(new EntryId(3, 9));
+        log.Restore(new EntryId(3, 9));
 
         Assert.Equal(new EntryId(3, 9), log.Last);
-        Assert.Equal((9UL, 0UL, 9UL), (log.Committed, log.Applied, log.Stable)); // The state machine is still to follow.
+        Assert.Equal((9UL, 0UL, 9UL), (log.Committed, log.Applied, log.Stable)); // The state machine has not applied the snapshot yet.
         Assert.True(log.IsRestoring);
-        Assert.True(log.HasUnappliedConfChange()); // Perhaps.
+        Assert.True(log.HasUnappliedConfChange()); // The snapshot may contain one.
         Assert.False(log.HasApplicable);
         log.AppliedTo(9);
         Assert.False(log.IsRestoring);
@@ -125,7 +125,7 @@ public class RaftLogTests
         Assert.False(log.HasUnstable);
         Assert.True(log.Contains(new EntryId(3, 9)));
         Assert.False(log.Contains(new EntryId(1, 2)));
-        Assert.Throws<InvariantViolatedException>(() => log.RestartAt(new EntryId(3, 9)));
+        Assert.Throws<InvariantViolatedException>(() => log.Restore(new EntryId(3, 9)));
     }
 
     [Fact]

@@ -35,11 +35,11 @@ public class ConfigurationTests
         var joined = Configuration.Empty
             .With(Change(ConfChangeType.AddMember, One))
             .With(Change(ConfChangeType.AddLearner, Two));
-        Assert.True(joined.IsAlone(One));
+        Assert.True(joined.IsSoleVoter(One));
         Assert.Equal([Two], joined.Learners);
 
         var promoted = joined.With(Change(ConfChangeType.AddMember, Two));
-        Assert.False(promoted.IsAlone(One));
+        Assert.False(promoted.IsSoleVoter(One));
         Assert.Empty(promoted.Learners);
         Assert.Equal([One, Two], promoted.Voters);
     }
@@ -53,7 +53,7 @@ public class ConfigurationTests
     }
 
     [Fact]
-    public void Removing_takes_voters_and_learners_away()
+    public void Removal_applies_to_voters_and_learners()
     {
         var configuration = new Configuration { Voters = [One], Learners = [Two] };
 

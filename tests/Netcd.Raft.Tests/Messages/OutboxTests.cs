@@ -6,24 +6,24 @@ namespace Netcd.Raft.Tests.Messages;
 public class OutboxTests
 {
     [Fact]
-    public void What_need_not_wait_is_handed_out_once_and_promises_until_they_are_sent()
+    public void Before_sync_messages_are_returned_once_and_after_sync_messages_until_they_are_sent()
     {
         var outbox = new Outbox();
         outbox.Send(Of(MessageType.Append));
         outbox.SendAfterSync(Of(MessageType.VoteResponse));
 
         var first = outbox.Take(isStateUnsaved: false);
-        var second = outbox.Take(isStateUnsaved: false); // The disk was full: the same work again.
+        var second = outbox.Take(isStateUnsaved: false); // A retry, as after a full disk.
 
         Assert.Equal([MessageType.Append], first.BeforeSync.Select(message => message.Type));
         Assert.Empty(second.BeforeSync);
         Assert.Equal(first.AfterSync, second.AfterSync);
-        outbox.Sent(second.AfterSync.Count);
+        outbox.MarkSent(second.AfterSync.Count);
         Assert.True(outbox.IsEmpty);
     }
 
     [Fact]
-    public void Nothing_leaves_in_a_term_that_is_not_on_disk()
+    public void Nothing_is_sent_in_a_term_that_is_not_persisted()
     {
         var outbox = new Outbox();
         outbox.Send(Of(MessageType.Append));
@@ -35,12 +35,12 @@ public class OutboxTests
     }
 
     [Fact]
-    public void Of_acknowledgements_in_a_row_only_the_furthest_is_sent()
+    public void Consecutive_acknowledgements_are_coalesced_into_the_highest()
     {
         var outbox = new Outbox();
         outbox.SendAfterSync(Acknowledgement(3, to: 1));
         outbox.SendAfterSync(Acknowledgement(7, to: 1));
-        outbox.SendAfterSync(Acknowledgement(5, to: 1)); // An append that came twice.
+        outbox.SendAfterSync(Acknowledgement(5, to: 1)); // Acknowledges a duplicate append.
         outbox.SendAfterSync(Acknowledgement(2, to: 9));
         outbox.SendAfterSync(Acknowledgement(4, to: 9) with { Reject = true });
         outbox.SendAfterSync(Acknowledgement(4, to: 9));
@@ -51,7 +51,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void What_waits_for_a_full_disk_does_not_grow_without_end()
+    public void The_queue_stays_bounded_while_the_disk_is_full()
     {
         var outbox = new Outbox();
         for (var count = 0; count < 10_000; count++)

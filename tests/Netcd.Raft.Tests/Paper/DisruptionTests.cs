@@ -5,75 +5,75 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests.Paper;
 
-/// <summary>How a member that lost touch is kept from deposing a leader that works (thesis §4.2.3, §9.6).</summary>
+/// <summary>Keeps a disconnected member from deposing a healthy leader (thesis §4.2.3, §9.6).</summary>
 public sealed class DisruptionTests
 {
     [Theory]
     [InlineData(MessageType.Vote)]
     [InlineData(MessageType.PreVote)]
-    public void Thesis_4_2_3_who_hears_a_leader_ignores_candidates(MessageType type)
+    public void Thesis_4_2_3_a_follower_with_an_active_leader_ignores_candidates(MessageType type)
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
-        var request = Say.Vote(Say.Three, term: 2, EntryId.Zero) with { Type = type };
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
+        var request = FakePeers.Vote(FakePeers.Three, term: 2, EntryId.Zero) with { Type = type };
 
         Assert.Empty(member.Step(request));
         Assert.Equal(1UL, member.Node.Term);
 
-        member.Tick(ClusterOptions.Etcd34.ElectionTicks); // Silence ends the lease.
-        var answer = member.Step(request).Single(message => message.To == Say.Three);
-        Assert.False(answer.Reject);
+        member.Tick(RaftClusterOptions.Etcd34.ElectionTicks); // The leader lease expires.
+        var response = member.Step(request).Single(message => message.To == FakePeers.Three);
+        Assert.False(response.Reject);
     }
 
     [Fact]
     public void Thesis_4_2_3_the_leader_ignores_candidates_too()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
 
-        Assert.Empty(member.Step(Say.Vote(Say.Three, term: 2, new EntryId(1, 1))));
+        Assert.Empty(member.Step(FakePeers.Vote(FakePeers.Three, term: 2, new EntryId(1, 1))));
 
-        Assert.Equal(Role.Leader, member.Node.Role);
+        Assert.Equal(RaftRole.Leader, member.Node.Role);
         Assert.Equal(1UL, member.Node.Term);
     }
 
     [Fact]
-    public void In_the_2_3_dialect_a_candidate_of_a_higher_term_is_always_heard()
+    public void In_the_2_3_dialect_a_candidate_of_a_higher_term_is_never_ignored()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd23);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd23);
 
-        var answer = Assert.Single(member.Step(Say.Vote(Say.Three, term: 2, new EntryId(1, 1))));
+        var response = Assert.Single(member.Step(FakePeers.Vote(FakePeers.Three, term: 2, new EntryId(1, 1))));
 
-        Assert.False(answer.Reject);
-        Assert.Equal(Role.Follower, member.Node.Role);
+        Assert.False(response.Reject);
+        Assert.Equal(RaftRole.Follower, member.Node.Role);
         Assert.Equal(2UL, member.Node.Term);
     }
 
     [Fact]
-    public void In_the_2_3_dialect_a_leader_that_hears_nobody_stays()
+    public void In_the_2_3_dialect_an_isolated_leader_does_not_step_down()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd23);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd23);
 
         member.Tick(100);
 
-        Assert.Equal(Role.Leader, member.Node.Role);
+        Assert.Equal(RaftRole.Leader, member.Node.Role);
     }
 
     [Fact]
-    public void A_voter_that_knows_the_leader_of_this_term_refuses_others_although_it_gave_no_vote()
+    public void A_voter_that_knows_the_leader_of_this_term_rejects_candidates_even_if_it_has_not_voted()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
 
-        var answer = Assert.Single(member.Step(Say.Vote(Say.Three, term: 1, EntryId.Zero)));
+        var response = Assert.Single(member.Step(FakePeers.Vote(FakePeers.Three, term: 1, EntryId.Zero)));
 
-        Assert.True(answer.Reject);
+        Assert.True(response.Reject);
     }
 
     [Fact]
-    public void An_isolated_member_that_raised_its_term_ends_the_leaders_and_one_election_follows()
+    public void A_returning_member_with_a_higher_term_deposes_the_leader_and_an_election_follows()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
-        cluster.Network.Partition([Say.Self, Say.Two], [Say.Three]);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
+        cluster.Network.Partition([FakePeers.Self, FakePeers.Two], [FakePeers.Three]);
         cluster.TickAll(50);
         var raised = cluster[3].Node.Term;
         Assert.True(raised > 1);
@@ -90,33 +90,33 @@ public sealed class DisruptionTests
     [Theory]
     [InlineData(MessageType.Append)]
     [InlineData(MessageType.Heartbeat)]
-    public void A_leader_of_an_earlier_term_is_told_of_the_term(MessageType type)
+    public void A_stale_leader_gets_a_response_with_the_current_term(MessageType type)
     {
         var state = new HardState(Term: 3, MemberId.None, Commit: 0);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34, state);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34, state);
 
-        var answer = Assert.Single(member.Step(Say.Heartbeat(Say.Two, term: 2, commit: 0) with { Type = type }));
+        var response = Assert.Single(member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 2, commit: 0) with { Type = type }));
 
-        Assert.Equal((MessageType.AppendResponse, 3UL), (answer.Type, answer.Term));
+        Assert.Equal((MessageType.AppendResponse, 3UL), (response.Type, response.Term));
         Assert.Equal(MemberId.None, member.Node.Leader);
     }
 
     [Fact]
-    public void In_the_2_3_dialect_messages_of_an_earlier_term_are_not_answered()
+    public void In_the_2_3_dialect_messages_of_an_earlier_term_get_no_response()
     {
         var state = new HardState(Term: 3, MemberId.None, Commit: 0);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd23, state);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd23, state);
 
-        Assert.Empty(member.Step(Say.Heartbeat(Say.Two, term: 2, commit: 0)));
-        Assert.Empty(member.Step(Say.Append(Say.Two, term: 2, EntryId.Zero, commit: 0, terms: [2])));
-        Assert.Empty(member.Step(Say.Vote(Say.Two, term: 2, EntryId.Zero)));
+        Assert.Empty(member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 2, commit: 0)));
+        Assert.Empty(member.Step(FakePeers.Append(FakePeers.Two, term: 2, EntryId.Zero, commit: 0, terms: [2])));
+        Assert.Empty(member.Step(FakePeers.Vote(FakePeers.Two, term: 2, EntryId.Zero)));
     }
 
     [Fact]
-    public void Thesis_9_6_who_asks_first_raises_no_term_while_it_is_alone()
+    public void Thesis_9_6_with_pre_vote_an_isolated_member_does_not_raise_its_term()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.PreVoting);
-        cluster.Network.Partition([Say.Self, Say.Two], [Say.Three]);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.PreVoting);
+        cluster.Network.Partition([FakePeers.Self, FakePeers.Two], [FakePeers.Three]);
         cluster.TickAll(50);
         Assert.Equal(1UL, cluster[3].Node.Term);
 
@@ -128,39 +128,39 @@ public sealed class DisruptionTests
     }
 
     [Fact]
-    public void Thesis_9_6_a_majority_of_promises_starts_the_real_election()
+    public void Thesis_9_6_a_majority_of_pre_votes_starts_the_real_election()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
 
-        var asked = member.Do(node => node.Campaign());
-        Assert.All(asked, message => Assert.Equal((MessageType.PreVote, 1UL), (message.Type, message.Term)));
-        Assert.Equal((Role.PreCandidate, 0UL), (member.Node.Role, member.Node.Term));
-        var sent = member.Step(Say.PreVoteReply(Say.Two, term: 1, isGranted: true));
+        var preVotes = member.Do(node => node.Campaign());
+        Assert.All(preVotes, message => Assert.Equal((MessageType.PreVote, 1UL), (message.Type, message.Term)));
+        Assert.Equal((RaftRole.PreCandidate, 0UL), (member.Node.Role, member.Node.Term));
+        var sent = member.Step(FakePeers.PreVoteReply(FakePeers.Two, term: 1, isGranted: true));
 
-        Assert.Equal((Role.Candidate, 1UL), (member.Node.Role, member.Node.Term));
+        Assert.Equal((RaftRole.Candidate, 1UL), (member.Node.Role, member.Node.Term));
         Assert.Equal(2, sent.Count);
         Assert.All(sent, message => Assert.Equal((MessageType.Vote, 1UL), (message.Type, message.Term)));
     }
 
     [Fact]
-    public void Thesis_9_6_a_majority_of_refusals_leaves_a_follower_of_the_same_term()
+    public void Thesis_9_6_a_rejected_pre_candidate_becomes_a_follower_in_the_same_term()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
         member.Do(node => node.Campaign());
 
-        member.Step(Say.PreVoteReply(Say.Two, term: 0, isGranted: false));
-        member.Step(Say.PreVoteReply(Say.Three, term: 0, isGranted: false));
+        member.Step(FakePeers.PreVoteReply(FakePeers.Two, term: 0, isGranted: false));
+        member.Step(FakePeers.PreVoteReply(FakePeers.Three, term: 0, isGranted: false));
 
-        Assert.Equal((Role.Follower, 0UL), (member.Node.Role, member.Node.Term));
+        Assert.Equal((RaftRole.Follower, 0UL), (member.Node.Role, member.Node.Term));
     }
 
     [Fact]
-    public void Thesis_9_6_a_promise_is_no_vote()
+    public void Thesis_9_6_granting_a_pre_vote_does_not_change_the_hard_state()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
 
-        var toTwo = Assert.Single(member.Step(Say.PreVote(Say.Two, term: 1, EntryId.Zero)));
-        var toThree = Assert.Single(member.Step(Say.PreVote(Say.Three, term: 1, EntryId.Zero)));
+        var toTwo = Assert.Single(member.Step(FakePeers.PreVote(FakePeers.Two, term: 1, EntryId.Zero)));
+        var toThree = Assert.Single(member.Step(FakePeers.PreVote(FakePeers.Three, term: 1, EntryId.Zero)));
 
         Assert.Equal((MessageType.PreVoteResponse, false, 1UL), (toTwo.Type, toTwo.Reject, toTwo.Term));
         Assert.False(toThree.Reject);
@@ -168,46 +168,46 @@ public sealed class DisruptionTests
     }
 
     [Fact]
-    public void Thesis_9_6_a_promise_too_needs_a_log_that_is_up_to_date()
+    public void Thesis_9_6_a_pre_vote_also_requires_an_up_to_date_log()
     {
         var state = new HardState(Term: 2, MemberId.None, Commit: 0);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting, state, terms: [1, 2]);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting, state, terms: [1, 2]);
 
-        var answer = Assert.Single(member.Step(Say.PreVote(Say.Two, term: 3, new EntryId(2, 1))));
+        var response = Assert.Single(member.Step(FakePeers.PreVote(FakePeers.Two, term: 3, new EntryId(2, 1))));
 
-        Assert.True(answer.Reject);
-        Assert.Equal(2UL, answer.Term);
+        Assert.True(response.Reject);
+        Assert.Equal(2UL, response.Term);
     }
 
     [Fact]
-    public void Thesis_9_6_who_asks_in_an_earlier_term_is_refused_and_learns_the_term()
+    public void Thesis_9_6_a_stale_pre_vote_is_rejected_with_the_current_term()
     {
         var state = new HardState(Term: 5, MemberId.None, Commit: 0);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting, state);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting, state);
 
-        var answer = Assert.Single(member.Step(Say.PreVote(Say.Two, term: 3, EntryId.Zero)));
+        var response = Assert.Single(member.Step(FakePeers.PreVote(FakePeers.Two, term: 3, EntryId.Zero)));
 
-        Assert.Equal((MessageType.PreVoteResponse, true, 5UL), (answer.Type, answer.Reject, answer.Term));
+        Assert.Equal((MessageType.PreVoteResponse, true, 5UL), (response.Type, response.Reject, response.Term));
     }
 
     [Fact]
-    public void Thesis_9_6_a_refusal_of_a_higher_term_is_believed()
+    public void Thesis_9_6_a_pre_candidate_adopts_the_higher_term_of_a_rejection()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
         member.Do(node => node.Campaign());
 
-        member.Step(Say.PreVoteReply(Say.Two, term: 5, isGranted: false));
+        member.Step(FakePeers.PreVoteReply(FakePeers.Two, term: 5, isGranted: false));
 
-        Assert.Equal((Role.Follower, 5UL), (member.Node.Role, member.Node.Term));
+        Assert.Equal((RaftRole.Follower, 5UL), (member.Node.Role, member.Node.Term));
     }
 
     [Fact]
-    public void Thesis_9_6_members_that_ask_first_and_members_that_do_not_elect_together()
+    public void Thesis_9_6_members_with_and_without_pre_vote_elect_a_leader_together()
     {
         for (var seed = 0; seed < 20; seed++)
         {
-            var options = new ClusterOptions { Seed = (ulong)seed, PreVotes = member => member.Value % 2 == 0 };
-            var cluster = RaftCluster.Led(count: 5, leader: 1, options);
+            var options = new RaftClusterOptions { Seed = (ulong)seed, PreVotes = member => member.Value % 2 == 0 };
+            var cluster = RaftCluster.WithLeader(count: 5, leader: 1, options);
             cluster[1].Crash();
 
             cluster.TickAll(100);

@@ -6,36 +6,36 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests.Paper;
 
-/// <summary>A leader that hands over to another member (thesis §3.10).</summary>
+/// <summary>Leadership transfer (thesis §3.10).</summary>
 public sealed class LeadershipTransferTests
 {
     private static readonly MemberId Unknown = new(77);
 
     [Fact]
-    public void Thesis_3_10_an_up_to_date_follower_is_told_to_campaign_at_once_and_wins()
+    public void Thesis_3_10_an_up_to_date_follower_gets_TimeoutNow_and_wins()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
 
-        cluster[1].Do(node => node.TransferLeadership(Say.Two));
+        cluster[1].Do(node => node.TransferLeadership(FakePeers.Two));
         Assert.Equal(MessageType.TimeoutNow, Assert.Single(cluster.Network.InFlight).Message.Type);
         cluster.Settle();
 
-        Assert.True(cluster[2].IsLeader); // Although the others have heard of the old leader just now.
+        Assert.True(cluster[2].IsLeader); // It wins although the old leader's lease has not expired.
         Assert.Equal(2UL, cluster[2].Node.Term);
-        Assert.Equal(Say.Two, cluster[1].Node.Leader);
+        Assert.Equal(FakePeers.Two, cluster[1].Node.Leader);
     }
 
     [Fact]
-    public void Thesis_3_10_a_vote_in_a_transfer_says_so()
+    public void Thesis_3_10_a_vote_request_in_a_transfer_carries_the_transfer_context()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.PreVoting);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
 
-        var sent = member.Step(Say.TimeoutNow(Say.Two, term: 1));
+        var sent = member.Step(FakePeers.TimeoutNow(FakePeers.Two, term: 1));
 
         Assert.All(sent, message =>
         {
-            Assert.Equal(MessageType.Vote, message.Type); // No asking first: the leader itself wants it.
+            Assert.Equal(MessageType.Vote, message.Type); // Skips pre-vote, because the leader requested the election.
             Assert.Equal(2UL, message.Term);
             Assert.Equal("CampaignTransfer"u8.ToArray(), message.Context.ToArray());
         });
@@ -43,192 +43,192 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public void Thesis_3_10_a_vote_in_a_transfer_is_given_although_a_leader_is_heard()
+    public void Thesis_3_10_a_vote_in_a_transfer_is_granted_despite_an_active_leader()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
 
-        Assert.Empty(member.Step(Say.Vote(Say.Three, term: 2, EntryId.Zero)));
-        var answer = Assert.Single(member.Step(Say.TransferVote(Say.Three, term: 2, EntryId.Zero)));
+        Assert.Empty(member.Step(FakePeers.Vote(FakePeers.Three, term: 2, EntryId.Zero)));
+        var response = Assert.Single(member.Step(FakePeers.TransferVote(FakePeers.Three, term: 2, EntryId.Zero)));
 
-        Assert.False(answer.Reject);
+        Assert.False(response.Reject);
         Assert.Equal(2UL, member.Node.Term);
     }
 
     [Fact]
     public void Thesis_3_10_a_follower_that_lags_is_brought_up_to_date_first()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
         member.Propose("x");
-        member.Step(Say.Ack(Say.Three, term: 1, index: 2));
+        member.Step(FakePeers.Ack(FakePeers.Three, term: 1, index: 2));
 
-        var asked = member.Do(node => node.TransferLeadership(Say.Two));
-        Assert.DoesNotContain(asked, message => message.Type == MessageType.TimeoutNow);
-        var sent = member.Step(Say.Ack(Say.Two, term: 1, index: 2));
+        var sentBeforeAck = member.Do(node => node.TransferLeadership(FakePeers.Two));
+        Assert.DoesNotContain(sentBeforeAck, message => message.Type == MessageType.TimeoutNow);
+        var sent = member.Step(FakePeers.Ack(FakePeers.Two, term: 1, index: 2));
 
-        var told = Assert.Single(sent, message => message.Type == MessageType.TimeoutNow);
-        Assert.Equal(Say.Two, told.To);
+        var timeoutNow = Assert.Single(sent, message => message.Type == MessageType.TimeoutNow);
+        Assert.Equal(FakePeers.Two, timeoutNow.To);
     }
 
     [Fact]
-    public void Thesis_3_10_a_leader_that_hands_over_takes_no_commands_until_the_time_is_up()
+    public void Thesis_3_10_a_leader_rejects_proposals_until_the_transfer_times_out()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
         member.Propose("x");
-        member.Do(node => node.TransferLeadership(Say.Two));
+        member.Do(node => node.TransferLeadership(FakePeers.Two));
 
         Assert.False(TryPropose(member));
         for (var tick = 0; tick < 10; tick++)
         {
-            member.Step(Say.HeartbeatReply(Say.Three, term: 1)); // Else the leader would step down.
+            member.Step(FakePeers.HeartbeatReply(FakePeers.Three, term: 1)); // Keeps the leader from stepping down.
             member.Tick(1);
         }
 
         Assert.True(TryPropose(member));
-        Assert.Equal(Role.Leader, member.Node.Role);
+        Assert.Equal(RaftRole.Leader, member.Node.Role);
     }
 
     [Fact]
     public void Thesis_3_10_another_target_replaces_the_first_and_the_same_one_changes_nothing()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
         member.Propose("x");
-        member.Do(node => node.TransferLeadership(Say.Two));
+        member.Do(node => node.TransferLeadership(FakePeers.Two));
 
-        Assert.Empty(member.Do(node => node.TransferLeadership(Say.Two)));
-        member.Do(node => node.TransferLeadership(Say.Three));
+        Assert.Empty(member.Do(node => node.TransferLeadership(FakePeers.Two)));
+        member.Do(node => node.TransferLeadership(FakePeers.Three));
         Assert.DoesNotContain(
-            member.Step(Say.Ack(Say.Two, term: 1, index: 2)), message => message.Type == MessageType.TimeoutNow);
+            member.Step(FakePeers.Ack(FakePeers.Two, term: 1, index: 2)), message => message.Type == MessageType.TimeoutNow);
 
         Assert.Contains(
-            member.Step(Say.Ack(Say.Three, term: 1, index: 2)), message => message.Type == MessageType.TimeoutNow);
+            member.Step(FakePeers.Ack(FakePeers.Three, term: 1, index: 2)), message => message.Type == MessageType.TimeoutNow);
     }
 
     [Fact]
-    public void Thesis_3_10_the_leader_itself_and_strangers_are_no_targets()
+    public void Thesis_3_10_a_transfer_to_the_leader_itself_or_an_unknown_member_is_ignored()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
 
-        Assert.Empty(member.Do(node => node.TransferLeadership(Say.Self)));
+        Assert.Empty(member.Do(node => node.TransferLeadership(FakePeers.Self)));
         Assert.Empty(member.Do(node => node.TransferLeadership(Unknown)));
 
         Assert.True(TryPropose(member));
     }
 
     [Fact]
-    public void Thesis_3_10_a_learner_is_no_target()
+    public void Thesis_3_10_a_transfer_to_a_learner_is_ignored()
     {
-        var configuration = new Configuration { Voters = [Say.Self], Learners = [Say.Two] };
-        var member = LoneMember.Of(configuration, ClusterOptions.Etcd34, new HardState(), []);
+        var configuration = new Configuration { Voters = [FakePeers.Self], Learners = [FakePeers.Two] };
+        var member = MemberUnderTest.Of(configuration, RaftClusterOptions.Etcd34, new HardState(), []);
         member.BecomeLeader();
         member.AcknowledgeAll();
 
         Assert.DoesNotContain(
-            member.Do(node => node.TransferLeadership(Say.Two)), message => message.Type == MessageType.TimeoutNow);
+            member.Do(node => node.TransferLeadership(FakePeers.Two)), message => message.Type == MessageType.TimeoutNow);
     }
 
     [Fact]
-    public void Thesis_3_10_removing_the_target_ends_the_transfer()
+    public void Thesis_3_10_removing_the_target_aborts_the_transfer()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
-        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, Say.Two)));
-        member.Do(node => node.TransferLeadership(Say.Two));
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, FakePeers.Two)));
+        member.Do(node => node.TransferLeadership(FakePeers.Two));
         Assert.False(TryPropose(member));
 
-        member.Step(Say.Ack(Say.Three, term: 1, index: 2)); // Commits the removal.
+        member.Step(FakePeers.Ack(FakePeers.Three, term: 1, index: 2)); // Commits the removal.
 
         Assert.True(TryPropose(member));
     }
 
     [Fact]
-    public void Thesis_3_10_a_follower_passes_the_wish_on_to_the_leader()
+    public void Thesis_3_10_a_follower_forwards_a_transfer_request_to_the_leader()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
 
-        cluster[3].Do(node => node.TransferLeadership(Say.Three));
+        cluster[3].Do(node => node.TransferLeadership(FakePeers.Three));
         cluster.Settle();
 
         Assert.True(cluster[3].IsLeader);
     }
 
     [Fact]
-    public void Thesis_3_10_without_a_leader_the_wish_is_dropped()
+    public void Thesis_3_10_without_a_leader_a_transfer_request_is_dropped()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34);
 
-        Assert.Empty(member.Do(node => node.TransferLeadership(Say.Two)));
+        Assert.Empty(member.Do(node => node.TransferLeadership(FakePeers.Two)));
     }
 
     [Fact]
-    public void Thesis_3_10_who_is_no_voter_does_not_campaign_when_told_to()
+    public void Thesis_3_10_a_non_voter_ignores_TimeoutNow()
     {
-        var configuration = new Configuration { Voters = [Say.Two, Say.Three] };
-        var member = LoneMember.Of(configuration, ClusterOptions.Etcd34, new HardState(), []);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
+        var configuration = new Configuration { Voters = [FakePeers.Two, FakePeers.Three] };
+        var member = MemberUnderTest.Of(configuration, RaftClusterOptions.Etcd34, new HardState(), []);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
 
-        Assert.Empty(member.Step(Say.TimeoutNow(Say.Two, term: 1)));
+        Assert.Empty(member.Step(FakePeers.TimeoutNow(FakePeers.Two, term: 1)));
 
-        Assert.Equal(Role.Follower, member.Node.Role);
+        Assert.Equal(RaftRole.Follower, member.Node.Role);
     }
 
     [Fact]
-    public void In_the_2_3_dialect_only_who_sends_contexts_back_is_told_to_campaign()
+    public void In_the_2_3_dialect_only_a_follower_that_echoes_contexts_gets_TimeoutNow()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd23);
-        member.Step(EchoOf(Say.Two));
-        member.Step(Say.HeartbeatReply(Say.Three, term: 1)); // As etcd 2.3 answers.
-        Assert.True(member.Node.MayTakeOver(Say.Two));
-        Assert.False(member.Node.MayTakeOver(Say.Three));
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd23);
+        member.Step(EchoOf(FakePeers.Two));
+        member.Step(FakePeers.HeartbeatReply(FakePeers.Three, term: 1)); // No context, as from etcd 2.3.
+        Assert.True(member.Node.CanTransferTo(FakePeers.Two));
+        Assert.False(member.Node.CanTransferTo(FakePeers.Three));
 
-        Assert.Empty(member.Do(node => node.TransferLeadership(Say.Three)));
+        Assert.Empty(member.Do(node => node.TransferLeadership(FakePeers.Three)));
         Assert.True(TryPropose(member));
-        member.Do(node => node.TransferLeadership(Say.Two));
-        var sent = member.Step(Say.Ack(Say.Two, term: 1, member.Node.Last.Index));
+        member.Do(node => node.TransferLeadership(FakePeers.Two));
+        var sent = member.Step(FakePeers.Ack(FakePeers.Two, term: 1, member.Node.Last.Index));
 
-        Assert.Equal(Say.Two, Assert.Single(sent, message => message.Type == MessageType.TimeoutNow).To);
+        Assert.Equal(FakePeers.Two, Assert.Single(sent, message => message.Type == MessageType.TimeoutNow).To);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void In_the_2_3_dialect_another_program_may_come_up_in_the_place_of_one_that_sent_contexts_back(bool isLost)
+    public void In_the_2_3_dialect_a_follower_that_disconnects_or_stops_echoing_contexts_is_no_longer_a_target(bool isLost)
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd23);
-        member.Step(EchoOf(Say.Two));
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd23);
+        member.Step(EchoOf(FakePeers.Two));
 
         if (isLost)
         {
-            member.Do(node => node.ReportUnreachable(Say.Two));
+            member.Do(node => node.ReportUnreachable(FakePeers.Two));
         }
         else
         {
-            member.Step(Say.HeartbeatReply(Say.Two, term: 1));
+            member.Step(FakePeers.HeartbeatReply(FakePeers.Two, term: 1));
         }
 
-        Assert.False(member.Node.MayTakeOver(Say.Two));
-        Assert.Empty(member.Do(node => node.TransferLeadership(Say.Two)));
+        Assert.False(member.Node.CanTransferTo(FakePeers.Two));
+        Assert.Empty(member.Do(node => node.TransferLeadership(FakePeers.Two)));
     }
 
     [Fact]
     public void In_the_2_3_dialect_a_vote_in_a_transfer_is_like_any_other()
     {
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd23);
-        member.Step(Say.Heartbeat(Say.Two, term: 1, commit: 0));
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd23);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
 
-        var sent = member.Step(Say.TimeoutNow(Say.Two, term: 1));
+        var sent = member.Step(FakePeers.TimeoutNow(FakePeers.Two, term: 1));
 
         Assert.Equal(2, sent.Count);
         Assert.All(sent, message => Assert.Equal((MessageType.Vote, 2UL, 0), (message.Type, message.Term, message.Context.Length)));
     }
 
-    private static Message EchoOf(MemberId follower) => Say.HeartbeatReply(follower, term: 1) with { Context = new byte[16] };
+    private static Message EchoOf(MemberId follower) => FakePeers.HeartbeatReply(follower, term: 1) with { Context = new byte[16] };
 
-    private static bool TryPropose(LoneMember member)
+    private static bool TryPropose(MemberUnderTest member)
     {
-        var isTaken = false;
+        var isAccepted = false;
         var last = member.Node.Last;
-        member.Do(node => isTaken = node.Propose("y"u8.ToArray()));
-        Assert.Equal(isTaken, member.Node.Last != last);
-        return isTaken;
+        member.Do(node => isAccepted = node.Propose("y"u8.ToArray()));
+        Assert.Equal(isAccepted, member.Node.Last != last);
+        return isAccepted;
     }
 }

@@ -9,9 +9,9 @@ namespace Netcd.Raft.Tests.Paper;
 public sealed class LogCompactionTests
 {
     [Fact]
-    public void Raft_7_a_follower_that_needs_what_is_compacted_gets_the_snapshot()
+    public void Raft_7_a_follower_that_needs_compacted_entries_gets_the_snapshot()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster[3].Crash();
         for (var i = 0; i < 10; i++)
         {
@@ -30,9 +30,9 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
-    public void Raft_7_a_follower_within_what_is_kept_gets_entries()
+    public void Raft_7_a_follower_within_the_retained_log_gets_entries()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster[3].Crash();
         for (var i = 0; i < 10; i++)
         {
@@ -50,9 +50,9 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
-    public void Raft_7_a_snapshot_replaces_the_log_and_tells_the_members()
+    public void Raft_7_a_snapshot_replaces_the_log_and_carries_the_configuration()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 4);
         cluster.Settle();
         cluster.Propose(1, "x");
@@ -68,15 +68,15 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
-    public void Raft_7_a_snapshot_of_what_the_log_already_has_keeps_the_log()
+    public void Raft_7_a_snapshot_of_a_prefix_of_the_log_keeps_the_log()
     {
         var state = new HardState(Term: 1, MemberId.None, Commit: 1);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34, state, terms: [1, 1, 1]);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34, state, terms: [1, 1, 1]);
 
-        var answer = Assert.Single(member.Step(Say.Snapshot(Say.Two, term: 1, new EntryId(1, 2), voters: [1, 2, 3])));
+        var response = Assert.Single(member.Step(FakePeers.Snapshot(FakePeers.Two, term: 1, new EntryId(1, 2), voters: [1, 2, 3])));
 
-        Assert.Equal(2UL, member.Node.CommitIndex); // What a snapshot covers is committed.
-        Assert.Equal(2UL, answer.Previous.Index);
+        Assert.Equal(2UL, member.Node.CommitIndex); // Entries covered by a snapshot are committed.
+        Assert.Equal(2UL, response.Previous.Index);
         Assert.Equal(3UL, member.Node.Last.Index);
         Assert.All(member.Member.Readies, ready => Assert.Null(ready.Snapshot));
     }
@@ -84,23 +84,23 @@ public sealed class LogCompactionTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Raft_7_a_snapshot_of_what_is_committed_is_passed_over(ulong index)
+    public void Raft_7_a_snapshot_at_or_below_the_commit_index_is_ignored(ulong index)
     {
         var state = new HardState(Term: 1, MemberId.None, Commit: 2);
-        var member = LoneMember.Of(voterCount: 3, ClusterOptions.Etcd34, state, terms: [1, 1, 1]);
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.Etcd34, state, terms: [1, 1, 1]);
 
-        var answer = Assert.Single(member.Step(Say.Snapshot(Say.Two, term: 1, new EntryId(1, index), voters: [1, 2, 3])));
+        var response = Assert.Single(member.Step(FakePeers.Snapshot(FakePeers.Two, term: 1, new EntryId(1, index), voters: [1, 2, 3])));
 
-        Assert.Equal(MessageType.AppendResponse, answer.Type);
-        Assert.Equal(2UL, answer.Previous.Index);
+        Assert.Equal(MessageType.AppendResponse, response.Type);
+        Assert.Equal(2UL, response.Previous.Index);
         Assert.Equal(3UL, member.Node.Last.Index);
         Assert.All(member.Member.Readies, ready => Assert.Null(ready.Snapshot));
     }
 
     [Fact]
-    public void Raft_7_the_last_compacted_entry_still_lets_the_next_append_be_checked()
+    public void Raft_7_the_next_append_uses_the_last_compacted_entry_for_its_consistency_check()
     {
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34, terms: [1, 1]);
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34, terms: [1, 1]);
         member.Member.TakeSnapshot(keptCount: 0);
 
         var sent = member.Propose("x");

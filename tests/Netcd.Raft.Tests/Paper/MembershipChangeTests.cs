@@ -4,13 +4,13 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests.Paper;
 
-/// <summary>Members that come and go one at a time (Raft §6, thesis §4).</summary>
+/// <summary>Single-member configuration changes (Raft §6, thesis §4).</summary>
 public sealed class MembershipChangeTests
 {
     [Fact]
     public void Thesis_4_1_a_change_takes_effect_when_it_is_applied()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 4);
         Assert.Equal(3, cluster[1].Node.Configuration.Voters.Count);
 
@@ -23,7 +23,7 @@ public sealed class MembershipChangeTests
     [Fact]
     public void Thesis_4_1_a_second_change_before_the_first_is_applied_becomes_an_empty_entry()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 4);
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 5);
 
@@ -35,51 +35,51 @@ public sealed class MembershipChangeTests
     }
 
     [Fact]
-    public void Thesis_4_1_the_next_change_is_taken_once_the_first_is_applied()
+    public void Thesis_4_1_the_next_change_is_accepted_once_the_first_is_applied()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 3);
         cluster.Settle();
 
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 2);
         cluster.Settle();
 
-        Assert.Equal([Say.Self], cluster[1].Node.Configuration.Voters);
-        cluster.Propose(1, "x"); // It is alone now, and needs nobody.
+        Assert.Equal([FakePeers.Self], cluster[1].Node.Configuration.Voters);
+        cluster.Propose(1, "x"); // As the sole voter it commits on its own.
         Assert.Equal(cluster[1].Node.Last.Index, cluster[1].State.Index);
     }
 
     [Fact]
-    public void Thesis_4_1_a_change_that_the_server_refuses_makes_room_for_the_next()
+    public void Thesis_4_1_a_change_that_the_server_rejects_does_not_block_the_next()
     {
-        var cluster = RaftCluster.Led(count: 1, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 1, leader: 1, RaftClusterOptions.Etcd34);
         cluster[1].RefusesConfChanges = true;
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 2);
-        Assert.Equal([Say.Self], cluster[1].Node.Configuration.Voters);
+        Assert.Equal([FakePeers.Self], cluster[1].Node.Configuration.Voters);
 
         cluster[1].RefusesConfChanges = false;
         cluster.ProposeConfChange(1, ConfChangeType.AddMember, member: 3);
 
-        Assert.Equal([Say.Self, Say.Three], cluster[1].Node.Configuration.Voters);
+        Assert.Equal([FakePeers.Self, FakePeers.Three], cluster[1].Node.Configuration.Voters);
     }
 
     [Fact]
-    public void Thesis_4_1_a_new_leader_takes_no_change_until_it_has_applied_what_it_found()
+    public void Thesis_4_1_a_new_leader_accepts_no_change_until_it_has_applied_its_existing_log()
     {
-        var member = LoneMember.Leading(voterCount: 3, ClusterOptions.Etcd34, terms: [1]);
+        var member = MemberUnderTest.Leading(voterCount: 3, RaftClusterOptions.Etcd34, terms: [1]);
 
-        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, Say.Three)));
+        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, FakePeers.Three)));
         Assert.Equal(EntryType.Normal, member.Member.Disk.Entries[^1].Type);
         member.AcknowledgeAll();
-        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, Say.Three)));
+        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, FakePeers.Three)));
 
         Assert.Equal(EntryType.ConfChange, member.Member.Disk.Entries[^1].Type);
     }
 
     [Fact]
-    public void Thesis_4_2_1_a_learner_receives_the_log_and_counts_for_nothing()
+    public void Thesis_4_2_1_a_learner_receives_the_log_but_does_not_count_toward_the_quorum()
     {
-        var cluster = RaftCluster.Led(count: 1, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 1, leader: 1, RaftClusterOptions.Etcd34);
         cluster.Join(2);
         cluster.ProposeConfChange(1, ConfChangeType.AddLearner, member: 2);
         cluster.TickAll(2);
@@ -89,13 +89,13 @@ public sealed class MembershipChangeTests
         cluster.Propose(1, "x");
 
         Assert.Equal(3UL, cluster[1].State.Index);
-        Assert.True(cluster[1].Node.Progress().Single(progress => progress.Id == Say.Two).IsLearner);
+        Assert.True(cluster[1].Node.Progress().Single(progress => progress.Id == FakePeers.Two).IsLearner);
     }
 
     [Fact]
     public void Thesis_4_2_1_a_learner_never_campaigns_until_it_is_promoted()
     {
-        var cluster = RaftCluster.Led(count: 1, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 1, leader: 1, RaftClusterOptions.Etcd34);
         cluster.Join(2);
         cluster.ProposeConfChange(1, ConfChangeType.AddLearner, member: 2);
         cluster.TickAll(2);
@@ -113,7 +113,7 @@ public sealed class MembershipChangeTests
     [Fact]
     public void Thesis_4_2_2_a_leader_may_remove_itself_and_another_is_elected()
     {
-        var cluster = RaftCluster.Led(count: 3, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 1);
         cluster.TickAll(2);
         Assert.True(cluster[1].IsRemoved);
@@ -128,24 +128,24 @@ public sealed class MembershipChangeTests
     [Fact]
     public void Thesis_4_2_2_a_leader_that_removes_itself_does_not_count_itself()
     {
-        // Of the voters 2 and 3 that remain, both are needed.
-        var member = LoneMember.LeadingFollowed(voterCount: 3, ClusterOptions.Etcd34);
-        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, Say.Self)));
+        // The quorum needs both remaining voters, 2 and 3.
+        var member = MemberUnderTest.LeadingCaughtUp(voterCount: 3, RaftClusterOptions.Etcd34);
+        member.Do(node => node.ProposeConfChange(LogBuilder.ChangeOf(ConfChangeType.RemoveMember, FakePeers.Self)));
         member.AcknowledgeAll();
-        Assert.Equal([Say.Two, Say.Three], member.Node.Configuration.Voters);
+        Assert.Equal([FakePeers.Two, FakePeers.Three], member.Node.Configuration.Voters);
         member.Do(node => node.Propose("x"u8.ToArray()));
         var (committed, last) = (member.Node.CommitIndex, member.Node.Last.Index);
 
-        member.Step(Say.Ack(Say.Two, term: 1, last));
+        member.Step(FakePeers.Ack(FakePeers.Two, term: 1, last));
 
         Assert.Equal(committed, member.Node.CommitIndex);
     }
 
     [Fact]
-    public void Thesis_4_2_3_a_member_that_was_removed_without_knowing_disturbs_nobody_who_hears_a_leader()
+    public void Thesis_4_2_3_a_member_unaware_of_its_removal_does_not_disrupt_an_active_leader()
     {
-        var cluster = RaftCluster.Led(count: 4, leader: 1, ClusterOptions.Etcd34);
-        cluster.Network.Partition([Say.Self, Say.Two, Say.Three], [new MemberId(4)]);
+        var cluster = RaftCluster.WithLeader(count: 4, leader: 1, RaftClusterOptions.Etcd34);
+        cluster.Network.Partition([FakePeers.Self, FakePeers.Two, FakePeers.Three], [new MemberId(4)]);
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 4);
         cluster.TickAll(30);
         cluster.Network.Heal();
@@ -159,8 +159,8 @@ public sealed class MembershipChangeTests
     [Fact]
     public void In_the_2_3_dialect_a_member_that_was_removed_raises_the_term_until_it_is_stopped()
     {
-        var cluster = RaftCluster.Led(count: 4, leader: 1, ClusterOptions.Etcd23);
-        cluster.Network.Partition([Say.Self, Say.Two, Say.Three], [new MemberId(4)]);
+        var cluster = RaftCluster.WithLeader(count: 4, leader: 1, RaftClusterOptions.Etcd23);
+        cluster.Network.Partition([FakePeers.Self, FakePeers.Two, FakePeers.Three], [new MemberId(4)]);
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 4);
         cluster.TickAll(30);
         Assert.Equal(1UL, cluster[1].Node.Term);
@@ -180,9 +180,9 @@ public sealed class MembershipChangeTests
     }
 
     [Fact]
-    public void Raft_6_removing_a_member_may_commit_what_waits_for_it()
+    public void Raft_6_removing_a_member_may_commit_entries_that_waited_for_it()
     {
-        var cluster = RaftCluster.Led(count: 2, leader: 1, ClusterOptions.Etcd34);
+        var cluster = RaftCluster.WithLeader(count: 2, leader: 1, RaftClusterOptions.Etcd34);
         cluster.ProposeConfChange(1, ConfChangeType.RemoveMember, member: 2);
         cluster.Propose(1, "x");
         cluster.Drop(message => message.Entries.Any(entry => !entry.Data.IsEmpty && entry.Type == EntryType.Normal));
@@ -195,8 +195,8 @@ public sealed class MembershipChangeTests
     [Fact]
     public void Raft_6_a_member_that_joins_gets_the_whole_log()
     {
-        var options = new ClusterOptions { IsFoundedByEntries = true };
-        var cluster = RaftCluster.Led(count: 3, leader: 1, options);
+        var options = new RaftClusterOptions { HasBootstrapEntries = true };
+        var cluster = RaftCluster.WithLeader(count: 3, leader: 1, options);
         cluster.Propose(1, "x");
         var joined = cluster.Join(4);
         Assert.Empty(joined.Node.Configuration.Voters);

@@ -7,23 +7,23 @@ public class FollowerProgressTests
     private const int InflightMax = 3;
 
     [Fact]
-    public void A_probe_is_sent_once_until_there_is_a_sign_of_life()
+    public void A_probe_pauses_sending_until_it_is_resumed()
     {
         var progress = New(next: 5);
 
         Assert.False(progress.IsPaused);
-        progress.Sent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9);
         Assert.True(progress.IsPaused);
-        Assert.Equal(5UL, progress.Next); // It may not match: nothing is taken for granted.
+        Assert.Equal(5UL, progress.Next); // Next does not advance, because the probe may not match.
         progress.Resume();
         Assert.False(progress.IsPaused);
     }
 
     [Fact]
-    public void An_acknowledged_probe_opens_the_window_behind_it()
+    public void An_acknowledged_probe_switches_to_the_Replicate_state()
     {
         var progress = New(next: 5);
-        progress.Sent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9);
 
         Assert.True(progress.Acknowledge(9));
 
@@ -36,38 +36,38 @@ public class FollowerProgressTests
     public void A_full_window_waits_for_acknowledgements_and_each_frees_all_before_it()
     {
         var progress = Replicating(match: 4);
-        progress.Sent(lastIndex: 5);
-        progress.Sent(lastIndex: 6);
+        progress.OnEntriesSent(lastIndex: 5);
+        progress.OnEntriesSent(lastIndex: 6);
         Assert.False(progress.IsPaused);
-        progress.Sent(lastIndex: 7);
+        progress.OnEntriesSent(lastIndex: 7);
         Assert.True(progress.IsPaused);
         Assert.Equal(8UL, progress.Next);
 
         progress.Acknowledge(6);
-        progress.Sent(lastIndex: 8);
+        progress.OnEntriesSent(lastIndex: 8);
         Assert.False(progress.IsPaused);
-        progress.Sent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9);
 
-        Assert.True(progress.IsPaused); // 7, 8 and 9 are on their way.
+        Assert.True(progress.IsPaused); // 7, 8 and 9 are in flight.
     }
 
     [Fact]
-    public void The_answer_to_a_heartbeat_lets_one_more_append_into_a_full_window()
+    public void A_heartbeat_response_lets_one_more_append_into_a_full_window()
     {
         var progress = Replicating(match: 4);
         for (var index = 5UL; index < 8; index++)
         {
-            progress.Sent(index);
+            progress.OnEntriesSent(index);
         }
 
-        progress.AnswerHeartbeat(context: []);
+        progress.OnHeartbeatResponse(context: []);
         Assert.False(progress.IsPaused);
-        progress.Sent(lastIndex: 8);
+        progress.OnEntriesSent(lastIndex: 8);
         Assert.True(progress.IsPaused);
     }
 
     [Fact]
-    public void An_acknowledgement_of_less_changes_nothing()
+    public void An_acknowledgement_below_the_match_index_changes_nothing()
     {
         var progress = Replicating(match: 4);
 
@@ -78,30 +78,30 @@ public class FollowerProgressTests
     }
 
     [Theory]
-    [InlineData(4, false, ProgressState.Replicate)] // Old: it matches by now.
+    [InlineData(4, false, ProgressState.Replicate)] // Stale: this index is known to match.
     [InlineData(5, true, ProgressState.Probe)]
-    public void A_refusal_of_what_was_sent_ahead_goes_back_to_what_matches(
-        ulong index, bool isNews, ProgressState state)
+    public void A_rejection_of_a_pipelined_append_falls_back_to_the_match_index(
+        ulong index, bool isFresh, ProgressState state)
     {
         var progress = Replicating(match: 4);
-        progress.Sent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9);
 
-        Assert.Equal(isNews, progress.Reject(index, hint: 4));
+        Assert.Equal(isFresh, progress.Reject(index, hint: 4));
 
         Assert.Equal(state, progress.State);
-        Assert.Equal(isNews ? 5UL : 10UL, progress.Next);
+        Assert.Equal(isFresh ? 5UL : 10UL, progress.Next);
     }
 
     [Theory]
-    [InlineData(9, 3, 4)] // The follower's log ends before.
-    [InlineData(9, 9, 9)] // It is longer: one step back.
+    [InlineData(9, 3, 4)] // The follower's log is shorter.
+    [InlineData(9, 9, 9)] // It is not shorter: go back by one.
     [InlineData(9, 100, 9)]
     [InlineData(9, 0, 1)] // It is empty.
     [InlineData(9, ulong.MaxValue - 1, 9)]
-    public void A_refused_probe_goes_back_to_the_end_of_the_shorter_log(ulong index, ulong hint, ulong next)
+    public void A_rejected_probe_backtracks_to_the_end_of_the_shorter_log(ulong index, ulong hint, ulong next)
     {
         var progress = New(next: 10);
-        progress.Sent(lastIndex: 10);
+        progress.OnEntriesSent(lastIndex: 10);
 
         Assert.True(progress.Reject(index, hint));
 
@@ -110,10 +110,10 @@ public class FollowerProgressTests
     }
 
     [Fact]
-    public void A_refusal_of_another_probe_is_old_news()
+    public void A_rejection_of_another_probe_is_stale()
     {
         var progress = New(next: 10);
-        progress.Sent(lastIndex: 10);
+        progress.OnEntriesSent(lastIndex: 10);
 
         Assert.False(progress.Reject(index: 8, hint: 1));
 
@@ -122,10 +122,10 @@ public class FollowerProgressTests
     }
 
     [Fact]
-    public void What_was_lost_on_the_way_is_probed_for()
+    public void An_unreachable_follower_returns_to_the_Probe_state()
     {
         var progress = Replicating(match: 4);
-        progress.Sent(lastIndex: 9);
+        progress.OnEntriesSent(lastIndex: 9);
 
         progress.ReportUnreachable();
 
@@ -137,11 +137,11 @@ public class FollowerProgressTests
     [Theory]
     [InlineData(true, 101)]
     [InlineData(false, 5)]
-    public void After_a_snapshot_the_next_probe_waits_for_a_sign_of_life(bool isReceived, ulong next)
+    public void After_a_snapshot_probing_is_paused_until_it_is_resumed(bool isReceived, ulong next)
     {
         var progress = Replicating(match: 4);
-        progress.SentSnapshot(100);
-        progress.ReportUnreachable(); // Has no meaning here.
+        progress.OnSnapshotSent(100);
+        progress.ReportUnreachable(); // No effect in the Snapshot state.
         Assert.True(progress.IsPaused);
 
         progress.ReportSnapshot(isReceived);
@@ -154,13 +154,13 @@ public class FollowerProgressTests
     }
 
     [Theory]
-    [InlineData(99, ProgressState.Snapshot)] // From an append before: the snapshot is still needed.
+    [InlineData(99, ProgressState.Snapshot)] // Acknowledges an earlier append: the snapshot is still needed.
     [InlineData(100, ProgressState.Replicate)]
-    [InlineData(120, ProgressState.Replicate)] // A newer snapshot was sent than asked for.
-    public void An_acknowledgement_of_the_snapshot_ends_the_wait(ulong index, ProgressState state)
+    [InlineData(120, ProgressState.Replicate)] // The snapshot that was sent is newer than the one requested.
+    public void An_acknowledgement_of_the_snapshot_leaves_the_Snapshot_state(ulong index, ProgressState state)
     {
         var progress = Replicating(match: 4);
-        progress.SentSnapshot(100);
+        progress.OnSnapshotSent(100);
 
         progress.Acknowledge(index);
 
@@ -169,7 +169,7 @@ public class FollowerProgressTests
     }
 
     [Fact]
-    public void A_report_of_a_snapshot_that_nobody_waits_for_changes_nothing()
+    public void A_snapshot_report_without_a_pending_snapshot_changes_nothing()
     {
         var progress = Replicating(match: 4);
 
@@ -180,12 +180,12 @@ public class FollowerProgressTests
     }
 
     [Fact]
-    public void The_stronger_of_two_reasons_to_send_counts_and_is_forgotten_when_taken()
+    public void The_stronger_of_two_append_requests_wins_and_is_cleared_when_taken()
     {
         var progress = New(next: 1);
 
-        progress.AskFor(AppendDue.EvenIfEmpty);
-        progress.AskFor(AppendDue.WithEntries);
+        progress.MarkDue(AppendDue.EvenIfEmpty);
+        progress.MarkDue(AppendDue.WithEntries);
 
         Assert.Equal(AppendDue.EvenIfEmpty, progress.TakeDue());
         Assert.Equal(AppendDue.No, progress.TakeDue());

@@ -3,36 +3,36 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests.RandomRuns;
 
-/// <summary>One random thing after the other, done to a cluster.</summary>
-internal sealed class RandomActions(RaftCluster cluster, Chance chance, ReadChecks reads)
+/// <summary>Applies one random action at a time to a cluster.</summary>
+internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, ReadChecks reads)
 {
-    private const int InFlightMax = 300;
-    private const int RunningMax = 7;
+    private const int MaxInFlight = 300;
+    private const int MaxRunning = 7;
 
     /// <summary>
-    /// Of two voters none is removed: if the one that goes knows that it is done and the other does not, the other needs
-    /// a vote which is not given any more. The same happens at etcd.
+    /// Never remove one of two voters. If only the removed voter learns of the commit, the other needs a vote that it can no longer
+    /// get. etcd has the same problem.
     /// </summary>
-    private const int VotersMin = 2;
+    private const int MinVoters = 2;
 
-    private ulong _lastMember = (ulong)cluster.FoundingVoters.Count;
+    private ulong _lastMember = (ulong)cluster.InitialVoters.Count;
     private int _proposalCount;
 
     public void Next()
     {
-        switch (chance.Below(1000))
+        switch (random.Below(1000))
         {
             case < 700:
                 DeliverOne();
                 break;
             case < 820:
-                Some()?.Do(node => node.Tick());
+                PickMember()?.Do(node => node.Tick());
                 break;
             case < 890:
                 Propose();
                 break;
             case < 920:
-                LoseOrRepeatOne();
+                DropOrDuplicateOne();
                 break;
             case < 930:
                 CrashOrStart();
@@ -47,33 +47,33 @@ internal sealed class RandomActions(RaftCluster cluster, Chance chance, ReadChec
                 ChangeMembership();
                 break;
             case < 964:
-                Some()?.TakeSnapshot(keptCount: (ulong)chance.Below(10));
+                PickMember()?.TakeSnapshot(keptCount: (ulong)random.Below(10));
                 break;
             case < 990:
-                Some()?.Do(reads.Ask);
+                PickMember()?.Do(reads.RequestRead);
                 break;
             case < 992:
-                Some()?.Do(node => node.TransferLeadership(SomeId()));
+                PickMember()?.Do(node => node.TransferLeadership(PickMemberId()));
                 break;
             default:
-                Some()?.Do(node => node.ReportUnreachable(SomeId()));
+                PickMember()?.Do(node => node.ReportUnreachable(PickMemberId()));
                 break;
         }
     }
 
-    /// <summary>Mostly the oldest message, now and then any other: order is not promised.</summary>
+    /// <summary>Usually delivers the oldest message, sometimes a random one: order is not guaranteed.</summary>
     private void DeliverOne()
     {
         var deliverable = cluster.Network.InFlight.Where(cluster.CanDeliver).ToList();
         if (deliverable.Count > 0)
         {
-            cluster.Deliver(chance.OneIn(3) ? chance.Pick(deliverable) : deliverable[0]);
+            cluster.Deliver(random.OneIn(3) ? random.Pick(deliverable) : deliverable[0]);
         }
     }
 
-    private void LoseOrRepeatOne()
+    private void DropOrDuplicateOne()
     {
-        while (cluster.Network.InFlight.Count > InFlightMax)
+        while (cluster.Network.InFlight.Count > MaxInFlight)
         {
             cluster.Drop(cluster.Network.InFlight[0]);
         }
@@ -84,19 +84,19 @@ internal sealed class RandomActions(RaftCluster cluster, Chance chance, ReadChec
             return;
         }
 
-        if (chance.OneIn(2))
+        if (random.OneIn(2))
         {
-            cluster.Drop(chance.Pick(deliverable));
+            cluster.Drop(random.Pick(deliverable));
         }
         else
         {
-            cluster.DeliverCopy(chance.Pick(deliverable));
+            cluster.DeliverCopy(random.Pick(deliverable));
         }
     }
 
-    private void Propose() => Some()?.Do(node =>
+    private void Propose() => PickMember()?.Do(node =>
     {
-        for (var count = 1 + chance.Below(4); count > 0; count--)
+        for (var count = 1 + random.Below(4); count > 0; count--)
         {
             node.Propose(BitConverter.GetBytes(_proposalCount++));
         }
@@ -105,39 +105,39 @@ internal sealed class RandomActions(RaftCluster cluster, Chance chance, ReadChec
     private void CrashOrStart()
     {
         var down = cluster.Members.Where(member => !member.IsUp).ToList();
-        if (down.Count > 0 && !chance.OneIn(3))
+        if (down.Count > 0 && !random.OneIn(3))
         {
-            chance.Pick(down).Start();
+            random.Pick(down).Start();
         }
         else if (cluster.Running.ToList() is { Count: > 0 } running)
         {
-            chance.Pick(running).Crash();
+            random.Pick(running).Crash();
         }
     }
 
     private void HoldOrReleaseDisk()
     {
         var held = cluster.Running.Where(member => member.IsDiskHeld).ToList();
-        if (held.Count > 0 && !chance.OneIn(3))
+        if (held.Count > 0 && !random.OneIn(3))
         {
-            chance.Pick(held).ReleaseDisk();
+            random.Pick(held).ReleaseDisk();
         }
         else
         {
-            Some()?.HoldDisk();
+            PickMember()?.HoldDisk();
         }
     }
 
     private void CutOrHeal()
     {
         var members = cluster.Members.Select(member => member.Id).ToList();
-        switch (chance.Below(4))
+        switch (random.Below(4))
         {
             case 0:
-                cluster.Network.Partition([.. members.GroupBy(_ => chance.OneIn(2)).Select(group => group.ToList())]);
+                cluster.Network.Partition([.. members.GroupBy(_ => random.OneIn(2)).Select(group => group.ToList())]);
                 break;
             case 1:
-                cluster.Network.Cut(chance.Pick(members), chance.Pick(members));
+                cluster.Network.Cut(random.Pick(members), random.Pick(members));
                 break;
             default:
                 cluster.Network.Heal();
@@ -153,27 +153,27 @@ internal sealed class RandomActions(RaftCluster cluster, Chance chance, ReadChec
         }
 
         var (voters, learners) = (leader.Node.Configuration.Voters, leader.Node.Configuration.Learners);
-        if (learners.Count > 0 && chance.OneIn(2))
+        if (learners.Count > 0 && random.OneIn(2))
         {
             cluster.ProposeConfChange(leader.Id.Value, ConfChangeType.AddMember, learners[0].Value);
         }
-        else if (voters.Count > VotersMin && chance.OneIn(2))
+        else if (voters.Count > MinVoters && random.OneIn(2))
         {
-            cluster.ProposeConfChange(leader.Id.Value, ConfChangeType.RemoveMember, chance.Pick(voters).Value);
+            cluster.ProposeConfChange(leader.Id.Value, ConfChangeType.RemoveMember, random.Pick(voters).Value);
         }
-        else if (cluster.Running.Count() < RunningMax)
+        else if (cluster.Running.Count() < MaxRunning)
         {
-            var type = chance.OneIn(3) ? ConfChangeType.AddLearner : ConfChangeType.AddMember;
+            var type = random.OneIn(3) ? ConfChangeType.AddLearner : ConfChangeType.AddMember;
             cluster.Join(++_lastMember);
             cluster.ProposeConfChange(leader.Id.Value, type, _lastMember);
         }
     }
 
-    private ClusterMember? Some()
+    private RaftMember? PickMember()
     {
-        var able = cluster.Running.Where(member => !member.IsBlocked).ToList();
-        return able.Count == 0 ? null : chance.Pick(able);
+        var candidates = cluster.Running.Where(member => !member.IsBlocked).ToList();
+        return candidates.Count == 0 ? null : random.Pick(candidates);
     }
 
-    private MemberId SomeId() => chance.Pick(cluster.Members.ToList()).Id;
+    private MemberId PickMemberId() => random.Pick(cluster.Members.ToList()).Id;
 }

@@ -4,8 +4,8 @@ using Netcd.Raft.Tests.Scenarios;
 namespace Netcd.Raft.Tests.RandomRuns;
 
 /// <summary>
-/// A cluster in which, step by step, chance decides what happens: a message arrives, late or twice or never, a member
-/// ticks, crashes or starts again, a link breaks, a disk stalls, members come and go.
+/// Runs a cluster through random steps: messages are delivered, delayed, duplicated or lost; members tick, crash, restart, join and
+/// leave; links break; disks stall.
 /// </summary>
 internal sealed class RandomRun
 {
@@ -16,10 +16,10 @@ internal sealed class RandomRun
 
     public RandomRun(int seed)
     {
-        var chance = new Chance(seed);
-        _cluster = RaftCluster.Of(1 + chance.Below(5), OptionsOf(seed), _checks);
+        var random = new RandomChoices(seed);
+        _cluster = RaftCluster.Of(1 + random.Below(5), OptionsOf(seed), _checks);
         _reads = new ReadChecks(_checks);
-        _actions = new RandomActions(_cluster, chance, _reads);
+        _actions = new RandomActions(_cluster, random, _reads);
     }
 
     public ulong CommitIndex => _checks.CommitIndex;
@@ -37,7 +37,7 @@ internal sealed class RandomRun
         }
     }
 
-    /// <summary>Ends all faults and lets time pass; the cluster must come to agree and commit a proposal.</summary>
+    /// <summary>Heals all faults and advances time. The cluster must converge and commit a proposal.</summary>
     public void Recover()
     {
         _cluster.Network.Heal();
@@ -53,40 +53,40 @@ internal sealed class RandomRun
             }
         }
 
-        _cluster.TickAll(6 * _cluster.Options.ElectionTicks); // Who was removed still tells the others of it.
-        var isTaken = false;
-        for (var tick = 0; tick < 50 * _cluster.Options.ElectionTicks && !(isTaken && HasConverged()); tick++)
+        _cluster.TickAll(6 * _cluster.Options.ElectionTicks); // Removed members still help the others learn of the removal.
+        var isAccepted = false;
+        for (var tick = 0; tick < 50 * _cluster.Options.ElectionTicks && !(isAccepted && HasConverged()); tick++)
         {
             StopRemoved();
             _cluster.TickAll(1);
-            isTaken = isTaken || (Leader is { } leader && _cluster.Propose(leader.Id.Value, "last"));
+            isAccepted = isAccepted || (Leader is { } leader && _cluster.Propose(leader.Id.Value, "last"));
         }
 
         CheckReads();
-        Assert.True(isTaken && HasConverged(), "the cluster did not recover:\n"
+        Assert.True(isAccepted && HasConverged(), "the cluster did not recover:\n"
             + string.Join('\n', _cluster.Members.Select(Describe.Member)));
     }
 
-    private ClusterMember? Leader => _cluster.Running.FirstOrDefault(member => member.IsLeader);
+    private RaftMember? Leader => _cluster.Running.FirstOrDefault(member => member.IsLeader);
 
-    private static ClusterOptions OptionsOf(int seed) => new()
+    private static RaftClusterOptions OptionsOf(int seed) => new()
     {
         Seed = (ulong)seed,
         ElectionTicks = 5,
         Dialect = seed % 4 == 0 ? Dialect.Etcd23 : Dialect.Etcd34,
         PreVotes = member => seed % 4 == 2 || (seed % 4 == 3 && member.Value % 2 == 0),
-        IsFoundedByEntries = seed % 3 == 0,
+        HasBootstrapEntries = seed % 3 == 0,
         AppendBytesMax = seed % 5 == 0 ? 20 : 1024 * 1024,
         InflightMax = seed % 7 == 0 ? 2 : 512,
     };
 
     /// <summary>
-    /// Stops the members that were removed, as a server does that hears of it, as soon as all that remain know of it:
-    /// till then their votes may be needed.
+    /// Stops removed members, as a server would, once all remaining voters know of the removal. Until then their votes may be needed.
     /// </summary>
     private void StopRemoved()
     {
-        var configuration = _cluster.Running.MaxBy(member => member.State.Index)!.Node.Configuration; // Somebody runs.
+        // Not null: at least one member is running.
+        var configuration = _cluster.Running.MaxBy(member => member.State.Index)!.Node.Configuration;
         var remaining = _cluster.Running.Where(member => configuration.IsVoter(member.Id));
         if (remaining.All(member => member.Node.Configuration.Voters.SetEquals(configuration.Voters)))
         {

@@ -4,8 +4,8 @@ using Xunit.Abstractions;
 namespace Netcd.Raft.Tests.RandomRuns;
 
 /// <summary>
-/// Clusters under random faults, checked for safety after every step (see <see cref="Cluster.SafetyChecks"/>) and for
-/// progress at the end. <c>NETCD_SEED</c> plays one seed alone.
+/// Runs clusters under random faults. Checks safety after every step (see <see cref="Cluster.SafetyChecks"/>) and liveness at the end.
+/// <c>NETCD_SEED</c> replays a single seed.
 /// </summary>
 public sealed class RandomRunTests(ITestOutputHelper output)
 {
@@ -26,11 +26,11 @@ public sealed class RandomRunTests(ITestOutputHelper output)
             : [int.Parse(Seed, System.Globalization.CultureInfo.InvariantCulture)];
         foreach (var seed in seeds)
         {
-            Play(seed);
+            RunSeed(seed);
         }
     }
 
-    private void Play(int seed)
+    private void RunSeed(int seed)
     {
         var run = new RandomRun(seed);
         try

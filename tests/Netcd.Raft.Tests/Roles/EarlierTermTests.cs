@@ -6,22 +6,22 @@ using Netcd.Raft.Tests.Cluster;
 
 namespace Netcd.Raft.Tests.Roles;
 
-/// <summary>Messages of a term that is over.</summary>
+/// <summary>Messages from an earlier term.</summary>
 public sealed class EarlierTermTests
 {
     private const ulong Term = 3;
 
-    /// <summary>Every kind that has a term, at a member in every role.</summary>
-    public static TheoryData<Role, MessageType> Messages
+    /// <summary>Every message type that has a term, for a member in every role.</summary>
+    public static TheoryData<RaftRole, MessageType> Messages
     {
         get
         {
-            var messages = new TheoryData<Role, MessageType>();
+            var messages = new TheoryData<RaftRole, MessageType>();
             foreach (var type in Enum.GetValues<MessageType>().Where(type => !type.HasNoTerm()))
             {
-                messages.Add(Role.Follower, type);
-                messages.Add(Role.Candidate, type);
-                messages.Add(Role.Leader, type);
+                messages.Add(RaftRole.Follower, type);
+                messages.Add(RaftRole.Candidate, type);
+                messages.Add(RaftRole.Leader, type);
             }
 
             return messages;
@@ -29,24 +29,24 @@ public sealed class EarlierTermTests
     }
 
     [Theory, MemberData(nameof(Messages))]
-    public void In_the_2_3_dialect_they_change_nothing_and_are_not_answered(Role role, MessageType type)
+    public void In_the_2_3_dialect_stale_messages_change_nothing_and_get_no_response(RaftRole role, MessageType type)
     {
-        var member = InRole(role, ClusterOptions.Etcd23);
+        var member = InRole(role, RaftClusterOptions.Etcd23);
         var before = StateOf(member);
 
-        Assert.Empty(member.Step(Late(type)));
+        Assert.Empty(member.Step(StaleMessage(type)));
 
         Assert.Equal(before, StateOf(member));
     }
 
     [Theory, MemberData(nameof(Messages))]
-    public void In_the_3_4_dialect_they_change_nothing_and_only_a_leader_and_who_asks_first_learn_the_term(
-        Role role, MessageType type)
+    public void In_the_3_4_dialect_stale_messages_change_nothing_and_only_leaders_and_pre_candidates_get_a_response(
+        RaftRole role, MessageType type)
     {
-        var member = InRole(role, ClusterOptions.Etcd34);
+        var member = InRole(role, RaftClusterOptions.Etcd34);
         var before = StateOf(member);
 
-        var answers = member.Step(Late(type)).Select(answer => (answer.Type, answer.Term, answer.Reject));
+        var responses = member.Step(StaleMessage(type)).Select(response => (response.Type, response.Term, response.Reject));
 
         Assert.Equal(before, StateOf(member));
         Assert.Equal(
@@ -56,26 +56,26 @@ public sealed class EarlierTermTests
                 MessageType.PreVote => [(MessageType.PreVoteResponse, Term, true)],
                 _ => [],
             },
-            answers);
+            responses);
     }
 
-    /// <summary>A message that would change much if it were taken in.</summary>
-    private static Message Late(MessageType type) =>
-        Say.Append(Say.Two, Term - 1, new EntryId(1, 1), commit: 1, terms: [2, 2]) with
+    /// <summary>Builds a stale message that would change the member's state if it were processed.</summary>
+    private static Message StaleMessage(MessageType type) =>
+        FakePeers.Append(FakePeers.Two, Term - 1, new EntryId(1, 1), commit: 1, terms: [2, 2]) with
         {
             Type = type,
-            Snapshot = new SnapshotMetadata { Id = new EntryId(2, 9), Voters = [Say.Self, Say.Two, Say.Three] },
+            Snapshot = new SnapshotMetadata { Id = new EntryId(2, 9), Voters = [FakePeers.Self, FakePeers.Two, FakePeers.Three] },
         };
 
-    private static LoneMember InRole(Role role, ClusterOptions options)
+    private static MemberUnderTest InRole(RaftRole role, RaftClusterOptions options)
     {
-        var state = new HardState(role == Role.Follower ? Term : Term - 1, MemberId.None, Commit: 0);
-        var member = LoneMember.Of(voterCount: 3, options, state, terms: [1, 1]);
-        if (role == Role.Candidate)
+        var state = new HardState(role == RaftRole.Follower ? Term : Term - 1, MemberId.None, Commit: 0);
+        var member = MemberUnderTest.Of(voterCount: 3, options, state, terms: [1, 1]);
+        if (role == RaftRole.Candidate)
         {
             member.Do(node => node.Campaign());
         }
-        else if (role == Role.Leader)
+        else if (role == RaftRole.Leader)
         {
             member.BecomeLeader();
         }
@@ -84,7 +84,7 @@ public sealed class EarlierTermTests
         return member;
     }
 
-    private static (Role Role, MemberId Leader, HardState State, string Log, string Progress) StateOf(LoneMember member) =>
+    private static (RaftRole Role, MemberId Leader, HardState State, string Log, string Progress) StateOf(MemberUnderTest member) =>
         (member.Node.Role,
             member.Node.Leader,
             member.Node.HardState,

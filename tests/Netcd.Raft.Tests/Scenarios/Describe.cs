@@ -10,10 +10,10 @@ using Netcd.Raft.Wire;
 
 namespace Netcd.Raft.Tests.Scenarios;
 
-/// <summary>Members and messages as a line of text each; what is zero or empty is left out.</summary>
+/// <summary>Formats members and messages as one line each, omitting zero and empty fields.</summary>
 internal static class Describe
 {
-    public static string Member(ClusterMember member)
+    public static string Member(RaftMember member)
     {
         if (!member.IsUp)
         {
@@ -22,7 +22,7 @@ internal static class Describe
 
         var node = member.Node;
         var line = new StringBuilder($"{member.Id}: {RoleName(node.Role)} term={node.Term}");
-        AppendUnless(line, node.Leader == MemberId.None || node.Role == Role.Leader, $" leader={node.Leader}");
+        AppendUnless(line, node.Leader == MemberId.None || node.Role == RaftRole.Leader, $" leader={node.Leader}");
         AppendUnless(line, node.HardState.Vote == MemberId.None, $" vote={node.HardState.Vote}");
         line.Append(CultureInfo.InvariantCulture, $" last={node.Last} commit={node.CommitIndex}");
         AppendUnless(line, node.AppliedIndex == node.CommitIndex, $" applied={node.AppliedIndex}");
@@ -51,7 +51,7 @@ internal static class Describe
         var line = new StringBuilder($"{message.From}->{message.To} {message.Type}");
         AppendUnless(line, message.Term == 0, $" term={message.Term}");
         AppendUnless(line, !message.Reject, $" rejected");
-        line.Append(Place(message));
+        line.Append(LogPosition(message));
         AppendUnless(line, message.RejectHint == 0, $" hint={message.RejectHint}");
         AppendUnless(line, message.Commit == 0, $" commit={message.Commit}");
         AppendUnless(line, message.Snapshot is null, $" at={message.Snapshot?.Id}");
@@ -67,7 +67,7 @@ internal static class Describe
 
     public static string Text(ReadOnlyMemory<byte> data) => Encoding.UTF8.GetString(data.Span);
 
-    /// <summary>What etcd says in words as it is, and a number of ours in hexadecimal.</summary>
+    /// <summary>Formats etcd's textual contexts as text and netcd's binary ones as hexadecimal.</summary>
     private static string Context(ReadOnlyMemory<byte> context) =>
         context.Span.ContainsAnyInRange((byte)0, (byte)' ') ? Convert.ToHexString(context.Span) : Text(context);
 
@@ -77,7 +77,7 @@ internal static class Describe
         return $"{change.Type} {change.Member}";
     }
 
-    private static string Place(Message message) => message.Type switch
+    private static string LogPosition(Message message) => message.Type switch
     {
         MessageType.Append => $" prev={message.Previous}",
         MessageType.Vote or MessageType.PreVote => $" last={message.Previous}",
@@ -85,11 +85,11 @@ internal static class Describe
         _ => "",
     };
 
-    private static string RoleName(Role role) => role.ToString().ToLowerInvariant();
+    private static string RoleName(RaftRole role) => role.ToString().ToLowerInvariant();
 
-    private static void AppendUnless(StringBuilder line, bool isLeftOut, FormattableString text)
+    private static void AppendUnless(StringBuilder line, bool omit, FormattableString text)
     {
-        if (!isLeftOut)
+        if (!omit)
         {
             line.Append(FormattableString.Invariant(text));
         }

@@ -2,7 +2,7 @@ using Netcd.Raft.Messages;
 
 namespace Netcd.Raft.Tests.Scenarios;
 
-/// <summary>Which messages a command is about: <c>1->2 append</c>, <c>*->3</c>, <c>vote</c>, or nothing for all.</summary>
+/// <summary>Selects the messages for a command: <c>1->2 append</c>, <c>*->3</c> or <c>vote</c>. An empty pattern matches all.</summary>
 internal sealed class MessagePattern
 {
     private const string Any = "*";

@@ -1,8 +1,8 @@
 namespace Netcd.Raft.Tests.Scenarios;
 
-/// <summary>A step of a scenario: comments and commands as written, and the output recorded for them.</summary>
-/// <param name="Input">The lines above the dashes, comments and empty ones too.</param>
-/// <param name="Output">The lines below them.</param>
+/// <summary>One step of a scenario: its comments and commands, and their recorded output.</summary>
+/// <param name="Input">The lines above the dashes, including comments and blank lines.</param>
+/// <param name="Output">The lines below the dashes.</param>
 internal sealed record ScenarioBlock(IReadOnlyList<string> Input, IReadOnlyList<string> Output)
 {
     private const char CommentMark = '#';

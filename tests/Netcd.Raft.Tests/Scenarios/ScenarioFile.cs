@@ -1,8 +1,8 @@
 namespace Netcd.Raft.Tests.Scenarios;
 
 /// <summary>
-/// A scenario: blocks of commands, a line of dashes, the recorded output, an empty line. Lines that begin with # say
-/// what is shown and why it must be so.
+/// Reads and writes scenario files. Each block has commands, a line of dashes, the recorded output and a blank line. Lines that start
+/// with # explain the expected behavior.
 /// </summary>
 internal static class ScenarioFile
 {

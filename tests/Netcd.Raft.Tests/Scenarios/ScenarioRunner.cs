@@ -29,7 +29,7 @@ internal sealed class ScenarioRunner
             }
             catch (InvariantViolatedException failure)
             {
-                _output.Add($"stopped: {failure.Message}"); // What a member may answer to nonsense.
+                _output.Add($"stopped: {failure.Message}"); // A member may stop on invalid input.
             }
         }
 
@@ -83,7 +83,7 @@ internal sealed class ScenarioRunner
         }
     }
 
-    /// <summary>What is asked of one member's node.</summary>
+    /// <summary>Runs a command that calls one member's node. Returns false for any other command.</summary>
     private bool TryCallNode(string command, string[] arguments)
     {
         switch (command)
@@ -124,7 +124,7 @@ internal sealed class ScenarioRunner
         }
     }
 
-    /// <summary>What happens to messages.</summary>
+    /// <summary>Runs a command that acts on the network. Returns false for any other command.</summary>
     private bool TryNetwork(string command, string[] arguments)
     {
         var pattern = () => new MessagePattern(arguments);
@@ -198,16 +198,19 @@ internal sealed class ScenarioRunner
     private static RaftCluster NewCluster(string[] arguments)
     {
         var count = (int)Number(arguments[0]);
-        return RaftCluster.Of(count, new ClusterOptions
+        return RaftCluster.Of(count, new RaftClusterOptions
         {
             Dialect = arguments.Contains("etcd-2.3") ? Dialect.Etcd23 : Dialect.Etcd34,
-            IsFoundedByEntries = arguments.Contains("founded"),
+            HasBootstrapEntries = arguments.Contains("founded"),
             PreVotes = _ => arguments.Contains("pre-vote"),
-            AppendBytesMax = arguments.Contains("one-entry") ? 0 : ClusterOptions.Etcd34.AppendBytesMax,
+            AppendBytesMax = arguments.Contains("one-entry") ? 0 : RaftClusterOptions.Etcd34.AppendBytesMax,
         });
     }
 
-    /// <summary>log 2 1 1 3 commit=1: three entries of these terms; the member's term is the last one's.</summary>
+    /// <summary>
+    /// Handles <c>log 2 1 1 3 commit=1</c>: member 2 starts with entries of terms 1, 1 and 3. Its term defaults to that of the last
+    /// entry.
+    /// </summary>
     private void StartWithLog(string[] arguments)
     {
         var terms = arguments[1..].Where(word => !word.Contains('=')).Select(Number).ToArray();
@@ -222,19 +225,19 @@ internal sealed class ScenarioRunner
 
     private void Change(string[] arguments, ConfChangeType type)
     {
-        var isTaken = Cluster.ProposeConfChange(Number(arguments[0]), type, Number(arguments[1]));
-        PrintUnless(isTaken, $"{type} {arguments[1]}: not proposed");
+        var isAccepted = Cluster.ProposeConfChange(Number(arguments[0]), type, Number(arguments[1]));
+        PrintUnless(isAccepted, $"{type} {arguments[1]}: not proposed");
     }
 
-    private void Tick(string who, int count)
+    private void Tick(string target, int count)
     {
-        foreach (var member in who == "all" ? [.. Cluster.Running] : new List<ClusterMember> { Member(who) })
+        foreach (var member in target == "all" ? [.. Cluster.Running] : new List<RaftMember> { Member(target) })
         {
             Cluster.Tick(member.Id.Value, count);
         }
     }
 
-    /// <summary>Prints and handles the messages that are under way now, not those that follow from them.</summary>
+    /// <summary>Handles and prints the matching messages that are in flight now, but not those that they trigger.</summary>
     private void ForEach(MessagePattern pattern, string note, Func<Envelope, bool> handle)
     {
         foreach (var envelope in Cluster.Network.InFlight.Where(envelope => pattern.Matches(envelope.Message)).ToList())
@@ -260,15 +263,15 @@ internal sealed class ScenarioRunner
         }
     }
 
-    private void PrintUnless(bool isLeftOut, string line)
+    private void PrintUnless(bool omit, string line)
     {
-        if (!isLeftOut)
+        if (!omit)
         {
             _output.Add(line);
         }
     }
 
-    private ClusterMember Member(string id) => Cluster[Id(id)];
+    private RaftMember Member(string id) => Cluster[Id(id)];
 
     private static IReadOnlyCollection<MemberId> Group(string members) =>
         [.. members.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Id)];

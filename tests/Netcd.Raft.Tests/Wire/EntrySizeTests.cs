@@ -12,7 +12,7 @@ public class EntrySizeTests
     [InlineData(1UL << 63, ulong.MaxValue, 127)]
     [InlineData(1, 1UL << 35, 128)]
     [InlineData(1, (1UL << 35) - 1, 70_000)]
-    public void The_size_is_that_of_the_encoding(ulong term, ulong index, int dataBytes)
+    public void The_size_equals_the_encoded_length(ulong term, ulong index, int dataBytes)
     {
         var entry = new Entry
         {

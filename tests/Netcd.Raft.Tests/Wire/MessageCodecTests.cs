@@ -47,7 +47,7 @@ public class MessageCodecTests
     };
 
     [Theory, MemberData(nameof(Recorded))]
-    public void What_etcd_sent_is_read_and_written_again_to_the_byte(Dialect dialect, MessageType type, string hex)
+    public void Messages_from_etcd_round_trip_byte_for_byte(Dialect dialect, MessageType type, string hex)
     {
         var bytes = Convert.FromHexString(hex);
 
@@ -59,7 +59,7 @@ public class MessageCodecTests
     }
 
     [Fact]
-    public void A_recorded_append_says_what_etcd_meant()
+    public void A_recorded_append_decodes_to_the_expected_fields()
     {
         var message = MessageCodec.Decode(Convert.FromHexString(RecordedAppend));
 
@@ -83,35 +83,35 @@ public class MessageCodecTests
     }
 
     [Fact]
-    public void A_type_that_nobody_knows_is_kept_for_consensus_to_pass_over() =>
+    public void An_unknown_type_is_preserved_for_Raft_to_ignore() =>
         Assert.Equal((MessageType)99, MessageCodec.Decode(Convert.FromHexString("0863")).Type);
 
     [Theory]
     [InlineData("08ffffffffffffffff7f")] // A type of 63 bits.
-    [InlineData("3a020863")] // An entry of a type that nobody knows.
-    [InlineData("4a020a05")] // A snapshot that passes its end.
-    [InlineData("4a041202120a")] // A snapshot's metadata that passes its end.
-    [InlineData("6205ff")] // A context that passes the end.
-    public void Malformed_bytes_are_told_apart_from_everything_else(string hex) =>
+    [InlineData("3a020863")] // An entry of an unknown type.
+    [InlineData("4a020a05")] // A truncated snapshot.
+    [InlineData("4a041202120a")] // Truncated snapshot metadata.
+    [InlineData("6205ff")] // A truncated context.
+    public void Malformed_bytes_throw_WireFormatException(string hex) =>
         Assert.Throws<WireFormatException>(() => MessageCodec.Decode(Convert.FromHexString(hex)));
 
     [Fact]
-    public void More_entries_than_any_append_has_are_refused()
+    public void Too_many_entries_are_rejected()
     {
         var bytes = new byte[2 * (MessageCodec.EntriesMax + 1)];
         for (var position = 0; position < bytes.Length; position += 2)
         {
-            bytes[position] = MessageFields.Entries << 3 | 2; // An entry of no bytes: 2 bytes that become an object.
+            bytes[position] = MessageFields.Entries << 3 | 2; // An empty entry: 2 bytes on the wire, but a whole object in memory.
         }
 
         Assert.Throws<WireFormatException>(() => MessageCodec.Decode(bytes));
     }
 
     [Fact]
-    public void Damaged_bytes_are_a_message_or_a_format_error_and_nothing_else()
+    public void Corrupt_bytes_either_decode_or_throw_WireFormatException()
     {
         const ulong Seed = 1;
-        var random = new SeededRandom(Seed);
+        var random = new RaftRandom(Seed);
         var whole = Encoded(Full(MessageType.Snapshot), Dialect.Etcd34);
         for (var round = 0; round < 20_000; round++)
         {
@@ -156,7 +156,7 @@ public class MessageCodecTests
     {
         Assert.Equal(expected.Entries.Select(Describe), actual.Entries.Select(Describe));
         Assert.Equal(expected.Context.ToArray(), actual.Context.ToArray());
-        Assert.Equal(expected.Snapshot!.Id, actual.Snapshot!.Id); // Both have one in these tests.
+        Assert.Equal(expected.Snapshot!.Id, actual.Snapshot!.Id); // Both have a snapshot in these tests.
         Assert.Equal(expected.Snapshot.Voters.ToArray(), actual.Snapshot.Voters.ToArray());
         Assert.Equal(expected.Snapshot.Learners.ToArray(), actual.Snapshot.Learners.ToArray());
         Assert.Equal(

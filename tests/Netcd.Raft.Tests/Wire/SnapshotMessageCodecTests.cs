@@ -15,13 +15,13 @@ public class SnapshotMessageCodecTests
     [InlineData(Dialect.Etcd23, 0)]
     [InlineData(Dialect.Etcd34, 1)]
     [InlineData(Dialect.Etcd34, 100_000)]
-    public void What_goes_around_the_data_makes_one_message_with_it(Dialect dialect, int dataBytes)
+    public void The_head_the_data_and_the_tail_form_one_valid_message(Dialect dialect, int dataBytes)
     {
         var whole = Whole(dataBytes, dialect);
 
-        var read = MessageCodec.Decode(whole); // As if it had been no snapshot: the data is passed over.
+        var read = MessageCodec.Decode(whole); // The general decoder skips the snapshot data.
 
-        Assert.Equal(Sent.Snapshot!.Id, read.Snapshot!.Id); // A snapshot message has one.
+        Assert.Equal(Sent.Snapshot!.Id, read.Snapshot!.Id); // A snapshot message always has a snapshot.
         Assert.Equal(Sent.RejectHint, read.RejectHint);
     }
 
@@ -29,10 +29,10 @@ public class SnapshotMessageCodecTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(100_000)]
-    public void The_data_is_found_as_soon_as_its_length_has_come(int dataBytes)
+    public void The_data_is_located_as_soon_as_its_length_has_arrived(int dataBytes)
     {
         var whole = Whole(dataBytes, Dialect.Etcd34);
-        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // All of it is there.
+        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // Not null: the message is complete.
         var data = whole.AsSpan(head.HeadBytes, (int)head.DataBytes);
         var tail = whole.AsSpan(head.HeadBytes + (int)head.DataBytes);
 
@@ -51,10 +51,10 @@ public class SnapshotMessageCodecTests
     [Fact]
     public void Metadata_before_the_data_is_found_as_well()
     {
-        // Type 7; a snapshot of metadata (index 9) and then 3 bytes of data; a reject hint.
+        // Type 7; a snapshot with metadata (index 9) followed by 3 bytes of data; a reject hint.
         var whole = Convert.FromHexString("0807" + "4a09" + "12021009" + "0a03616263" + "5805");
 
-        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // All of it is there.
+        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // Not null: the message is complete.
         var message = head.Complete(whole.AsSpan(head.HeadBytes + 3));
 
         Assert.Equal(3, head.DataBytes);
@@ -67,9 +67,9 @@ public class SnapshotMessageCodecTests
     [InlineData("0807" + "4a0412021009")] // A snapshot without data.
     [InlineData("0807" + "4aff01")] // A snapshot longer than the message.
     [InlineData("0807" + "4a040aff01")] // Data longer than the snapshot.
-    [InlineData("0b")] // No wire type of today.
+    [InlineData("0b")] // A deprecated wire type (group).
     [InlineData("ffffffffffffffffffff01")] // More than 64 bits.
-    public void What_does_not_become_a_snapshot_is_refused(string hex)
+    public void An_invalid_snapshot_message_is_rejected(string hex)
     {
         var bytes = Convert.FromHexString(hex + new string('0', 20));
 
@@ -77,12 +77,12 @@ public class SnapshotMessageCodecTests
     }
 
     [Fact]
-    public void A_head_and_a_tail_without_end_are_refused()
+    public void An_oversized_head_or_tail_is_rejected()
     {
         var noise = new byte[SnapshotMessageCodec.HeadBytesMax];
         for (var position = 0; position < noise.Length; position += 2)
         {
-            noise[position] = 8; // The type, again and again.
+            noise[position] = 8; // The type field, repeated.
         }
 
         Assert.Throws<WireFormatException>(() => SnapshotMessageCodec.ReadHead(noise, long.MaxValue));
@@ -93,19 +93,19 @@ public class SnapshotMessageCodecTests
     }
 
     [Fact]
-    public void A_tail_of_another_length_is_refused()
+    public void A_tail_of_the_wrong_length_is_rejected()
     {
         var whole = Whole(dataBytes: 5, Dialect.Etcd34);
-        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // All of it is there.
+        var head = SnapshotMessageCodec.ReadHead(whole, whole.Length)!; // Not null: the message is complete.
 
         Assert.Throws<WireFormatException>(() => head.Complete(whole.AsSpan(head.HeadBytes + 6)));
     }
 
     [Fact]
-    public void Damaged_bytes_are_a_message_or_a_format_error_and_nothing_else()
+    public void Corrupt_bytes_either_decode_or_throw_WireFormatException()
     {
         const ulong Seed = 2;
-        var random = new SeededRandom(Seed);
+        var random = new RaftRandom(Seed);
         var whole = Whole(dataBytes: 5, Dialect.Etcd34);
         for (var round = 0; round < 20_000; round++)
         {

@@ -13,7 +13,7 @@ public class WireTests
         "080010021805223308839294bea2bfe8b904120453594e431a00220028003200380048005000580060006800700078f7c2f1d097eaf4f418800100";
 
     [Fact]
-    public void A_recorded_entry_is_read_and_written_again_to_the_byte()
+    public void A_recorded_entry_round_trips_byte_for_byte()
     {
         var bytes = Convert.FromHexString(RecordedEntry);
 
@@ -55,27 +55,27 @@ public class WireTests
     }
 
     [Fact]
-    public void Unknown_fields_of_every_wire_type_are_passed_over()
+    public void Unknown_fields_of_every_wire_type_are_skipped()
     {
-        // Fields 200 to 203: a number, 8 bytes, a text and 4 bytes; then a hard state's term.
+        // Fields 200 to 203: varint, fixed64, length-delimited and fixed32. Then the hard state's term.
         var bytes = Convert.FromHexString("c00c01" + "c90c0102030405060708" + "d20c03616263" + "dd0c01020304" + "0809");
 
         Assert.Equal(9UL, HardStateCodec.Decode(bytes).Term);
     }
 
     [Theory]
-    [InlineData("08")] // A number that does not come.
-    [InlineData("2205ff")] // Five bytes announced, one there.
+    [InlineData("08")] // A tag without its varint.
+    [InlineData("2205ff")] // A length of five, but only one byte.
     [InlineData("08ffffffffffffffffffff01")] // More than 64 bits.
     [InlineData("0001")] // Field number 0.
-    [InlineData("0b")] // A wire type of groups, which proto2 dropped.
-    [InlineData("0a00")] // A text where a number belongs.
-    [InlineData("0809")] // An entry of a type that nobody knows.
-    public void Malformed_bytes_are_told_apart_from_everything_else(string hex) =>
+    [InlineData("0b")] // The deprecated group wire type.
+    [InlineData("0a00")] // A length-delimited value where a varint belongs.
+    [InlineData("0809")] // An entry of an unknown type.
+    public void Malformed_bytes_throw_WireFormatException(string hex) =>
         Assert.Throws<WireFormatException>(() => EntryCodec.Decode(Convert.FromHexString(hex)));
 
     [Fact]
-    public void Any_cut_of_an_entry_is_a_format_error_or_a_shorter_entry()
+    public void Any_truncation_of_an_entry_is_a_format_error_or_a_shorter_entry()
     {
         var bytes = Convert.FromHexString(RecordedEntry);
         for (var length = 0; length < bytes.Length; length++)

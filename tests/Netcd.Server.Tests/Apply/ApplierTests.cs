@@ -19,12 +19,13 @@ namespace Netcd.Server.Tests.Apply;
 
 public sealed class ApplierTests : IDisposable
 {
-    private const string Header = "a206020805"; // Of a v3 request, with its ID.
+    private const string Header = "a206020805"; // The header of a v3 request, with its ID.
 
-    private readonly KeyStore _store = new();
-    private readonly PendingProposals _pending = new(new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
+    private readonly V2Store _store = new();
+    private readonly PendingProposals _pending = new(
+        new TestClock(DateTimeOffset.UnixEpoch), TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
 
-    public static TheoryData<string, KeyCommand, string> Puts => new()
+    public static TheoryData<string, V2Command, string> Puts => new()
     {
         { "nothing given", Put(), "Set" },
         { "prevExist=false", Put() with { PrevExist = false }, "105" }, // /1/k exists.
@@ -32,31 +33,31 @@ public sealed class ApplierTests : IDisposable
         { "prevExist=true and a comparison", Put() with { PrevExist = true, PrevValue = "old"u8.ToArray() }, "CompareAndSwap" },
         { "prevExist=false and a comparison", Put() with { PrevExist = false, PrevIndex = 1 }, "105" },
         { "a comparison alone", Put() with { PrevIndex = 1 }, "CompareAndSwap" },
-        { "POST", Put() with { Method = KeyMethod.Post, Path = KeyPath.Parse("/1/q") }, "Create" },
-        { "DELETE", Put() with { Method = KeyMethod.Delete }, "Delete" },
-        { "DELETE with a comparison", Put() with { Method = KeyMethod.Delete, PrevIndex = 1 }, "CompareAndDelete" },
+        { "POST", Put() with { Method = V2Method.Post, Path = KeyPath.Parse("/1/q") }, "Create" },
+        { "DELETE", Put() with { Method = V2Method.Delete }, "Delete" },
+        { "DELETE with a comparison", Put() with { Method = V2Method.Delete, PrevIndex = 1 }, "CompareAndDelete" },
     };
 
     [Theory, MemberData(nameof(Puts))]
-    public async Task A_command_is_the_operation_that_etcd_makes_of_it(string what, KeyCommand command, string outcome)
+    public async Task A_command_maps_to_the_same_store_operation_as_in_etcd(string what, V2Command command, string outcome)
     {
         _store.Set(KeyPath.Parse("/1/k"), directory: false, "old"u8.ToArray(), Expiration.None, nowNs: 0);
         var wait = _pending.Add(command.RequestId);
 
-        Applier(allowV3: false).ApplyCommand(EntryOf(KeyCommandCodec.Encode(command)), nowNs: 0);
+        Applier(allowV3: false).ApplyCommand(EntryOf(V2CommandCodec.Encode(command)), nowNs: 0);
 
-        var result = Assert.IsType<ProposalResult.Applied>(await wait).Result;
+        var result = Assert.IsType<ProposalResult.V2Applied>(await wait).Result;
         var actual = result switch
         {
-            StoreResult.Done done => done.Event.Action.ToString(),
-            StoreResult.Refused refused => ((int)refused.Error.Code).ToString(System.Globalization.CultureInfo.InvariantCulture),
+            V2WriteResult.Done done => done.Event.Action.ToString(),
+            V2WriteResult.Refused refused => ((int)refused.Error.Code).ToString(System.Globalization.CultureInfo.InvariantCulture),
             _ => "",
         };
         Assert.True(outcome == actual, $"{what}: {actual}, expected {outcome}");
     }
 
     [Fact]
-    public void The_entry_that_opens_a_term_changes_nothing()
+    public void A_no_op_entry_changes_nothing()
     {
         Applier(allowV3: false).ApplyCommand(EntryOf([]), nowNs: 0);
 
@@ -64,7 +65,7 @@ public sealed class ApplierTests : IDisposable
     }
 
     [Fact]
-    public async Task A_method_that_nobody_knows_changes_nothing_and_is_answered()
+    public async Task An_unknown_method_changes_nothing_and_completes_the_proposal()
     {
         var wait = _pending.Add(1);
 
@@ -74,7 +75,7 @@ public sealed class ApplierTests : IDisposable
         Assert.Equal(0UL, _store.CurrentIndex);
     }
 
-    /// <summary>As etcd 3.4.23 and 3.5.9 write them, without the header.</summary>
+    /// <summary>Encoded as by etcd 3.4.23 and 3.5.9, without the header.</summary>
     public static TheoryData<string, string> HarmlessV3Requests => new()
     {
         { "3a0408051001", "a compaction" },
@@ -96,7 +97,7 @@ public sealed class ApplierTests : IDisposable
     };
 
     [Theory, MemberData(nameof(HarmlessV3Requests))]
-    public void A_request_of_the_v3_API_that_changes_nothing_here_is_passed_over(string data, string what)
+    public void A_v3_request_that_stores_nothing_is_skipped(string data, string what)
     {
         Applier(allowV3: false).ApplyCommand(EntryOf(Convert.FromHexString(data + Header)), nowNs: 0);
 
@@ -108,26 +109,26 @@ public sealed class ApplierTests : IDisposable
         { "22060a0161120131", "a key" },
         { "420d08d8041088c2a6bbd6d0e88d64", "a lease" },
         { "32220a051a01622001120812060a0164120131120812060a016512013212051a030a0162", "a key" },
-        { "32081206220412021200", "a key" }, // In a transaction inside a transaction.
+        { "32081206220412021200", "a key" }, // In a nested transaction.
         { "e2440c0a04726f6f74120272701a00", "users or roles" },
         { "824b030a0161", "users or roles" },
         { "c2bb0100", "what only a later version of etcd knows (field 3000)" },
     };
 
     [Theory, MemberData(nameof(V3Writes))]
-    public void A_write_of_the_v3_API_is_passed_over_only_on_request(string data, string written)
+    public void A_v3_write_is_skipped_only_with_allow_v3_keys(string data, string written)
     {
         var entry = EntryOf(Convert.FromHexString(data + Header));
 
         Applier(allowV3: true).ApplyCommand(entry, nowNs: 0);
-        var refusal = Assert.Throws<EntryNotUnderstoodException>(() => Applier(allowV3: false).ApplyCommand(entry, nowNs: 0));
+        var error = Assert.Throws<EntryNotApplicableException>(() => Applier(allowV3: false).ApplyCommand(entry, nowNs: 0));
 
-        Assert.Contains($"index 7 of term 2 cannot be applied: it writes {written} by", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("--allow-v3-keys", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"index 7 of term 2 cannot be applied: it writes {written} by", error.Message, StringComparison.Ordinal);
+        Assert.Contains("--allow-v3-keys", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Data_that_cannot_be_read_is_an_error_that_names_the_entry()
+    public void Undecodable_data_is_an_error_that_names_the_entry()
     {
         var garbledContext = new ArrayBufferWriter<byte>();
         ConfChangeCodec.Encode(garbledContext, new ConfChange
@@ -144,11 +145,11 @@ public sealed class ApplierTests : IDisposable
         ];
 
         Assert.All(attempts, attempt => Assert.Contains(
-            "index 7 of term 2", Assert.Throws<EntryNotUnderstoodException>(attempt).Message, StringComparison.Ordinal));
+            "index 7 of term 2", Assert.Throws<EntryNotApplicableException>(attempt).Message, StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task A_removed_member_that_still_publishes_leaves_no_trace()
+    public async Task Attributes_published_by_a_removed_member_are_ignored()
     {
         var membership = new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), _store);
         var member = new MemberRecord { Id = new MemberId(1), PeerUrls = ["http://one:2380"] };
@@ -160,7 +161,7 @@ public sealed class ApplierTests : IDisposable
         var wait = _pending.Add(5);
 
         Applier(membership, allowV3: false).ApplyCommand(
-            EntryOf(KeyCommandCodec.Encode(Put() with { RequestId = 5, Path = KeyPath.Parse("/0/members/1/attributes") })),
+            EntryOf(V2CommandCodec.Encode(Put() with { RequestId = 5, Path = KeyPath.Parse("/0/members/1/attributes") })),
             nowNs: 0);
 
         Assert.Same(ProposalResult.Done, await wait);
@@ -169,10 +170,10 @@ public sealed class ApplierTests : IDisposable
 
     public void Dispose() => _pending.Dispose();
 
-    private static KeyCommand Put() => new()
+    private static V2Command Put() => new()
     {
         RequestId = 1,
-        Method = KeyMethod.Put,
+        Method = V2Method.Put,
         Path = KeyPath.Parse("/1/k"),
         Value = "new"u8.ToArray(),
     };
@@ -180,7 +181,8 @@ public sealed class ApplierTests : IDisposable
     private static Entry EntryOf(byte[] data) =>
         new() { Type = EntryType.Normal, Id = new EntryId(Term: 2, Index: 7), Data = data };
 
-    private Applier Applier(bool allowV3) => Applier(new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), _store), allowV3);
+    private Applier Applier(bool allowV3) =>
+        Applier(new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), _store), allowV3);
 
     private Applier Applier(ClusterMembership membership, bool allowV3)
     {
@@ -194,16 +196,16 @@ public sealed class ApplierTests : IDisposable
                 ElectionTimeout = TimeSpan.FromSeconds(1),
             },
             new PeerReceiver(new MemberId(1), membership, new DriverInbox()));
-        var news = new MembershipNews(new ClusterId(1), toldIndex: 0, NullLogger.Instance);
+        var membershipLogger = new MembershipLogger(new ClusterId(1), loggedIndex: 0, NullLogger.Instance);
         return new Applier(
-            new KeysApplier(_store, membership, new VersionGate(membership, AnnouncedVersion.Etcd3, news)),
-            revisions: null,
+            new V2Applier(_store, membership, new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger)),
+            v3Applier: null,
             membership,
             new PeerRoster(new MemberId(1), peers),
             _pending,
-            new WriteSteps(_pending),
+            new WriteTracer(_pending),
             allowV3,
-            news,
+            membershipLogger,
             NullLogger.Instance);
     }
 }

@@ -14,55 +14,55 @@ public sealed class KnownLoginsTests
     public KnownLoginsTests() => _known = new KnownLogins(_clock);
 
     [Fact]
-    public void A_user_is_known_where_he_has_logged_in_and_nowhere_else()
+    public void A_user_is_known_only_at_origins_of_earlier_logins()
     {
-        Note("u", Home);
+        RecordLogin("u", Home);
 
-        Assert.True(_known.Knows("u", Home));
-        Assert.False(_known.Knows("u", Elsewhere));
-        Assert.False(_known.Knows("v", Home));
+        Assert.True(_known.Contains("u", Home));
+        Assert.False(_known.Contains("u", Elsewhere));
+        Assert.False(_known.Contains("v", Home));
     }
 
     [Fact]
-    public void Who_stays_away_for_two_days_is_forgotten_and_who_comes_daily_is_not()
+    public void An_entry_expires_after_two_idle_days_unless_it_is_used_daily()
     {
-        Note("away", Home);
-        Note("daily", Home);
+        RecordLogin("away", Home);
+        RecordLogin("daily", Home);
         for (var day = 0; day < 5; day++)
         {
-            Assert.True(_known.Knows("daily", Home));
-            Assert.Equal(day < 2, _known.Knows("away", Home));
+            Assert.True(_known.Contains("daily", Home));
+            Assert.Equal(day < 2, _known.Contains("away", Home));
             _clock.Advance(TimeSpan.FromHours(25));
-            Note("daily", Home);
+            RecordLogin("daily", Home);
         }
     }
 
     [Fact]
-    public void All_are_forgotten_when_nobody_comes_for_two_days()
+    public void All_entries_expire_after_two_days_without_any_login()
     {
-        Note("u", Home);
+        RecordLogin("u", Home);
 
         _clock.Advance(TimeSpan.FromHours(49));
 
-        Assert.False(_known.Knows("u", Home));
+        Assert.False(_known.Contains("u", Home));
     }
 
     [Fact]
-    public void It_holds_a_bounded_number_and_those_that_keep_coming()
+    public void The_set_is_bounded_and_keeps_frequently_used_entries()
     {
-        Note("once", Home);
+        RecordLogin("once", Home);
         for (var i = 0; i < 5 * KnownLogins.GenerationSize; i++)
         {
-            Note("wanderer", new LoginOrigin((ulong)i, 0));
-            Note("u", Home);
+            RecordLogin("wanderer", new LoginOrigin((ulong)i, 0));
+            RecordLogin("u", Home);
         }
 
-        var wanderers = Enumerable.Range(0, 5 * KnownLogins.GenerationSize)
-            .Count(i => _known.Knows("wanderer", new LoginOrigin((ulong)i, 0)));
-        Assert.InRange(wanderers, KnownLogins.GenerationSize - 1, (2 * KnownLogins.GenerationSize) - 1);
-        Assert.True(_known.Knows("u", Home));
-        Assert.False(_known.Knows("once", Home));
+        var retained = Enumerable.Range(0, 5 * KnownLogins.GenerationSize)
+            .Count(i => _known.Contains("wanderer", new LoginOrigin((ulong)i, 0)));
+        Assert.InRange(retained, KnownLogins.GenerationSize - 1, (2 * KnownLogins.GenerationSize) - 1);
+        Assert.True(_known.Contains("u", Home));
+        Assert.False(_known.Contains("once", Home));
     }
 
-    private void Note(string user, LoginOrigin origin) => _known.Note(user, origin, _clock.GetTimestamp());
+    private void RecordLogin(string user, LoginOrigin origin) => _known.Record(user, origin, _clock.GetTimestamp());
 }

@@ -17,7 +17,7 @@ public sealed class LoginOriginTests
     [InlineData("2001:db8:1:2::1", "2001:db8:1:3::1")]
     [InlineData("0.0.0.0", "::")]
     [InlineData("127.0.0.1", "::1")]
-    public void Others_are_others(string one, string other) => Assert.NotEqual(Of(one), Of(other));
+    public void Different_addresses_or_networks_are_different_origins(string one, string other) => Assert.NotEqual(Of(one), Of(other));
 
     private static LoginOrigin Of(string address) => LoginOrigin.Of(IPAddress.Parse(address));
 }

@@ -15,17 +15,17 @@ public sealed class LoginQueueTests : IDisposable
 
     public void Dispose()
     {
-        _gate.Release(10_000); // Whatever still waits may end.
+        _gate.Release(10_000); // Unblocks any verification that is still waiting.
     }
 
     [Fact]
-    public async Task Addresses_take_turns()
+    public async Task Origins_are_served_round_robin()
     {
-        List<Task<bool>> all = [Ask("a", "a0")];
-        await _entered.WaitAsync(); // a0 is at it; the others wait.
+        List<Task<bool>> all = [Enqueue("a", "a0")];
+        await _entered.WaitAsync(); // a0 is being verified; the others will queue.
         foreach (var name in new[] { "a1", "a2", "a3", "b1", "b2", "c1" })
         {
-            all.Add(Ask(name[..1], name));
+            all.Add(Enqueue(name[..1], name));
         }
 
         _gate.Release(all.Count);
@@ -35,11 +35,11 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task Equal_attempts_are_verified_once()
+    public async Task Identical_attempts_are_verified_once()
     {
-        List<Task<bool>> all = [Ask("a", "a0")];
+        List<Task<bool>> all = [Enqueue("a", "a0")];
         await _entered.WaitAsync();
-        all.AddRange(Enumerable.Range(0, 64).Select(i => Ask($"{i}", "same")));
+        all.AddRange(Enumerable.Range(0, 64).Select(i => Enqueue($"{i}", "same")));
 
         _gate.Release(2);
 
@@ -48,15 +48,15 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task What_nobody_waits_for_any_more_is_not_verified()
+    public async Task A_canceled_attempt_is_not_verified()
     {
-        using var gone = new CancellationTokenSource();
-        var first = Ask("a", "a0");
+        using var cancellation = new CancellationTokenSource();
+        var first = Enqueue("a", "a0");
         await _entered.WaitAsync();
-        var second = Ask("a", "a1", cancellationToken: gone.Token);
-        var third = Ask("a", "a2");
+        var second = Enqueue("a", "a1", cancellationToken: cancellation.Token);
+        var third = Enqueue("a", "a2");
 
-        await gone.CancelAsync();
+        await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
         _gate.Release(2);
         await Task.WhenAll(first, third);
@@ -65,49 +65,49 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task The_queue_and_the_part_of_one_address_are_bounded()
+    public async Task The_queue_and_the_share_of_one_origin_are_bounded()
     {
-        var first = Ask("a", "first");
+        var first = Enqueue("a", "first");
         await _entered.WaitAsync();
-        var ofOne = Enumerable.Range(0, 768).Select(i => TryAsk("a", $"a{i}")).ToArray();
-        Assert.All(ofOne, Assert.NotNull);
-        Assert.Null(TryAsk("a", "one too many"));
+        var fromOneOrigin = Enumerable.Range(0, 768).Select(i => TryEnqueue("a", $"a{i}")).ToArray();
+        Assert.All(fromOneOrigin, Assert.NotNull);
+        Assert.Null(TryEnqueue("a", "one too many"));
 
-        var ofOthers = Enumerable.Range(0, 256).Select(i => TryAsk($"{i}", $"b{i}")).ToArray();
-        Assert.All(ofOthers, Assert.NotNull);
-        Assert.Null(TryAsk("z", "one too many"));
-        Assert.NotNull(TryAsk("z", "a7")); // It waits already.
+        var fromOthers = Enumerable.Range(0, 256).Select(i => TryEnqueue($"{i}", $"b{i}")).ToArray();
+        Assert.All(fromOthers, Assert.NotNull);
+        Assert.Null(TryEnqueue("z", "one too many"));
+        Assert.NotNull(TryEnqueue("z", "a7")); // Joins an identical attempt that is already queued.
 
         _gate.Release(2000);
         await first;
-        await Task.WhenAll(ofOne.Concat(ofOthers).OfType<Task<bool>>());
-        Assert.NotNull(TryAsk("a", "later"));
+        await Task.WhenAll(fromOneOrigin.Concat(fromOthers).OfType<Task<bool>>());
+        Assert.NotNull(TryEnqueue("a", "later"));
     }
 
     [Fact]
-    public async Task Many_addresses_together_leave_room_for_one_more()
+    public async Task A_flood_from_many_origins_leaves_room_for_a_new_origin()
     {
-        var first = Ask("a", "first");
+        var first = Enqueue("a", "first");
         await _entered.WaitAsync();
-        var ofAttackers = Flood(originCount: 100, attemptCount: 1024, isKnown: false);
-        var honest = TryAsk("honest", "honest");
+        var flood = Flood(originCount: 100, attemptCount: 1024, isKnown: false);
+        var honest = TryEnqueue("honest", "honest");
 
         Assert.NotNull(honest);
-        Assert.InRange(ofAttackers.Count, 768, 1023);
+        Assert.InRange(flood.Count, 768, 1023);
         _gate.Release(2000);
         Assert.True(await honest);
-        await Task.WhenAll([first, .. ofAttackers]);
+        await Task.WhenAll([first, .. flood]);
     }
 
     [Fact]
-    public async Task A_full_lane_of_others_neither_refuses_nor_delays_who_is_known()
+    public async Task A_full_queue_of_unknown_logins_neither_rejects_nor_delays_a_known_one()
     {
-        List<Task<bool>> all = [Ask("a", "under way")];
+        List<Task<bool>> all = [Enqueue("a", "under way")];
         await _entered.WaitAsync();
         all.AddRange(Flood(originCount: 2000, attemptCount: 1, isKnown: false));
-        Assert.Null(TryAsk("z", "one too many"));
+        Assert.Null(TryEnqueue("z", "one too many"));
 
-        all.Add(Ask("known", "honest", isKnown: true));
+        all.Add(Enqueue("known", "honest", isKnown: true));
         _gate.Release(2000);
         await Task.WhenAll(all);
 
@@ -115,14 +115,14 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task Known_addresses_take_turns_and_share_their_lane()
+    public async Task Known_origins_share_their_queue_round_robin()
     {
-        List<Task<bool>> all = [Ask("a", "under way")];
+        List<Task<bool>> all = [Enqueue("a", "under way")];
         await _entered.WaitAsync();
         all.AddRange(Flood(originCount: 1, attemptCount: 1024, isKnown: true));
         Assert.Equal(1 + 768, all.Count);
 
-        all.Add(Ask("known", "honest", isKnown: true));
+        all.Add(Enqueue("known", "honest", isKnown: true));
         _gate.Release(2000);
         await Task.WhenAll(all);
 
@@ -130,13 +130,13 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task One_of_the_others_comes_after_eight_who_are_known()
+    public async Task One_unknown_login_is_served_after_every_eight_known_ones()
     {
-        List<Task<bool>> all = [Ask("a", "under way")];
+        List<Task<bool>> all = [Enqueue("a", "under way")];
         await _entered.WaitAsync();
-        all.Add(Ask("x", "x1"));
-        all.Add(Ask("x", "x2"));
-        all.AddRange(Enumerable.Range(0, 10).Select(i => Ask("known", $"k{i}", isKnown: true)));
+        all.Add(Enqueue("x", "x1"));
+        all.Add(Enqueue("x", "x2"));
+        all.AddRange(Enumerable.Range(0, 10).Select(i => Enqueue("known", $"k{i}", isKnown: true)));
 
         _gate.Release(all.Count);
         await Task.WhenAll(all);
@@ -147,13 +147,13 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task What_waits_among_the_others_comes_forward_when_who_is_known_asks_the_same()
+    public async Task A_queued_attempt_is_promoted_when_a_known_origin_makes_the_same_attempt()
     {
-        List<Task<bool>> all = [Ask("a", "under way")];
+        List<Task<bool>> all = [Enqueue("a", "under way")];
         await _entered.WaitAsync();
         all.AddRange(Flood(originCount: 3, attemptCount: 2, isKnown: false));
-        all.Add(Ask("new", "same"));
-        all.Add(Ask("known", "same", isKnown: true));
+        all.Add(Enqueue("new", "same"));
+        all.Add(Enqueue("known", "same", isKnown: true));
 
         _gate.Release(all.Count);
         await Task.WhenAll(all);
@@ -162,38 +162,38 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failure_is_told_to_who_waits_and_the_next_one_goes_on()
+    public async Task An_exception_reaches_its_waiter_and_the_queue_continues()
     {
-        var failing = Ask("a", "fail");
-        var next = Ask("a", "next");
+        var failing = Enqueue("a", "fail");
+        var next = Enqueue("a", "next");
         _gate.Release(2);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => failing);
         Assert.True(await next);
     }
 
-    /// <summary>What of so many attempts of each of so many origins finds room.</summary>
+    /// <summary>Makes the given number of attempts from each origin and returns those that were queued.</summary>
     private List<Task<bool>> Flood(int originCount, int attemptCount, bool isKnown) =>
     [
         .. from attempt in Enumerable.Range(0, attemptCount)
            from origin in Enumerable.Range(0, originCount)
-           let waiting = TryAsk($"{origin}", $"{origin}/{attempt}", isKnown)
+           let waiting = TryEnqueue($"{origin}", $"{origin}/{attempt}", isKnown)
            where waiting is not null
            select waiting,
     ];
 
-    private Task<bool> Ask(
+    private Task<bool> Enqueue(
         string origin, string password, bool isKnown = false, CancellationToken cancellationToken = default) =>
-        TryAsk(origin, password, isKnown, cancellationToken) ?? throw new InvalidOperationException("There is no room.");
+        TryEnqueue(origin, password, isKnown, cancellationToken) ?? throw new InvalidOperationException("There is no room.");
 
-    private Task<bool>? TryAsk(
+    private Task<bool>? TryEnqueue(
         string origin, string password, bool isKnown = false, CancellationToken cancellationToken = default)
     {
         var bytes = Encoding.UTF8.GetBytes(password);
         return _queue.VerifyAsync(OriginOf(origin), isKnown, bytes, bytes, "", cancellationToken);
     }
 
-    /// <summary>An origin for each name of up to eight letters.</summary>
+    /// <summary>Maps each name of up to eight characters to a distinct origin.</summary>
     private static LoginOrigin OriginOf(string name) =>
         new(name.Aggregate(0UL, (number, letter) => (number << 8) | letter), 0);
 

@@ -5,12 +5,12 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Auth;
 
-/// <summary>Whom a token lets in, and until when.</summary>
+/// <summary>Which user a token authenticates, and for how long.</summary>
 public sealed class LoginTokensTests
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(7);
 
-    private readonly KeyStore _store = new();
+    private readonly V2Store _store = new();
     private readonly TestClock _clock = new(new DateTimeOffset(2026, 11, 25, 0, 0, 0, TimeSpan.Zero));
     private readonly AuthRecords _records;
     private readonly LoginTokens _tokens;
@@ -26,17 +26,17 @@ public sealed class LoginTokensTests
     [InlineData("")]
     [InlineData("pässword")]
     [InlineData("123456789 123456789 123456789 123456789 123456789 123456789 123456789 12")]
-    public void Another_member_finds_name_and_password_in_it(string password)
+    public void Another_member_recovers_the_name_and_password_from_a_token(string password)
     {
         var token = Make("ünä", password);
 
         Assert.Equal(("ünä", password), Open(new LoginTokens(_records, _clock, Ttl), token));
-        Assert.Equal(Make("ünä", "").Length, token.Length); // It does not tell how long the password is.
+        Assert.Equal(Make("ünä", "").Length, token.Length); // The token does not reveal the password's length.
         Assert.NotEqual(Make("ünä", password), token);
     }
 
     [Fact]
-    public void Of_a_password_it_has_what_counts()
+    public void A_token_holds_only_the_72_password_bytes_that_bcrypt_uses()
     {
         var found = Open(_tokens, Make("ünä", new string('p', 100)));
 
@@ -44,7 +44,7 @@ public sealed class LoginTokensTests
     }
 
     [Fact]
-    public void It_ends_with_the_password_and_with_the_user()
+    public void A_password_change_or_user_deletion_invalidates_a_token()
     {
         var token = Make("ünä", "p");
         Put("ünä", "hash 1", roles: "\"root\"");
@@ -71,13 +71,14 @@ public sealed class LoginTokensTests
     }
 
     [Fact]
-    public void Any_other_text_is_none()
+    public void A_malformed_or_modified_token_is_rejected()
     {
         var token = Make("ünä", "p");
         Put("other", "hash 3");
-        var ofOther = Make("other", "p");
+        var otherToken = Make("other", "p");
 
-        string[] others = ["", "!", "token.5", token[..^1], $"{token}A", token[..^8], $"{token[..100]}{ofOther[100..]}", new('A', token.Length)];
+        string[] others =
+            ["", "!", "token.5", token[..^1], $"{token}A", token[..^8], $"{token[..100]}{otherToken[100..]}", new('A', token.Length)];
         Assert.All(others, text => Assert.Null(Open(_tokens, text)));
         for (var i = 0; i < token.Length; i++)
         {
@@ -87,14 +88,15 @@ public sealed class LoginTokensTests
     }
 
     private string Make(string name, string password) =>
-        _tokens.Make(_records.FindUser(Encoding.UTF8.GetBytes(name))!.User, Encoding.UTF8.GetBytes(password)); // He is there.
+        // Not null: the user exists.
+        _tokens.Issue(_records.FindUser(Encoding.UTF8.GetBytes(name))!.User, Encoding.UTF8.GetBytes(password));
 
     private static (string Name, string Password)? Open(LoginTokens tokens, string token) =>
-        tokens.Open(Encoding.UTF8.GetBytes(token)) is { } found
+        tokens.Decrypt(Encoding.UTF8.GetBytes(token)) is { } found
             ? (Encoding.UTF8.GetString(found.Name), Encoding.UTF8.GetString(found.Password.Span))
             : null;
 
-    private void Put(string name, string hash, string roles = "") => Assert.IsType<StoreResult.Done>(_store.Set(
+    private void Put(string name, string hash, string roles = "") => Assert.IsType<V2WriteResult.Done>(_store.Set(
         AuthKeys.Users.Append(Encoding.UTF8.GetBytes(name)),
         directory: false,
         Encoding.UTF8.GetBytes($$"""{"user":"{{name}}","password":"{{hash}}","roles":[{{roles}}]}"""),

@@ -5,7 +5,9 @@ namespace Netcd.Server.Tests.Auth;
 
 public sealed class PasswordHashTests
 {
-    /// <summary>Vectors published with other implementations of bcrypt (crypt_blowfish, jBCrypt), and one that etcd 3.4.23 wrote.</summary>
+    /// <summary>
+    /// Test vectors published with other bcrypt implementations (crypt_blowfish, jBCrypt), and one hash written by etcd 3.4.23.
+    /// </summary>
     [Theory]
     [InlineData("U*U", "$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW")]
     [InlineData("U*U*", "$2a$05$CCCCCCCCCCCCCCCCCCCCC.VGOzA784oUp/Z0DY336zx7pLYAy0lwK")]
@@ -15,14 +17,14 @@ public sealed class PasswordHashTests
     [InlineData("abcdefghijklmnopqrstuvwxyz", "$2a$06$.rCVZVOThsIa97pEDOxvGuRRgzG64bvtJ0938xuqzv18d3ZpQhstC")]
     [InlineData("~!@#$%^&*()      ~!@#$%^&*()PNBFRD", "$2a$06$fPIsBO8qRqkjj273rfaOI.HtSV9jLDpTbZn782DC6/t7qT67P6FfO")]
     [InlineData("pw", "$2a$10$MBi8wwWPnrE6RpBja14ZGOaF/XuMCDEz/4AhDhd8mqtCXl8KJV8Ra")]
-    public void The_hashes_of_others_are_understood(string password, string hash)
+    public void Hashes_from_other_implementations_verify(string password, string hash)
     {
         Assert.True(PasswordHash.Verify(Encoding.UTF8.GetBytes(password), hash));
         Assert.False(PasswordHash.Verify(Encoding.UTF8.GetBytes(password + "x"), hash));
     }
 
     [Fact]
-    public void A_new_hash_has_the_form_and_cost_of_etcd_and_a_salt_of_its_own()
+    public void A_new_hash_has_the_format_and_cost_of_etcd_and_a_unique_salt()
     {
         var one = PasswordHash.Create("secret"u8);
         var other = PasswordHash.Create("secret"u8);
@@ -35,9 +37,9 @@ public sealed class PasswordHashTests
 
     [Theory]
     [InlineData(71, 72, false)]
-    [InlineData(72, 73, true)] // As with etcd, what lies beyond counts for nothing.
+    [InlineData(72, 73, true)] // As in etcd, further bytes are ignored.
     [InlineData(72, 200, true)]
-    public void Seventy_two_bytes_count(int length, int other, bool areSame)
+    public void Only_the_first_72_bytes_are_significant(int length, int other, bool areSame)
     {
         var hash = PasswordHash.Create(Encoding.ASCII.GetBytes(new string('a', length)));
 
@@ -45,7 +47,7 @@ public sealed class PasswordHashTests
     }
 
     [Fact]
-    public void A_zero_byte_counts()
+    public void A_zero_byte_does_not_terminate_the_password()
     {
         var hash = PasswordHash.Create("a\0b"u8);
 
@@ -62,5 +64,5 @@ public sealed class PasswordHashTests
     [InlineData("$2a$32$MBi8wwWPnrE6RpBja14ZGOaF/XuMCDEz/4AhDhd8mqtCXl8KJV8Ra")]
     [InlineData("$2a$10$MBi8wwWPnrE6RpBja14ZGOaF/XuMCDEz/4AhDhd8mqtCXl8KJV8R")]
     [InlineData("$2a$10$MBi8wwWPnrE6Rp_ja14ZGOaF/XuMCDEz/4AhDhd8mqtCXl8KJV8Ra")]
-    public void What_is_no_bcrypt_text_fits_no_password(string hash) => Assert.False(PasswordHash.Verify("pw"u8, hash));
+    public void A_malformed_hash_matches_no_password(string hash) => Assert.False(PasswordHash.Verify("pw"u8, hash));
 }

@@ -3,22 +3,23 @@ using Netcd.Server.Auth;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>Changes of users and roles that are asked for at several members at the same time.</summary>
+/// <summary>Concurrent changes of users and roles through several members.</summary>
 public sealed class AuthChangeTests
 {
     [Fact]
-    public async Task No_change_of_a_user_undoes_one_that_another_member_makes_meanwhile()
+    public async Task Concurrent_changes_of_a_user_lose_no_update()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var (one, other) = (Changes(cluster["a"]), Changes(cluster["b"]));
-        AssertDone(await cluster.WhileTimePassesAsync(one.CreateUserAsync(
+        AssertDone(await cluster.TickUntilDoneAsync(one.CreateUserAsync(
             new AuthUser { Name = "u", Roles = ["r1", "r2"] }, "old"u8.ToArray())));
 
-        // The password takes long to hash; the roles change in that time.
+        // Hashing the password is slow, and the roles change meanwhile.
         var password = one.UpdateUserAsync("u", "new"u8.ToArray(), grant: [], revoke: []);
-        AssertDone(await cluster.WhileTimePassesAsync(other.UpdateUserAsync("u", default, grant: ["r3"], revoke: ["r2"])));
-        AssertDone(await cluster.WhileTimePassesAsync(password));
-        AssertDone(await cluster.WhileTimePassesAsync(other.UpdateUserAsync("u", default, grant: ["r4"], revoke: []))); // Catches up.
+        AssertDone(await cluster.TickUntilDoneAsync(other.UpdateUserAsync("u", default, grant: ["r3"], revoke: ["r2"])));
+        AssertDone(await cluster.TickUntilDoneAsync(password));
+        // Also makes member b catch up.
+        AssertDone(await cluster.TickUntilDoneAsync(other.UpdateUserAsync("u", default, grant: ["r4"], revoke: [])));
 
         var user = cluster["b"].AuthRecords.FindUser("u"u8)?.User ?? throw new InvalidOperationException("It is there.");
         Assert.Equal(["r1", "r3", "r4"], user.Roles.AsEnumerable());
@@ -26,25 +27,25 @@ public sealed class AuthChangeTests
     }
 
     [Fact]
-    public async Task No_change_of_a_role_undoes_one_that_another_member_makes_meanwhile()
+    public async Task Concurrent_changes_of_a_role_lose_no_update()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var changes = cluster.Members.Select(Changes).ToArray();
-        AssertDone(await cluster.WhileTimePassesAsync(changes[0].CreateRoleAsync(
+        AssertDone(await cluster.TickUntilDoneAsync(changes[0].CreateRoleAsync(
             new AuthRole { Name = "r", Permissions = new KeyPermissions { Read = ["/secret/*"], Write = [] } })));
 
         var granting = Enumerable.Range(0, 12)
             .Select(i => changes[i % 3].UpdateRoleAsync("r", new KeyPermissions { Read = [$"/{i}"] }, revoke: null)).ToArray();
         var revoking = changes[1].UpdateRoleAsync("r", grant: null, new KeyPermissions { Read = ["/secret/*"] });
-        AssertDone(await cluster.WhileTimePassesAsync(revoking));
-        Assert.All(await cluster.WhileTimePassesAsync(Task.WhenAll(granting)), AssertDone);
+        AssertDone(await cluster.TickUntilDoneAsync(revoking));
+        Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(granting)), AssertDone);
         await cluster.TickAsync(2);
 
         var role = cluster["c"].AuthRecords.FindRole("r"u8) ?? throw new InvalidOperationException("It is there.");
         Assert.Equal(Enumerable.Range(0, 12).Select(i => $"/{i}").Order(StringComparer.Ordinal), role.Permissions.Read.AsEnumerable());
     }
 
-    private static AuthChanges Changes(Member member) => new(member.Proposals, member.AuthRecords, NullLogger.Instance);
+    private static AuthAdmin Changes(Member member) => new(member.Proposals, member.AuthRecords, NullLogger.Instance);
 
     private static void AssertDone<T>(AuthResult<T> result) => Assert.IsType<AuthResult<T>.Done>(result);
 }

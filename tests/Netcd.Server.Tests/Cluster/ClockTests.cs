@@ -16,9 +16,9 @@ public class ClockTests
     [Theory]
     [InlineData(2)]
     [InlineData(-2)]
-    public async Task A_step_of_the_wall_clock_by_hours_ends_no_leadership(int hours)
+    public async Task A_wall_clock_step_of_hours_does_not_change_the_leader(int hours)
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var leader = await cluster.LeaderAsync();
         var term = leader.Progress.Term;
 
@@ -26,7 +26,7 @@ public class ClockTests
         await cluster.TickAsync(100);
         await cluster.PutAsync(cluster["a"], "/k", "x");
 
-        Assert.Equal((Role.Leader, term), (leader.Progress.Role, leader.Progress.Term));
+        Assert.Equal((RaftRole.Leader, term), (leader.Progress.Role, leader.Progress.Term));
         await cluster.TickUntilAsync(
             () => cluster.Members.All(member => RunningCluster.Read(member, "/k") == "x"), "all to have it");
     }
@@ -34,19 +34,19 @@ public class ClockTests
     [Theory]
     [InlineData(Dialect.Etcd34)]
     [InlineData(Dialect.Etcd23)]
-    public async Task A_new_leader_grants_an_election_timeout_to_keys_that_came_due_while_there_was_none(Dialect dialect)
+    public async Task A_new_leader_gives_keys_that_expired_without_a_leader_a_grace_period_of_one_election_timeout(Dialect dialect)
     {
-        await using var cluster = await RunningCluster.FoundAsync(
+        await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = dialect }, "a", "b", "c");
         var old = await cluster.LeaderAsync();
         await PutAsync(cluster, old, "/refreshed", seconds: 1);
         await PutAsync(cluster, old, "/left", seconds: 1);
         cluster.Network.Isolate(old.Id);
         var others = cluster.Members.Where(member => member != old).ToArray();
-        cluster.Network.Loses = static message => message.Type == MessageType.Vote; // It takes a while.
+        cluster.Network.ShouldDrop = static message => message.Type == MessageType.Vote; // Delays the election.
         await cluster.TickAsync(30);
-        cluster.Network.Loses = static _ => false;
-        await cluster.TickUntilAsync(() => others.Any(member => member.Progress.Role == Role.Leader), "a new leader");
+        cluster.Network.ShouldDrop = static _ => false;
+        await cluster.TickUntilAsync(() => others.Any(member => member.Progress.Role == RaftRole.Leader), "a new leader");
         var elected = cluster.Clock.GetUtcNow();
 
         await cluster.TickAsync(5);
@@ -62,15 +62,15 @@ public class ClockTests
     }
 
     [Fact]
-    public async Task Clocks_that_are_hours_apart_let_no_key_expire_early_or_late_at_any_member_under_any_leader()
+    public async Task With_hours_of_clock_skew_keys_expire_on_time_on_every_member_under_any_leader()
     {
-        await using var cluster = await RunningCluster.FoundAsync(
+        await using var cluster = await RunningCluster.BootstrapAsync(
             static options => options,
             name => TimeSpan.FromHours(name switch { "a" => 1, "b" => -2, _ => 0 }),
             "a", "b", "c");
         await cluster.LeaderAsync();
 
-        // The three puts must be of one moment, and a member whose clock was set back holds writes with a TTL for some ticks.
+        // The three puts must happen at the same time, and a member whose clock was set back delays writes with a TTL for a few ticks.
         await cluster.TickAsync(5);
         for (var terms = 0; terms < 3; terms++)
         {
@@ -82,8 +82,8 @@ public class ClockTests
             var leader = await cluster.LeaderAsync();
             cluster.Network.Isolate(leader.Id);
             await cluster.TickUntilAsync(
-                () => cluster.Members.Any(member => member != leader && member.Progress.Role == Role.Leader), "another leader");
-            cluster.Network.Rejoin(leader.Id);
+                () => cluster.Members.Any(member => member != leader && member.Progress.Role == RaftRole.Leader), "another leader");
+            cluster.Network.Reconnect(leader.Id);
             await cluster.LeaderAsync();
             await cluster.TickUntilAsync(
                 () => cluster.Clock.GetUtcNow() > _putAt + TimeSpan.FromSeconds(19.5), "the keys to be nearly due");
@@ -100,22 +100,22 @@ public class ClockTests
     [InlineData(Dialect.Etcd34, 2)]
     [InlineData(Dialect.Etcd34, -2)]
     [InlineData(Dialect.Etcd23, 2)]
-    public async Task A_member_that_comes_back_with_a_false_clock_and_is_elected_at_once_goes_by_that_of_its_voters(Dialect dialect, int hours)
+    public async Task A_member_that_restarts_with_a_skewed_clock_and_is_elected_uses_the_time_of_its_voters(Dialect dialect, int hours)
     {
-        string? isFalse = null;
-        await using var cluster = await RunningCluster.FoundAsync(
+        string? skewed = null;
+        await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = dialect },
-            name => name == isFalse ? TimeSpan.FromHours(hours) : TimeSpan.Zero,
+            name => name == skewed ? TimeSpan.FromHours(hours) : TimeSpan.Zero,
             Names);
         var leader = await cluster.LeaderAsync();
         await cluster.TickAsync(1);
         await PutAsync(cluster, leader, "/k", seconds: 60);
-        isFalse = Names.Single(name => cluster[name] == leader);
-        cluster.Network.Loses = message => message.Type is MessageType.Vote or MessageType.PreVote && message.From != leader.Id;
+        skewed = Names.Single(name => cluster[name] == leader);
+        cluster.Network.ShouldDrop = message => message.Type is MessageType.Vote or MessageType.PreVote && message.From != leader.Id;
 
-        await cluster.CrashAsync(isFalse, CrashKind.KillProcess);
-        var back = await cluster.RestartAsync(isFalse);
-        await cluster.TickUntilAsync(() => back.Progress.Role == Role.Leader, "it to be elected again");
+        await cluster.CrashAsync(skewed, CrashKind.KillProcess);
+        var restarted = await cluster.RestartAsync(skewed);
+        await cluster.TickUntilAsync(() => restarted.Progress.Role == RaftRole.Leader, "it to be elected again");
 
         await cluster.TickUntilAsync(() => cluster.Clock.GetUtcNow() > _putAt + TimeSpan.FromSeconds(59), "the key to be nearly due");
         Assert.All(cluster.Members, member => Assert.Equal("x", RunningCluster.Read(member, "/k")));
@@ -126,26 +126,27 @@ public class ClockTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public async Task A_request_with_a_TTL_that_comes_before_the_member_knows_the_time_lives_by_the_clusters(int hours)
+    public async Task A_TTL_requested_before_the_member_has_synced_its_clock_uses_the_cluster_time(int hours)
     {
-        string? isFalse = null;
-        await using var cluster = await RunningCluster.FoundAsync(
-            static options => options, name => name == isFalse ? TimeSpan.FromHours(hours) : TimeSpan.Zero, Names);
+        string? skewed = null;
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            static options => options, name => name == skewed ? TimeSpan.FromHours(hours) : TimeSpan.Zero, Names);
         await cluster.LeaderAsync();
         await cluster.TickAsync(1);
-        cluster.Network.Isolate(cluster["c"].Id); // Runs on, and knows the time.
+        cluster.Network.Isolate(cluster["c"].Id); // Keeps running, so it keeps the cluster time.
         await cluster.StopAsync("b");
-        isFalse = "a";
+        skewed = "a";
         await cluster.CrashAsync("a", CrashKind.KillProcess);
-        var back = await cluster.RestartAsync("a");
+        var restarted = await cluster.RestartAsync("a");
 
         var putAt = cluster.Clock.GetUtcNow();
-        var putting = back.Proposals.ProposeAsync(
-            RunningMember.Put("/k", "x") with { ExpirationNs = back.Clock.NowNs() + (20 * 1_000_000_000L) }, CancellationToken.None).AsTask();
+        var putting = restarted.Proposals.ProposeAsync(
+            RunningMember.Put("/k", "x") with { ExpirationNs = restarted.Clock.NowNs() + (20 * 1_000_000_000L) },
+            CancellationToken.None).AsTask();
         await cluster.TickAsync(10);
         Assert.False(putting.IsCompleted);
-        cluster.Network.Rejoin(cluster["c"].Id);
-        Assert.IsType<ProposalResult.Applied>(await cluster.WhileTimePassesAsync(putting));
+        cluster.Network.Reconnect(cluster["c"].Id);
+        Assert.IsType<ProposalResult.V2Applied>(await cluster.TickUntilDoneAsync(putting));
 
         await cluster.TickUntilAsync(() => cluster.Clock.GetUtcNow() > putAt + TimeSpan.FromSeconds(19.5), "the key to be nearly due");
         Assert.All(cluster.Members, member => Assert.Equal("x", RunningCluster.Read(member, "/k")));
@@ -154,9 +155,9 @@ public class ClockTests
     }
 
     [Fact]
-    public async Task A_heartbeat_that_waited_while_the_member_was_down_shortens_no_TTL()
+    public async Task A_stale_heartbeat_queued_while_the_member_was_down_shortens_no_TTL()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Names);
+        await using var cluster = await RunningCluster.BootstrapAsync(Names);
         var leader = await cluster.LeaderAsync();
         var name = Names.First(name => cluster[name] != leader);
         var id = cluster[name].Id;
@@ -165,11 +166,13 @@ public class ClockTests
         BinaryPrimitives.WriteInt64BigEndian(stale.AsSpan(sizeof(long)), leader.Clock.NowNs());
         await cluster.TickAsync(50);
 
-        cluster.Network.Changes = message => message.Type == MessageType.Heartbeat && message.To == id ? message with { Context = stale } : message;
-        var back = await cluster.RestartAsync(name);
-        await cluster.TickUntilAsync(() => back.Clock.NowNs() < leader.Clock.NowNs() - 1_000_000_000L, "the stale heartbeat");
-        cluster.Network.Changes = static message => message;
-        await PutAsync(cluster, back, "/k", seconds: 3);
+        cluster.Network.Transform = message => message.Type == MessageType.Heartbeat && message.To == id
+            ? message with { Context = stale }
+            : message;
+        var restarted = await cluster.RestartAsync(name);
+        await cluster.TickUntilAsync(() => restarted.Clock.NowNs() < leader.Clock.NowNs() - 1_000_000_000L, "the stale heartbeat");
+        cluster.Network.Transform = static message => message;
+        await PutAsync(cluster, restarted, "/k", seconds: 3);
 
         await cluster.TickUntilAsync(() => cluster.Clock.GetUtcNow() > _putAt + TimeSpan.FromSeconds(2.8), "the key to be nearly due");
         Assert.Equal("x", RunningCluster.Read(leader, "/k"));
@@ -180,7 +183,7 @@ public class ClockTests
     private async Task PutAsync(RunningCluster cluster, Member member, string key, int seconds)
     {
         _putAt = cluster.Clock.GetUtcNow();
-        Assert.IsType<ProposalResult.Applied>(await cluster.DoAsync(member, RunningMember.Put(key, "x") with
+        Assert.IsType<ProposalResult.V2Applied>(await cluster.DoAsync(member, RunningMember.Put(key, "x") with
         {
             ExpirationNs = member.Clock.NowNs() + (seconds * 1_000_000_000L),
         }));

@@ -11,9 +11,9 @@ public class LeaderLossTests
     [Theory]
     [InlineData(Dialect.Etcd34)]
     [InlineData(Dialect.Etcd23)]
-    public async Task The_others_elect_a_leader_and_the_old_one_follows_when_it_is_back(Dialect dialect)
+    public async Task The_others_elect_a_leader_and_the_old_one_rejoins_as_a_follower(Dialect dialect)
     {
-        await using var cluster = await RunningCluster.FoundAsync(
+        await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = dialect }, "a", "b", "c");
         var old = await cluster.LeaderAsync();
         await cluster.PutAsync(old, "/before", "x");
@@ -23,7 +23,7 @@ public class LeaderLossTests
         await cluster.TickUntilAsync(
             () => others.All(member => member.Progress.Leader != old.Id && member.Progress.Leader.Value != 0), "a new leader");
         await cluster.PutAsync(others[0], "/meanwhile", "y");
-        cluster.Network.Rejoin(old.Id);
+        cluster.Network.Reconnect(old.Id);
         await cluster.LeaderAsync();
         await cluster.TickUntilAsync(() => RunningCluster.Read(old, "/meanwhile") == "y", "the old leader to catch up");
 
@@ -34,7 +34,7 @@ public class LeaderLossTests
     [Fact]
     public async Task A_write_waits_for_a_leader()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.LeaderAsync();
         var others = cluster.Members.Where(member => member != cluster["a"]).ToArray();
         Array.ForEach(others, other => cluster.Network.Isolate(other.Id));
@@ -43,16 +43,16 @@ public class LeaderLossTests
         var put = cluster["a"].Proposals.ProposeAsync(RunningMember.Put("/k", "x"), CancellationToken.None).AsTask();
         await cluster.TickAsync(10);
         Assert.False(put.IsCompleted);
-        Array.ForEach(others, other => cluster.Network.Rejoin(other.Id));
+        Array.ForEach(others, other => cluster.Network.Reconnect(other.Id));
 
-        Assert.IsType<ProposalResult.Applied>(await cluster.WhileTimePassesAsync(put));
+        Assert.IsType<ProposalResult.V2Applied>(await cluster.TickUntilDoneAsync(put));
         Assert.Equal("x", RunningCluster.Read(cluster["a"], "/k"));
     }
 
     [Fact]
-    public async Task Without_a_quorum_a_write_times_out_and_says_why_and_is_not_done_later()
+    public async Task Without_a_quorum_a_write_times_out_and_is_not_applied_later()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.LeaderAsync();
         var others = cluster.Members.Where(member => member != cluster["a"]).ToArray();
         foreach (var other in others)
@@ -64,7 +64,7 @@ public class LeaderLossTests
         var result = await cluster.DoAsync(cluster["a"], RunningMember.Put("/k", "x"));
         foreach (var other in others)
         {
-            cluster.Network.Rejoin(other.Id);
+            cluster.Network.Reconnect(other.Id);
         }
 
         await cluster.LeaderAsync();
@@ -75,9 +75,9 @@ public class LeaderLossTests
     }
 
     [Fact]
-    public async Task A_leader_that_stops_hands_over_first()
+    public async Task A_stopping_leader_transfers_leadership_first()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var old = await cluster.LeaderAsync();
         var name = cluster.Members.First(member => member == old).Statistics.Self.Name;
         var term = old.Progress.Term;
@@ -86,18 +86,18 @@ public class LeaderLossTests
 
         var next = cluster.FindLeader();
         Assert.NotNull(next);
-        Assert.Equal(term + 1, next.Progress.Term); // Elected at once, without an election time-out.
+        Assert.Equal(term + 1, next.Progress.Term); // Elected immediately, without an election timeout.
     }
 
-    /// <summary>Such as one that is about to stop as well, and only saves a snapshot before.</summary>
+    /// <summary>For example, a member that is also stopping and is only saving a snapshot first.</summary>
     [Fact]
-    public async Task A_leader_that_stops_does_not_wait_long_for_a_connected_member_that_cannot_take_over()
+    public async Task A_stopping_leader_does_not_wait_long_for_a_connected_member_that_cannot_take_over()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var old = await cluster.LeaderAsync();
         var name = old.Statistics.Self.Name;
         var unable = MemberId.None;
-        cluster.Network.Loses = message =>
+        cluster.Network.ShouldDrop = message =>
         {
             if (message.Type == MessageType.TimeoutNow && unable == MemberId.None)
             {
@@ -114,36 +114,36 @@ public class LeaderLossTests
         Assert.NotNull(next);
         Assert.NotEqual(MemberId.None, unable);
         Assert.NotEqual(unable, next.Id);
-        Assert.InRange(cluster.Clock.GetUtcNow() - start, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)); // An election time-out is 1 s.
+        Assert.InRange(cluster.Clock.GetUtcNow() - start, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)); // The election timeout is 1 s.
     }
 
-    /// <summary>Its disk fails meanwhile.</summary>
+    /// <summary>The leader's disk fails during the transfer.</summary>
     [Fact]
-    public async Task A_leader_that_has_to_end_while_it_hands_over_waits_for_nobody()
+    public async Task A_leader_that_fails_during_a_leadership_transfer_stops_without_waiting()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var leader = await cluster.LeaderAsync();
-        cluster.Network.Loses = static message => message.Type is MessageType.Append or MessageType.TimeoutNow;
+        cluster.Network.ShouldDrop = static message => message.Type is MessageType.Append or MessageType.TimeoutNow;
         var put = leader.Proposals.ProposeAsync(RunningMember.Put("/k", "x"), CancellationToken.None).AsTask();
         await cluster.SettleAsync();
         var stopping = leader.StopAsync();
         await cluster.SettleAsync();
         cluster.DiskOf(leader.Statistics.Self.Name).FailAt(operation: 1, DiskError.InputOutput, keepFailing: true);
-        cluster.Network.Loses = static message => message.Type == MessageType.TimeoutNow;
+        cluster.Network.ShouldDrop = static message => message.Type == MessageType.TimeoutNow;
 
         await cluster.TickUntilAsync(() => leader.Completion.IsCompleted, "it to end");
 
-        await stopping.WaitAsync(TimeSpan.FromMinutes(1)); // No time passes for it any more.
+        await stopping.WaitAsync(TimeSpan.FromMinutes(1)); // The test clock no longer advances.
         Assert.True(leader.Completion.IsFaulted);
-        Assert.IsNotType<ProposalResult.Applied>(await put);
+        Assert.IsNotType<ProposalResult.V2Applied>(await put);
     }
 
     [Theory]
     [InlineData(CrashKind.KillProcess)]
     [InlineData(CrashKind.TearSectors)]
-    public async Task Members_that_crash_come_back_with_all_that_was_acknowledged(CrashKind kind)
+    public async Task Crashed_members_recover_all_acknowledged_writes(CrashKind kind)
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.LeaderAsync();
         for (var round = 0; round < 6; round++)
         {

@@ -4,61 +4,62 @@ using Netcd.Server.Membership;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>A member that is added cannot cost the cluster its quorum: it gets its vote when it has caught up.</summary>
+/// <summary>Adding a member cannot cost the cluster its quorum: it joins as a learner and is promoted once it has caught up.</summary>
 public class LearnerTests
 {
-    private static readonly string[] Founders = ["a", "b", "c"];
+    private static readonly string[] InitialMembers = ["a", "b", "c"];
 
     [Theory]
     [InlineData("a")]
     [InlineData("a", "b", "c")]
-    public async Task A_member_that_never_starts_costs_nothing_and_is_removed_again(params string[] names)
+    public async Task A_member_that_never_starts_is_harmless_and_can_be_removed(params string[] names)
     {
-        await using var cluster = await RunningCluster.FoundAsync(names);
+        await using var cluster = await RunningCluster.BootstrapAsync(names);
         var leader = await cluster.LeaderAsync();
 
-        var added = Done(await AddAsync(cluster, leader, "http://wrong:2380"));
+        var added = AssertDone(await AddAsync(cluster, leader, "http://wrong:2380"));
         await cluster.TickAsync(200);
 
-        Assert.Equal(Role.Leader, leader.Progress.Role);
+        Assert.Equal(RaftRole.Leader, leader.Progress.Role);
         await cluster.PutAsync(leader, "/k", "x");
         var status = await leader.ReadStatusAsync();
         Assert.Equal((names.Length, (names.Length / 2) + 1), (status.VoterCount, status.Quorum));
         Assert.Equal(names.Length - status.Quorum, status.MayLose);
-        Assert.Equal((0UL, null), Of(status, added).Select(row => (row.Match, row.ReachableSince)).Single());
+        Assert.Equal((0UL, null), RowsOf(status, added).Select(row => (row.Match, row.ReachableSince)).Single());
         Assert.True(leader.Cluster.Members[added.Id].IsLearner);
 
-        Done(await cluster.WhileTimePassesAsync(leader.Changes.RemoveAsync(added.Id, isForced: false, CancellationToken.None).AsTask()));
+        AssertDone(
+            await cluster.TickUntilDoneAsync(leader.Changes.RemoveAsync(added.Id, isForced: false, CancellationToken.None).AsTask()));
         await cluster.PutAsync(leader, "/k", "y");
         Assert.Equal(names.Length, leader.Cluster.Members.Count);
     }
 
     [Fact]
-    public async Task A_member_that_starts_becomes_a_voter_by_itself_and_is_healthy_only_then()
+    public async Task A_started_learner_is_promoted_automatically_and_only_then_healthy()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a");
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
         var leader = cluster["a"];
         await cluster.PutAsync(leader, "/k", "x");
 
-        var added = Done(await AddAsync(cluster, leader, RunningCluster.UrlOf("b")));
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("b")));
         Assert.Equal(1, (await leader.ReadStatusAsync()).VoterCount);
         var joined = await JoinAsync(cluster, "b", "a", "b");
         await cluster.TickUntilAsync(() => !joined.Cluster.Members[added.Id].IsLearner, "it to become a voter");
 
         var status = await leader.ReadStatusAsync();
         Assert.Equal((2, 2, 0), (status.VoterCount, status.ReachableVoterCount, status.MayLose));
-        Assert.Equal("replicate", Of(status, added).Single().State);
+        Assert.Equal("replicate", RowsOf(status, added).Single().State);
         Assert.Equal("x", RunningCluster.Read(joined, "/k"));
-        Assert.True(await cluster.WhileTimePassesAsync(
+        Assert.True(await cluster.TickUntilDoneAsync(
             joined.IsHealthyAsync(TimeSpan.FromSeconds(5), CancellationToken.None)));
     }
 
     [Fact]
-    public async Task A_learner_that_is_cut_off_is_not_healthy_and_keeps_its_place_until_it_has_caught_up()
+    public async Task An_isolated_learner_is_unhealthy_and_blocks_further_additions_until_it_has_caught_up()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
         var leader = await cluster.LeaderAsync();
-        var added = Done(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
         cluster.Network.Isolate(added.Id);
         var joined = await cluster.StartAsync("d", options => Joining(options, ["a", "b", "c", "d"]));
         await cluster.TickAsync(50);
@@ -69,17 +70,17 @@ public class LearnerTests
             MembershipFailure.TooManyLearners,
             Assert.IsType<MembershipResult.Failed>(await AddAsync(cluster, leader, "http://e:2380")).Failure);
 
-        cluster.Network.Rejoin(added.Id);
+        cluster.Network.Reconnect(added.Id);
         await cluster.TickUntilAsync(() => !leader.Cluster.Members[added.Id].IsLearner, "it to become a voter");
-        Done(await AddAsync(cluster, leader, "http://e:2380"));
+        AssertDone(await AddAsync(cluster, leader, "http://e:2380"));
     }
 
     [Fact]
-    public async Task A_new_leader_goes_on_where_the_old_one_has_not_promoted_yet()
+    public async Task A_new_leader_promotes_a_learner_that_the_old_one_added()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
         var leader = await cluster.LeaderAsync();
-        var added = Done(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
         await cluster.StopAsync(leader.Statistics.Self.Name);
 
         var next = await cluster.LeaderAsync();
@@ -92,17 +93,17 @@ public class LearnerTests
     [Fact]
     public async Task A_member_can_be_added_while_another_is_down()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
         var leader = await cluster.LeaderAsync();
         cluster.Network.Isolate(cluster.Members.First(member => member != leader).Id);
 
-        Done(await AddAsync(cluster, leader, "http://d:2380"));
+        AssertDone(await AddAsync(cluster, leader, "http://d:2380"));
     }
 
     [Fact]
-    public async Task No_member_is_added_without_a_quorum_and_the_answer_comes_at_once()
+    public async Task Adding_a_member_without_a_quorum_fails_immediately()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
         var leader = await cluster.LeaderAsync();
         foreach (var other in cluster.Members.Where(member => member != leader))
         {
@@ -117,9 +118,9 @@ public class LearnerTests
     }
 
     [Fact]
-    public async Task The_client_URL_of_a_member_is_no_place_for_a_learner()
+    public async Task The_client_URL_of_a_member_is_rejected_as_a_peer_URL()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a");
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
         await cluster.TickUntilAsync(() => cluster["a"].Published.IsCompletedSuccessfully, "it to publish its client URL");
 
         var refused = Assert.IsType<MembershipResult.Failed>(await AddAsync(cluster, cluster["a"], "http://a:2379"));
@@ -129,15 +130,15 @@ public class LearnerTests
     }
 
     [Fact]
-    public async Task A_forced_addition_gives_a_vote_at_once_as_at_etcd()
+    public async Task A_forced_addition_adds_a_voter_immediately_as_in_etcd()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a");
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
 
-        var added = Done(await cluster.WhileTimePassesAsync(
+        var added = AssertDone(await cluster.TickUntilDoneAsync(
             cluster["a"].Changes.AddAsync(["http://b:2380"], isForced: true, CancellationToken.None).AsTask()));
 
         Assert.False(added.IsLearner);
-        await cluster.TickUntilAsync(() => cluster["a"].Progress.Role != Role.Leader, "the quorum to be missed");
+        await cluster.TickUntilAsync(() => cluster["a"].Progress.Role != RaftRole.Leader, "the quorum to be missed");
     }
 
     [Theory]
@@ -145,40 +146,40 @@ public class LearnerTests
     [InlineData("http://d.invalid:2380", "does not resolve")]
     [InlineData("http://other-name-of-b:2380", "a member of this cluster listens")]
     [InlineData("http://d:2380", null)]
-    public async Task In_the_2_3_dialect_the_URLs_of_a_new_member_are_looked_at(string url, string? problem)
+    public async Task In_the_2_3_dialect_the_URLs_of_a_new_member_are_validated(string url, string? problem)
     {
-        await using var cluster = await RunningCluster.FoundAsync(
-            options => options with { Dialect = Dialect.Etcd23 }, Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            options => options with { Dialect = Dialect.Etcd23 }, InitialMembers);
         var leader = await cluster.LeaderAsync();
         await cluster.TickAsync(60);
         var members = await cluster.Network.GetMembersAsync(RunningCluster.UrlOf("b"), default, CancellationToken.None);
         var version = await cluster.Network.GetVersionAsync(RunningCluster.UrlOf("b"), default, CancellationToken.None);
-        cluster.Network.Answer("http://other-name-of-b:2380", () => members!, () => version!);
+        cluster.Network.SetResponses("http://other-name-of-b:2380", () => members!, () => version!);
 
         var result = await AddAsync(cluster, leader, url);
 
         if (problem is null)
         {
-            Assert.False(Done(result).IsLearner); // Nobody knows what that is.
+            Assert.False(AssertDone(result).IsLearner); // etcd 2.3 has no learners.
             return;
         }
 
         var refused = Assert.IsType<MembershipResult.Failed>(result);
         Assert.Equal(MembershipFailure.BadPeerUrl, refused.Failure);
         Assert.Contains(problem, refused.Explanation, StringComparison.Ordinal);
-        Done(await cluster.WhileTimePassesAsync(
+        AssertDone(await cluster.TickUntilDoneAsync(
             leader.Changes.AddAsync([url], isForced: true, CancellationToken.None).AsTask()));
     }
 
     [Fact]
     public async Task In_the_2_3_dialect_a_cluster_of_one_adds_a_second_voter_only_when_forced()
     {
-        await using var cluster = await RunningCluster.FoundAsync(
+        await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = options.JoinsExisting ? null : Dialect.Etcd23 }, "a");
         var refused = Assert.IsType<MembershipResult.Failed>(await AddAsync(cluster, cluster["a"], "http://b:2380"));
         Assert.Equal(MembershipFailure.NotEnoughStarted, refused.Failure);
 
-        Done(await cluster.WhileTimePassesAsync(
+        AssertDone(await cluster.TickUntilDoneAsync(
             cluster["a"].Changes.AddAsync([RunningCluster.UrlOf("b")], isForced: true, CancellationToken.None).AsTask()));
         var joined = await JoinAsync(cluster, "b", "a", "b");
 
@@ -186,15 +187,15 @@ public class LearnerTests
     }
 
     [Fact]
-    public async Task A_learner_whose_cluster_is_lost_goes_on_alone_when_it_is_forced_to()
+    public async Task A_learner_whose_cluster_is_lost_becomes_the_sole_voter_with_force_new_cluster()
     {
-        await using var cluster = await RunningCluster.FoundAsync(Founders);
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
         var leader = await cluster.LeaderAsync();
         await cluster.PutAsync(leader, "/k", "x");
-        var added = Done(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+        var added = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
         foreach (var other in cluster.Members.Where(member => member != leader))
         {
-            cluster.Network.Isolate(other.Id); // So that nobody can promote it.
+            cluster.Network.Isolate(other.Id); // Prevents the promotion from committing.
         }
 
         var joined = await cluster.StartAsync("d", options => Joining(options, ["a", "b", "c", "d"]));
@@ -212,13 +213,13 @@ public class LearnerTests
         await cluster.PutAsync(alone, "/after", "y");
     }
 
-    private static IEnumerable<MemberStatus> Of(ClusterStatus status, MemberRecord member) =>
+    private static IEnumerable<MemberStatus> RowsOf(ClusterStatus status, MemberRecord member) =>
         status.Members.Where(row => row.Member.Id == member.Id);
 
     private static Task<MembershipResult> AddAsync(RunningCluster cluster, Member through, string url) =>
-        cluster.WhileTimePassesAsync(through.Changes.AddAsync([url], isForced: false, CancellationToken.None).AsTask());
+        cluster.TickUntilDoneAsync(through.Changes.AddAsync([url], isForced: false, CancellationToken.None).AsTask());
 
-    private static MemberRecord Done(MembershipResult result) => Assert.IsType<MembershipResult.Done>(result).Member;
+    private static MemberRecord AssertDone(MembershipResult result) => Assert.IsType<MembershipResult.Done>(result).Member;
 
     private static async Task<Member> JoinAsync(RunningCluster cluster, string name, params string[] listed)
     {
@@ -231,6 +232,6 @@ public class LearnerTests
     {
         JoinsExisting = true,
         Dialect = null,
-        InitialCluster = [.. listed.Select(RunningCluster.FounderOf)],
+        InitialCluster = [.. listed.Select(RunningCluster.InitialMemberOf)],
     };
 }

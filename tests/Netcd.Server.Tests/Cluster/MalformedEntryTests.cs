@@ -15,7 +15,7 @@ public sealed class MalformedEntryTests
     [Fact]
     public async Task A_request_that_the_applier_cannot_decode_is_not_proposed()
     {
-        await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a");
+        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a");
         var leader = await cluster.LeaderAsync();
 
         var result = await leader.Proposals.ProposeRequestAsync(EntryKind.LeaseRevoke, IdAsBytes, bytesMax: 1000, CancellationToken.None);
@@ -26,10 +26,10 @@ public sealed class MalformedEntryTests
     [Fact]
     public async Task Entries_of_an_older_proposer_have_the_same_outcome_on_every_member_and_at_a_replay()
     {
-        await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
-        byte[] putWithGroup = [.. RevisionTests.Put("k", "v").Span, 0x7b, 0x7c];
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, EntryKind.LeaseRevoke, IdAsBytes));
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 2, EntryKind.Put, putWithGroup));
+        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
+        byte[] putWithGroup = [.. V3ReplicationTests.Put("k", "v").Span, 0x7b, 0x7c];
+        await ForwardAsync(cluster, V3CommandCodec.Encode(requestId: 1, EntryKind.LeaseRevoke, IdAsBytes));
+        await ForwardAsync(cluster, V3CommandCodec.Encode(requestId: 2, EntryKind.Put, putWithGroup));
         await cluster.TickUntilAsync(() => cluster.Members.All(HasOnlyThePut), "all members to apply the put");
 
         await cluster.CrashAsync("a", CrashKind.LoseUnsynced);
@@ -37,18 +37,18 @@ public sealed class MalformedEntryTests
 
         await cluster.TickUntilAsync(() => cluster.Members.Count(HasOnlyThePut) == 3, "the replay");
 
-        static bool HasOnlyThePut(Member member) => member.V3.Revisions.CurrentRevision == 2 && RevisionTests.Read(member, "k") == "v";
+        static bool HasOnlyThePut(Member member) => member.V3.Revisions.CurrentRevision == 2 && V3ReplicationTests.Read(member, "k") == "v";
     }
 
     [Fact]
     public async Task An_entry_of_an_unknown_kind_stops_the_member_with_its_reason()
     {
-        await using var cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
+        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
         var leader = await cluster.LeaderAsync();
 
-        await ForwardAsync(cluster, LogCommandCodec.Encode(requestId: 1, (EntryKind)50, request: []));
+        await ForwardAsync(cluster, V3CommandCodec.Encode(requestId: 1, (EntryKind)50, request: []));
 
-        var failure = await Assert.ThrowsAsync<EntryNotUnderstoodException>(() => leader.Completion);
+        var failure = await Assert.ThrowsAsync<EntryNotApplicableException>(() => leader.Completion);
         Assert.Contains("later version", failure.Message, StringComparison.Ordinal);
     }
 
@@ -58,7 +58,7 @@ public sealed class MalformedEntryTests
         var leader = await cluster.LeaderAsync();
         await cluster.PublishedAsync();
         var isForwarded = false;
-        cluster.Network.Changes = message =>
+        cluster.Network.Transform = message =>
         {
             isForwarded |= message.Type == MessageType.Propose;
             return message.Type == MessageType.Propose ? message with { Entries = [message.Entries[0] with { Data = data }] } : message;
@@ -66,6 +66,6 @@ public sealed class MalformedEntryTests
         var follower = cluster.Members.First(member => member != leader);
         _ = follower.Proposals.ProposeAsync(RunningMember.Put("/replaced", ""), CancellationToken.None).AsTask(); // It times out.
         await cluster.TickUntilAsync(() => isForwarded, "the proposal to be forwarded");
-        cluster.Network.Changes = static message => message;
+        cluster.Network.Transform = static message => message;
     }
 }

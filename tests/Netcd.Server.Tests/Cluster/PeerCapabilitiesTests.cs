@@ -14,7 +14,7 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await RevisionTests.FoundAsync(CompactionRule.KeepAll, "a", "b", "c");
+        _cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
         await _cluster.TickAsync(TicksUntilProbed);
     }
 
@@ -31,7 +31,7 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
         await _cluster.RestartAsync("a");
         await _cluster.RestartAsync("b");
 
-        Assert.IsType<ProposalResult.Revised>(await _cluster.WhileTimePassesAsync(PutAsync(await _cluster.LeaderAsync())));
+        Assert.IsType<ProposalResult.V3Applied>(await _cluster.TickUntilDoneAsync(PutAsync(await _cluster.LeaderAsync())));
     }
 
     [Fact]
@@ -39,10 +39,10 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
     {
         var before = _cluster.Network.StatusRequests;
 
-        var results = await _cluster.WhileTimePassesAsync(
+        var results = await _cluster.TickUntilDoneAsync(
             Task.WhenAll(_cluster.Members.SelectMany(static member => Enumerable.Repeat(member, 50)).Select(PutAsync)));
 
-        Assert.All(results, static result => Assert.IsType<ProposalResult.Revised>(result));
+        Assert.All(results, static result => Assert.IsType<ProposalResult.V3Applied>(result));
         Assert.Equal(before, _cluster.Network.StatusRequests);
     }
 
@@ -58,7 +58,7 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
         _cluster.Network.Status = status is null ? null : System.Text.Encoding.UTF8.GetBytes(status);
         var other = await _cluster.RestartAsync(name);
 
-        var rejected = Assert.IsType<ProposalResult.Failed>(await _cluster.WhileTimePassesAsync(PutAsync(leader)));
+        var rejected = Assert.IsType<ProposalResult.Failed>(await _cluster.TickUntilDoneAsync(PutAsync(leader)));
 
         var expected = $"etcdserver: not capable: member {other.Id} at {RunningCluster.UrlOf(name)} {reason}";
         Assert.StartsWith(expected, rejected.Cause, StringComparison.Ordinal);
@@ -66,5 +66,6 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
     }
 
     private static Task<ProposalResult> PutAsync(Member member) =>
-        member.Proposals.ProposeRequestAsync(EntryKind.Put, RevisionTests.Put("k", "v"), int.MaxValue, CancellationToken.None).AsTask();
+        member.Proposals.ProposeRequestAsync(EntryKind.Put, V3ReplicationTests.Put("k", "v"), int.MaxValue, CancellationToken.None)
+            .AsTask();
 }

@@ -8,16 +8,16 @@ public class ReplicationTests
     [Theory]
     [InlineData(Dialect.Etcd34, "3.4.0")]
     [InlineData(Dialect.Etcd23, "2.3.0")]
-    public async Task Three_members_elect_a_leader_and_set_themselves_up_as_at_etcd(Dialect dialect, string version)
+    public async Task Three_members_elect_a_leader_and_bootstrap_as_in_etcd(Dialect dialect, string version)
     {
-        await using var cluster = await RunningCluster.FoundAsync(
+        await using var cluster = await RunningCluster.BootstrapAsync(
             options => options with { Dialect = dialect }, "a", "b", "c");
 
         var leader = await cluster.LeaderAsync();
         await cluster.TickUntilAsync(
             () => cluster.Members.All(member => member.Cluster.Version == version), "the version of the cluster");
 
-        Assert.Equal(2, cluster.Members.Count(member => member.Progress.Role == Role.Follower));
+        Assert.Equal(2, cluster.Members.Count(member => member.Progress.Role == RaftRole.Follower));
         foreach (var member in cluster.Members)
         {
             Assert.Equal(leader.ClusterId, member.ClusterId);
@@ -29,7 +29,7 @@ public class ReplicationTests
     [Fact]
     public async Task A_write_through_each_member_is_seen_by_all()
     {
-        await using var cluster = await RunningCluster.FoundAsync("a", "b", "c");
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.LeaderAsync();
 
         foreach (var name in new[] { "a", "b", "c" })

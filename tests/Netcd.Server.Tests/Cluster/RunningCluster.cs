@@ -12,10 +12,10 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>Several members in one process, on a network and disks in memory, with a clock that the test moves.</summary>
+/// <summary>Several members in one process, with an in-memory network, in-memory disks and a manual clock.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
-    private const int TicksMax = 20_000;
+    private const int MaxTicks = 20_000;
 
     private readonly SortedDictionary<string, Node> _nodes = new(StringComparer.Ordinal);
     private readonly Func<MemberOptions, MemberOptions> _adapt;
@@ -36,28 +36,28 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public Member this[string name] => _nodes[name].Member ?? throw new InvalidOperationException($"{name} does not run.");
 
-    public static Task<RunningCluster> FoundAsync(params string[] names) => FoundAsync(static options => options, names);
+    public static Task<RunningCluster> BootstrapAsync(params string[] names) => BootstrapAsync(static options => options, names);
 
-    /// <summary>Founds a cluster and lets time pass until all members have published themselves.</summary>
-    public static Task<RunningCluster> FoundAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names) =>
-        FoundAsync(adapt, static _ => TimeSpan.Zero, names);
+    /// <summary>Bootstraps a cluster and advances the clock until all members have published their attributes.</summary>
+    public static Task<RunningCluster> BootstrapAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names) =>
+        BootstrapAsync(adapt, static _ => TimeSpan.Zero, names);
 
-    /// <summary>The same with members whose wall clocks are ahead of <see cref="Clock"/>, each by as much as is said.</summary>
-    public static async Task<RunningCluster> FoundAsync(
+    /// <summary>Bootstraps a cluster in which each member's wall clock is ahead of <see cref="Clock"/> by the given skew.</summary>
+    public static async Task<RunningCluster> BootstrapAsync(
         Func<MemberOptions, MemberOptions> adapt, Func<string, TimeSpan> skewOf, params string[] names)
     {
         var cluster = new RunningCluster(adapt, skewOf);
-        ImmutableArray<FoundingMember> founders = [.. names.Select(FounderOf)];
+        ImmutableArray<InitialMember> initialMembers = [.. names.Select(InitialMemberOf)];
         foreach (var name in names)
         {
-            await cluster.StartAsync(name, options => options with { InitialCluster = founders });
+            await cluster.StartAsync(name, options => options with { InitialCluster = initialMembers });
         }
 
         await cluster.PublishedAsync();
         return cluster;
     }
 
-    public static FoundingMember FounderOf(string name) => new(name, [UrlOf(name)]);
+    public static InitialMember InitialMemberOf(string name) => new(name, [UrlOf(name)]);
 
     public static string UrlOf(string name) => $"http://{name}:2380";
 
@@ -75,48 +75,49 @@ internal sealed class RunningCluster : IAsyncDisposable
         {
             Name = name,
             DataDirectory = "/data",
-            InitialCluster = [FounderOf(name)],
+            InitialCluster = [InitialMemberOf(name)],
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [UrlOf(name)],
             Seed = node.Seed,
         }));
         var member = await Member.StartAsync(
-            options, node.Disk, new SkewedClock(Clock, _skewOf(name)), NullLoggerFactory.Instance, Network.Connect, Network, CancellationToken.None);
+            options, node.Disk, new OffsetClock(Clock, _skewOf(name)), NullLoggerFactory.Instance, Network.Connect,
+            Network, CancellationToken.None);
         (node.Member, node.Options) = (member, options);
-        Network.Answer(UrlOf(name), () => InquiryAnswers.MembersOf(member), () => InquiryAnswers.VersionOf(member));
+        Network.SetResponses(UrlOf(name), () => InquiryResponses.MembersOf(member), () => InquiryResponses.VersionOf(member));
         return member;
     }
 
     public Task<Member> RestartAsync(string name) => StartAsync(name, static options => options);
 
-    /// <summary>Stops a member cleanly, letting time pass for it.</summary>
+    /// <summary>Stops a member cleanly, advancing the clock as needed.</summary>
     public async Task StopAsync(string name)
     {
         var node = _nodes[name];
         var stopping = node.Member!.DisposeAsync().AsTask();
-        await TickUntilAsync(() => node.Member.Completion.IsCompleted, $"{name} to stop"); // A leader waits for another.
+        await TickUntilAsync(() => node.Member.Completion.IsCompleted, $"{name} to stop"); // A leader waits for a successor.
         await stopping;
         node.Member = null;
-        Network.Silence(UrlOf(name));
+        Network.ClearResponses(UrlOf(name));
     }
 
-    /// <summary>The same, but the member can still be asked, and found by the others, afterwards.</summary>
+    /// <summary>Stops a member but keeps it registered, so that the test and the other members can still query it.</summary>
     public Task TickUntilStoppedAsync(Member member) =>
-        WhileTimePassesAsync(member.StopAsync().ContinueWith(static _ => true, TaskScheduler.Default));
+        TickUntilDoneAsync(member.StopAsync().ContinueWith(static _ => true, TaskScheduler.Default));
 
-    /// <summary>Takes a member's power away; what it runs on from then on is a copy of its disk at that moment.</summary>
+    /// <summary>Simulates a crash. The member's next start uses a copy of its disk as of this moment.</summary>
     public async Task CrashAsync(string name, CrashKind kind)
     {
         var node = _nodes[name];
         var id = node.Member!.Id;
         Network.Isolate(id);
-        var left = node.Disk.Crash(kind, node.Seed);
+        var crashedDisk = node.Disk.Crash(kind, node.Seed);
         await StopAsync(name);
-        node.Disk = left;
-        Network.Rejoin(id);
+        node.Disk = crashedDisk;
+        Network.Reconnect(id);
     }
 
-    /// <summary>Lets time pass until there is one leader that all running members follow.</summary>
+    /// <summary>Advances the clock until all running members follow one leader.</summary>
     public async Task<Member> LeaderAsync()
     {
         await TickUntilAsync(
@@ -125,7 +126,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         return FindLeader()!;
     }
 
-    public Member? FindLeader() => Members.Where(member => member.Progress.Role == Role.Leader)
+    public Member? FindLeader() => Members.Where(member => member.Progress.Role == RaftRole.Leader)
         .MaxBy(member => member.Progress.Term);
 
     public Task PublishedAsync() => TickUntilAsync(
@@ -133,15 +134,15 @@ internal sealed class RunningCluster : IAsyncDisposable
             && Members.All(member => member.Cluster.Version is not null),
         "all members to publish themselves");
 
-    /// <summary>Lets ticks pass, each dealt with by everybody before the next, until the condition holds.</summary>
+    /// <summary>Ticks until the condition holds. All members process each tick before the next.</summary>
     public async Task TickUntilAsync(Func<bool> condition, string what)
     {
         await SettleAsync();
         for (var ticks = 0; !condition(); ticks++)
         {
-            Assert.True(ticks < TicksMax, $"waited {TicksMax} ticks in vain for {what}");
+            Assert.True(ticks < MaxTicks, $"waited {MaxTicks} ticks in vain for {what}");
             Clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Yield(); // Others have something to do beside the drivers, too.
+            await Task.Yield(); // Lets work outside the drivers run too.
             await SettleAsync();
         }
     }
@@ -155,15 +156,15 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>A command whose result is awaited while time passes.</summary>
-    public async Task<ProposalResult> DoAsync(Member member, KeyCommand command) =>
-        await WhileTimePassesAsync(member.Proposals.ProposeAsync(command, CancellationToken.None).AsTask());
+    /// <summary>Proposes a command and advances the clock until it completes.</summary>
+    public async Task<ProposalResult> DoAsync(Member member, V2Command command) =>
+        await TickUntilDoneAsync(member.Proposals.ProposeAsync(command, CancellationToken.None).AsTask());
 
     public async Task<StoreEvent> PutAsync(Member member, string key, string value) =>
-        Assert.IsType<StoreResult.Done>(Assert.IsType<ProposalResult.Applied>(
+        Assert.IsType<V2WriteResult.Done>(Assert.IsType<ProposalResult.V2Applied>(
             await DoAsync(member, RunningMember.Put(key, value))).Result).Event;
 
-    public async Task<T> WhileTimePassesAsync<T>(Task<T> task)
+    public async Task<T> TickUntilDoneAsync<T>(Task<T> task)
     {
         await TickUntilAsync(() => task.IsCompleted, "an answer");
         return await task;
@@ -174,7 +175,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             ? Encoding.UTF8.GetString(value)
             : null;
 
-    /// <summary>Waits until nobody has anything left to do at this moment.</summary>
+    /// <summary>Waits until all members are idle, without advancing the clock.</summary>
     public async Task SettleAsync()
     {
         long before;
@@ -183,11 +184,11 @@ internal sealed class RunningCluster : IAsyncDisposable
             before = Network.MessageCount;
             foreach (var member in Members.ToList())
             {
-                await member.TurnAsync(); // Carries out what waited,
-                await member.TurnAsync(); // and tells that it is done.
+                await member.DrainInboxAsync(); // The first iteration processes pending work.
+                await member.DrainInboxAsync(); // The second confirms that the first has finished.
             }
         }
-        while (Network.MessageCount != before || Network.IsCarryingSnapshot);
+        while (Network.MessageCount != before || Network.IsSnapshotInFlight);
     }
 
     public async ValueTask DisposeAsync()

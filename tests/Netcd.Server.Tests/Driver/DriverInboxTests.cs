@@ -5,35 +5,35 @@ namespace Netcd.Server.Tests.Driver;
 
 public class DriverInboxTests
 {
-    private const int QueueMax = 4096;
+    private const int QueueCapacity = 4096;
     private static readonly Message Heartbeat = new() { Type = MessageType.Heartbeat };
     private static readonly Message Forwarded = new() { Type = MessageType.Propose };
 
     private readonly DriverInbox _inbox = new();
 
     [Fact]
-    public void Messages_and_forwarded_proposals_fill_queues_of_their_own_and_are_dropped_when_those_are_full()
+    public void Messages_and_forwarded_proposals_have_separate_queues_that_drop_when_full()
     {
-        for (var i = 0; i < QueueMax; i++)
+        for (var i = 0; i < QueueCapacity; i++)
         {
             Assert.True(_inbox.TryReceive(Forwarded));
         }
 
         Assert.False(_inbox.TryReceive(Forwarded));
-        for (var i = 0; i < QueueMax; i++)
+        for (var i = 0; i < QueueCapacity; i++)
         {
             Assert.True(_inbox.TryReceive(Heartbeat));
         }
 
         Assert.False(_inbox.TryReceive(Heartbeat));
         var batch = _inbox.TakeAll(withProposals: true);
-        Assert.Equal((QueueMax, QueueMax), (batch.Messages.Count, batch.Proposals.Forwarded.Count));
+        Assert.Equal((QueueCapacity, QueueCapacity), (batch.Messages.Count, batch.Proposals.Forwarded.Count));
         Assert.True(_inbox.TryReceive(Heartbeat));
         Assert.True(_inbox.TryReceive(Forwarded));
     }
 
     [Fact]
-    public void Without_a_leader_proposals_stay_and_everything_else_is_taken()
+    public void Without_a_leader_proposals_stay_queued_and_everything_else_is_taken()
     {
         _inbox.TryPropose(new Proposal(RequestId: 1, Data: default));
         _inbox.ProposeConfChange(new Proposal(RequestId: 2, Data: default));
@@ -46,17 +46,17 @@ public class DriverInboxTests
         Assert.True(leaderless.Proposals.IsEmpty);
         Assert.True(leaderless.Tick);
         Assert.Single(leaderless.Messages);
-        var led = _inbox.TakeAll(withProposals: true).Proposals;
-        Assert.Equal((1, 1, 1), (led.Commands.Count, led.ConfChanges.Count, led.Forwarded.Count));
+        var withLeader = _inbox.TakeAll(withProposals: true).Proposals;
+        Assert.Equal((1, 1, 1), (withLeader.Commands.Count, withLeader.ConfChanges.Count, withLeader.Forwarded.Count));
     }
 
     [Fact]
-    public void What_is_given_back_comes_before_what_arrived_since()
+    public void Requeued_proposals_come_before_newer_ones()
     {
         _inbox.TryPropose(new Proposal(RequestId: 1, Data: default));
         var batch = _inbox.TakeAll(withProposals: true);
         _inbox.TryPropose(new Proposal(RequestId: 2, Data: default));
-        _inbox.PutBack(batch.Proposals);
+        _inbox.Requeue(batch.Proposals);
         _inbox.TryPropose(new Proposal(RequestId: 3, Data: default));
         _inbox.DropAbandoned(proposal => proposal.RequestId != 2);
 
@@ -66,7 +66,7 @@ public class DriverInboxTests
     }
 
     [Fact]
-    public void Ticks_come_by_themselves_again_and_again_to_a_reader_who_waits()
+    public void A_waiting_reader_is_woken_by_periodic_ticks()
     {
         _inbox.TickEvery(TimeSpan.FromMilliseconds(2));
         for (var i = 0; i < 5; i++)
@@ -81,7 +81,7 @@ public class DriverInboxTests
     }
 
     [Fact]
-    public void A_reader_finds_no_tick_before_its_time()
+    public void A_periodic_tick_is_not_delivered_early()
     {
         _inbox.TickEvery(TimeSpan.FromMinutes(1));
         Assert.False(_inbox.TakeAll(withProposals: true).Tick);

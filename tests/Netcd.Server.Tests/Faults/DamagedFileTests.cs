@@ -11,12 +11,12 @@ using Netcd.TestKit.Files;
 namespace Netcd.Server.Tests.Faults;
 
 /// <summary>
-/// A file of a whole member is cut, changed or turned to zeros: it starts with a beginning of what was written, or
-/// says which file is damaged and what to do.
+/// Truncates, corrupts or zeroes one file of a member. The member must either start with a prefix of the writes, or name the damaged
+/// file and say what to do.
 /// </summary>
 public class DamagedFileTests
 {
-    private const int BorderBytes = 24;
+    private const int BoundaryBytes = 24;
     private const int PageBytes = 4096;
 
     public enum Damage
@@ -31,7 +31,7 @@ public class DamagedFileTests
         { Dialect.Etcd34, Damage.Cut, true },
         { Dialect.Etcd34, Damage.Flip, true },
         { Dialect.Etcd34, Damage.Zero, true },
-        { Dialect.Etcd34, Damage.Cut, false }, // A member that was killed leaves zeros behind the log's end.
+        { Dialect.Etcd34, Damage.Cut, false }, // A killed member leaves preallocated zeros after the end of the log.
         { Dialect.Etcd34, Damage.Flip, false },
         { Dialect.Etcd34, Damage.Zero, false },
         { Dialect.Etcd23, Damage.Cut, true },
@@ -40,14 +40,14 @@ public class DamagedFileTests
     };
 
     [Theory, MemberData(nameof(Kinds))]
-    public async Task Damage_at_borders_and_in_the_last_records_is_survived_or_named(
+    public async Task Damage_at_page_boundaries_and_in_the_last_records_is_survived_or_reported(
         Dialect dialect, Damage damage, bool stopsCleanly)
     {
         await using var history = new MemberHistory(dialect, servesV3: false);
         var origin = new MemoryFileSystem();
-        await history.LiveAsync(origin, stopsCleanly);
+        await history.RunAsync(origin, stopsCleanly);
         origin = origin.Crash(CrashKind.KillProcess, seed: 1);
-        foreach (var file in Files.All(origin))
+        foreach (var file in MemberFiles.All(origin))
         {
             var content = origin.ReadAll(file);
             foreach (var offset in OffsetsOf(content))
@@ -59,19 +59,19 @@ public class DamagedFileTests
         }
     }
 
-    /// <summary>There is no older file that could take its place, and no part of it may be missing unnoticed.</summary>
+    /// <summary>No older file can replace the backend, and no loss from it may go unnoticed.</summary>
     [Theory]
     [InlineData(Damage.Cut)]
     [InlineData(Damage.Flip)]
     [InlineData(Damage.Zero)]
-    public async Task Damage_to_v3_keys_is_named_or_harmless(Damage damage)
+    public async Task Damage_to_v3_keys_is_reported_or_harmless(Damage damage)
     {
         const string File = "/data/member/snap/db";
         await using var history = new MemberHistory(Dialect.Etcd34, servesV3: true);
         var origin = new MemoryFileSystem();
-        await history.LiveAsync(origin, stopsCleanly: true);
+        await history.RunAsync(origin, stopsCleanly: true);
         var content = origin.ReadAll(File);
-        var refusals = 0;
+        var failedStarts = 0;
         foreach (var offset in OffsetsOf(content))
         {
             var disk = origin.Crash(CrashKind.KillProcess, seed: 1);
@@ -81,47 +81,48 @@ public class DamagedFileTests
                 await using var restarted = await RunningMember.StartAsync(disk, history.Options);
                 history.AssertKept(restarted);
             }
-            catch (DataDirectoryException refusal)
+            catch (DataDirectoryException error)
             {
-                refusals++;
-                Assert.Equal(File, refusal.Path);
-                OperatorText.AssertComplete(refusal);
+                failedStarts++;
+                Assert.Equal(File, error.Path);
+                OperatorMessageAssert.AssertComplete(error);
             }
         }
 
-        Assert.NotEqual(0, refusals);
+        Assert.NotEqual(0, failedStarts);
     }
 
     [Fact]
-    public async Task A_whole_snapshot_that_holds_no_store_stops_the_member_with_a_text_for_its_operator()
+    public async Task An_intact_snapshot_with_an_invalid_store_fails_the_start_with_advice()
     {
         var disk = new MemoryFileSystem();
         await using var history = new MemberHistory(Dialect.Etcd34, servesV3: false);
-        await history.LiveAsync(disk, stopsCleanly: true);
+        await history.RunAsync(disk, stopsCleanly: true);
         var directoryOptions = new DataDirectoryOptions { Path = history.Options.DataDirectory };
         using (var directory = DataDirectory.Open(disk, directoryOptions, NullLogger.Instance))
         {
-            var recovery = directory.Recover(isOfEtcd3: static _ => false);
+            var recovery = directory.Recover(requiresEtcd3: static _ => false);
             var last = recovery.Entries.Count > 0 ? recovery.Entries[^1].Id : recovery.Snapshot!.Id;
             directory.MarkSnapshot(last);
             directory.SaveSnapshot(
-                new SnapshotMetadata { Id = last, Voters = [], Learners = [] }, BackendCluster.Empty, output => output.Write("{\"Root\":7}"u8));
+                new SnapshotMetadata { Id = last, Voters = [], Learners = [] }, BackendMembership.Empty,
+                output => output.Write("{\"Root\":7}"u8));
             directory.CloseCleanly();
         }
 
-        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(disk, history.Options));
+        var error = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(disk, history.Options));
 
-        Assert.Contains("at byte", refusal.Message, StringComparison.Ordinal);
-        OperatorText.AssertComplete(refusal);
+        Assert.Contains("at byte", error.Message, StringComparison.Ordinal);
+        OperatorMessageAssert.AssertComplete(error);
     }
 
-    /// <summary>Both ends of a file, the borders of its pages, and every byte of its last records.</summary>
+    /// <summary>Returns the offsets to damage: both ends of the file, its page boundaries, and every byte of its last records.</summary>
     private static IEnumerable<int> OffsetsOf(byte[] content)
     {
         var end = content.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
         var lastRecords = Math.Max(end - LongRun.Choose(inCi: 260, inLongRun: int.MaxValue / 2), 0);
-        var borders = Enumerable.Range(0, content.Length).Where(offset => offset % PageBytes < BorderBytes);
-        return borders.Concat(Enumerable.Range(lastRecords, end - lastRecords)).Distinct();
+        var boundaries = Enumerable.Range(0, content.Length).Where(offset => offset % PageBytes < BoundaryBytes);
+        return boundaries.Concat(Enumerable.Range(lastRecords, end - lastRecords)).Distinct();
     }
 
     private static byte[] Damaged(byte[] content, int offset, Damage damage)
@@ -149,16 +150,16 @@ public class DamagedFileTests
             await using var restarted = await RunningMember.StartAsync(disk, history.Options);
             if (damage == Damage.Flip)
             {
-                history.AssertKept(restarted); // No crash flips a bit: it may not pass for the end of the log.
+                history.AssertKept(restarted); // A crash never flips bits, so this must not be mistaken for the end of the log.
             }
             else
             {
-                history.AssertBeginning(restarted);
+                history.AssertPrefix(restarted);
             }
         }
         catch (IOException stopped)
         {
-            OperatorText.AssertComplete(stopped);
+            OperatorMessageAssert.AssertComplete(stopped);
             if (file.EndsWith("/db", StringComparison.Ordinal))
             {
                 await FollowAdviceAsync(disk, history, file);
@@ -170,7 +171,7 @@ public class DamagedFileTests
         }
     }
 
-    /// <summary>A damaged backend may be moved away: it holds nothing of the v2 store.</summary>
+    /// <summary>A damaged backend can be removed, because it holds no v2 data.</summary>
     private static async Task FollowAdviceAsync(MemoryFileSystem disk, MemberHistory history, string backend)
     {
         disk.DeleteFile(backend);

@@ -8,24 +8,24 @@ namespace Netcd.Server.Tests.Faults;
 public class DiskFaultTests
 {
     [Fact]
-    public async Task On_a_full_disk_writes_are_refused_and_reads_go_on()
+    public async Task On_a_full_disk_writes_are_rejected_and_reads_still_work()
     {
         var disk = new MemoryFileSystem();
         await using var running = await RunningMember.StartAsync(disk);
         await running.PutAsync("/before", "x");
 
         disk.IsFull = true;
-        var refusal = await FillAsync(running);
+        var result = await FillAsync(running);
 
-        Assert.Equal(ProposalResult.NoSpace, refusal);
+        Assert.Equal(ProposalResult.NoSpace, result);
         Assert.Equal(ProposalResult.NoSpace, await ProposeAsync(running, "/refused"));
         Assert.Equal("x", running.Read("/before"));
-        Assert.True(running.Member.RefusesWrites);
+        Assert.True(running.Member.RejectsWrites);
         Assert.False(await IsHealthyAsync(running));
     }
 
     [Fact]
-    public async Task When_there_is_space_again_writes_go_on_by_themselves()
+    public async Task Writes_resume_automatically_once_there_is_space()
     {
         var disk = new MemoryFileSystem();
         await using var running = await RunningMember.StartAsync(disk);
@@ -33,7 +33,7 @@ public class DiskFaultTests
         await FillAsync(running);
 
         disk.IsFull = false;
-        await running.TickUntilAsync(async () => await ProposeAsync(running, "/after") is ProposalResult.Applied);
+        await running.TickUntilAsync(async () => await ProposeAsync(running, "/after") is ProposalResult.V2Applied);
         var acknowledged = running.Member.Store.CurrentIndex;
         Assert.True(await IsHealthyAsync(running));
         await running.RestartAsync();
@@ -59,13 +59,13 @@ public class DiskFaultTests
 
     [Theory]
     [InlineData(DiskError.InputOutput)]
-    [InlineData(DiskError.Full)] // As NFS and thin volumes say it.
-    public async Task A_failed_sync_ends_the_member_with_an_error_that_names_the_file(DiskError error)
+    [InlineData(DiskError.Full)] // NFS and thin-provisioned volumes report a full disk at sync.
+    public async Task A_failed_sync_stops_the_member_with_an_error_that_names_the_file(DiskError error)
     {
         var disk = new MemoryFileSystem();
         await using var running = await RunningMember.StartAsync(disk);
 
-        disk.FailAt(operation: 2, error, keepFailing: true); // The write, then its sync.
+        disk.FailAt(operation: 2, error, keepFailing: true); // Operation 1 is the write, 2 its sync.
         var result = await ProposeAsync(running, "/lost");
         var failure = await Assert.ThrowsAsync<DiskFailedException>(() => running.Member.Completion);
 
@@ -73,7 +73,7 @@ public class DiskFaultTests
         Assert.Equal("sync", failure.Operation);
         Assert.Contains(".wal", failure.Message, StringComparison.Ordinal);
         await running.Member.StopAsync();
-        Assert.Contains(failure.Message, running.Log.Lines.Last(), StringComparison.Ordinal); // Where operators look.
+        Assert.Contains(failure.Message, running.Log.Lines.Last(), StringComparison.Ordinal); // Operators look at the last log line.
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public class DiskFaultTests
         }
     }
 
-    /// <summary>Writes until the zeros ahead of the log's end are used up and the disk says that it is full.</summary>
+    /// <summary>Writes until the log's preallocated space is used up and the disk reports that it is full.</summary>
     private static async Task<ProposalResult> FillAsync(RunningMember running)
     {
         var value = new string('x', 64 * 1024);
@@ -111,7 +111,7 @@ public class DiskFaultTests
             result = await running.Member.Proposals.ProposeAsync(
                 RunningMember.Put("/fill", $"{round++}{value}"), CancellationToken.None);
         }
-        while (result is ProposalResult.Applied);
+        while (result is ProposalResult.V2Applied);
 
         return result;
     }

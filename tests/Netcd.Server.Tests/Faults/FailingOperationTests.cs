@@ -6,7 +6,7 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Faults;
 
-/// <summary>Each operation on the disk fails in turn under a whole member, which then crashes and starts again.</summary>
+/// <summary>Fails each disk operation of a member in turn, then crashes and restarts the member.</summary>
 public class FailingOperationTests
 {
     [Theory]
@@ -15,11 +15,11 @@ public class FailingOperationTests
     [InlineData(DiskError.TooManyOpenFiles, true)]
     public async Task One_failed_operation_loses_nothing_acknowledged(DiskError error, bool servesV3)
     {
-        var operations = await OperationsAsync(servesV3);
+        var operations = await CountOperationsAsync(servesV3);
         for (var operation = 1; operation <= operations; operation++)
         {
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3);
-            var disk = await LiveAsync(history, operation, error, keepFailing: false);
+            var disk = await RunWithFaultAsync(history, operation, error, keepFailing: false);
             foreach (var crash in Enum.GetValues<CrashKind>())
             {
                 await CheckAsync(disk, history, crash, seed: 1);
@@ -28,13 +28,13 @@ public class FailingOperationTests
     }
 
     [Fact]
-    public async Task Power_may_fail_at_any_operation_and_tear_what_was_not_synced()
+    public async Task A_power_failure_with_torn_writes_at_any_operation_loses_nothing_acknowledged()
     {
-        var operations = await OperationsAsync(servesV3: true);
+        var operations = await CountOperationsAsync(servesV3: true);
         for (var operation = 1; operation <= operations; operation++)
         {
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3: true);
-            var disk = await LiveAsync(history, operation, DiskError.InputOutput, keepFailing: true);
+            var disk = await RunWithFaultAsync(history, operation, DiskError.InputOutput, keepFailing: true);
             for (var seed = 1; seed <= LongRun.Choose(inCi: 3, inLongRun: 100); seed++)
             {
                 await CheckAsync(disk, history, CrashKind.TearSectors, (ulong)seed);
@@ -46,14 +46,14 @@ public class FailingOperationTests
     [InlineData(DiskError.Full)]
     [InlineData(DiskError.InputOutput)]
     [InlineData(DiskError.TooManyOpenFiles)]
-    public async Task A_start_that_fails_again_and_again_grows_no_files(DiskError error)
+    public async Task A_crash_loop_at_startup_does_not_grow_the_data_directory(DiskError error)
     {
-        const int StartsMin = 12;
-        const int StartsMax = 60; // Its threads get further in some starts than in others, and one of those may add a file for good.
-        const int GrowthBytesMax = 600; // A start that gets far enough to publish itself adds a short entry to the log.
+        const int MinStarts = 12;
+        const int MaxStarts = 60; // Threads get further in some starts than in others, and such a start may add a file permanently.
+        const int MaxGrowthBytes = 600; // A start that gets far enough to publish itself adds a short entry to the log.
         await using var history = new MemberHistory(Dialect.Etcd34, servesV3: false);
         var origin = new MemoryFileSystem();
-        await history.LiveAsync(origin, stopsCleanly: false);
+        await history.RunAsync(origin, stopsCleanly: false);
         var loops = 0;
         for (var operation = 1; operation <= LongRun.Choose(inCi: 40, inLongRun: 120); operation++)
         {
@@ -62,12 +62,12 @@ public class FailingOperationTests
             var serves = false;
             while (!serves && !HasSettled())
             {
-                Assert.True(sizes.Count < StartsMax, $"{error} at operation {operation}: {string.Join(", ", sizes)}");
+                Assert.True(sizes.Count < MaxStarts, $"{error} at operation {operation}: {string.Join(", ", sizes)}");
                 disk.FailAt(operation, error, keepFailing: true);
                 await using var running = await TryToStartAsync(disk, history);
                 serves = running is not null;
                 disk = disk.Crash(CrashKind.KillProcess, seed: 1);
-                sizes.Add((Files.All(disk).Count(), Files.TotalBytes(disk)));
+                sizes.Add((MemberFiles.All(disk).Count(), MemberFiles.TotalBytes(disk)));
             }
 
             if (!serves)
@@ -76,32 +76,32 @@ public class FailingOperationTests
                 await CheckAsync(disk, history, CrashKind.KillProcess, seed: 1);
             }
 
-            // Zeros ahead of the log's end come and go from start to start, so that several are compared.
-            bool HasSettled() => sizes.Count >= StartsMin
+            // Preallocated space varies from start to start, so compare windows of several starts.
+            bool HasSettled() => sizes.Count >= MinStarts
                 && sizes[^4..].Max(size => size.Files) <= sizes[^8..^4].Max(size => size.Files)
-                && sizes[^4..].Max(size => size.Bytes) <= sizes[^8..^4].Max(size => size.Bytes) + (4 * GrowthBytesMax);
+                && sizes[^4..].Max(size => size.Bytes) <= sizes[^8..^4].Max(size => size.Bytes) + (4 * MaxGrowthBytes);
         }
 
         Assert.NotEqual(0, loops);
     }
 
-    private static async Task<int> OperationsAsync(bool servesV3)
+    private static async Task<int> CountOperationsAsync(bool servesV3)
     {
         var disk = new MemoryFileSystem();
         await using var history = new MemberHistory(Dialect.Etcd34, servesV3);
-        await history.LiveAsync(disk, stopsCleanly: true);
+        await history.RunAsync(disk, stopsCleanly: true);
         return disk.Operations;
     }
 
-    /// <summary>The disk, one of whose operations failed.</summary>
-    private static async Task<MemoryFileSystem> LiveAsync(MemberHistory history, int operation, DiskError error, bool keepFailing)
+    /// <summary>Runs the workload on a disk that fails the given operation, and returns that disk.</summary>
+    private static async Task<MemoryFileSystem> RunWithFaultAsync(MemberHistory history, int operation, DiskError error, bool keepFailing)
     {
         var disk = new MemoryFileSystem();
         disk.FailAt(operation, error, keepFailing);
-        await history.LiveAsync(disk, stopsCleanly: false);
+        await history.RunAsync(disk, stopsCleanly: false);
         if (history.Failure is { } failure)
         {
-            OperatorText.AssertComplete(failure);
+            OperatorMessageAssert.AssertComplete(failure);
         }
 
         return disk;
@@ -110,7 +110,7 @@ public class FailingOperationTests
     private static async Task CheckAsync(MemoryFileSystem disk, MemberHistory history, CrashKind crash, ulong seed)
     {
         var crashed = disk.Crash(crash, seed);
-        var files = string.Join(", ", Files.All(crashed));
+        var files = string.Join(", ", MemberFiles.All(crashed));
         try
         {
             await using var restarted = await RunningMember.StartAsync(crashed, history.Options);
@@ -122,17 +122,17 @@ public class FailingOperationTests
         }
     }
 
-    /// <summary>Null if the member says why it cannot start.</summary>
+    /// <summary>Returns null if the start fails with a complete error message.</summary>
     private static async Task<RunningMember?> TryToStartAsync(MemoryFileSystem disk, MemberHistory history)
     {
         try
         {
-            // A log that grew would not be cut into segments.
+            // Use large segments, so that a growing log is not cut and its growth stays visible.
             return await RunningMember.StartAsync(disk, history.Options with { SegmentBytes = 1_000_000 });
         }
         catch (Exception failure) when (failure is IOException or MemberStartException)
         {
-            OperatorText.AssertComplete(failure);
+            OperatorMessageAssert.AssertComplete(failure);
             return null;
         }
     }

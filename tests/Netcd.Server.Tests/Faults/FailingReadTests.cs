@@ -5,40 +5,40 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Faults;
 
-/// <summary>Each read of the disk fails in turn: the member says where and what to do, and nothing is lost by it.</summary>
+/// <summary>Fails each disk read in turn. The member must report the location and what to do, and lose nothing.</summary>
 [Trait("Takes", "Long")]
 public class FailingReadTests
 {
     public static TheoryData<Dialect, bool, bool, DiskError> Starts => new()
     {
         { Dialect.Etcd34, true, true, DiskError.InputOutput },
-        { Dialect.Etcd34, false, false, DiskError.InputOutput }, // A member that was killed leaves a tail to look at.
+        { Dialect.Etcd34, false, false, DiskError.InputOutput }, // A killed member leaves a log tail that must be inspected.
         { Dialect.Etcd34, false, false, DiskError.TooManyOpenFiles },
         { Dialect.Etcd23, false, true, DiskError.InputOutput },
         { Dialect.Etcd23, false, false, DiskError.InputOutput },
     };
 
     [Theory, MemberData(nameof(Starts))]
-    public async Task A_read_that_fails_at_the_start_is_named_and_the_next_start_finds_everything(
+    public async Task A_read_failure_at_startup_is_reported_and_the_next_start_recovers_everything(
         Dialect dialect, bool servesV3, bool stoppedCleanly, DiskError error)
     {
         await using var history = new MemberHistory(dialect, servesV3);
         var origin = new MemoryFileSystem();
-        await history.LiveAsync(origin, stoppedCleanly);
-        var refusals = 0;
-        var reads = await ReadsOfAStartAsync(origin, history);
+        await history.RunAsync(origin, stoppedCleanly);
+        var failedStarts = 0;
+        var reads = await CountStartupReadsAsync(origin, history);
         for (var read = 1; read <= reads; read++)
         {
             foreach (var keepFailing in (bool[])[false, true])
             {
                 var disk = origin.Crash(CrashKind.KillProcess, seed: 1);
                 disk.FailReadAt(read, error, keepFailing);
-                refusals += await IsRefusedAsync(disk, history) ? 1 : 0;
+                failedStarts += await StartFailsAsync(disk, history) ? 1 : 0;
                 await AssertKeptAsync(disk, history);
             }
         }
 
-        Assert.NotEqual(0, refusals);
+        Assert.NotEqual(0, failedStarts);
     }
 
     [Theory]
@@ -46,36 +46,36 @@ public class FailingReadTests
     [InlineData(DiskError.TooManyOpenFiles)]
     public async Task A_read_that_fails_at_any_time_loses_nothing_acknowledged(DiskError error)
     {
-        var whole = new MemoryFileSystem();
+        var baseline = new MemoryFileSystem();
         await using (var first = new MemberHistory(Dialect.Etcd34, servesV3: false))
         {
-            await first.LiveAsync(whole, stopsCleanly: true);
+            await first.RunAsync(baseline, stopsCleanly: true);
         }
 
-        for (var read = 1; read <= whole.Reads; read++)
+        for (var read = 1; read <= baseline.Reads; read++)
         {
             var disk = new MemoryFileSystem();
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3: false);
             disk.FailReadAt(read, error, keepFailing: false);
-            await history.LiveAsync(disk, stopsCleanly: true);
+            await history.RunAsync(disk, stopsCleanly: true);
             if (history.Failure is { } failure)
             {
-                OperatorText.AssertComplete(failure);
+                OperatorMessageAssert.AssertComplete(failure);
             }
 
             await AssertKeptAsync(disk, history);
         }
     }
 
-    private static async Task<int> ReadsOfAStartAsync(MemoryFileSystem origin, MemberHistory history)
+    private static async Task<int> CountStartupReadsAsync(MemoryFileSystem origin, MemberHistory history)
     {
         var disk = origin.Crash(CrashKind.KillProcess, seed: 1);
         await using var running = await RunningMember.StartAsync(disk, history.Options);
         return disk.Reads;
     }
 
-    /// <summary>False if the member got along without what could not be read.</summary>
-    private static async Task<bool> IsRefusedAsync(MemoryFileSystem disk, MemberHistory history)
+    /// <summary>Returns false if the member started despite the failed read.</summary>
+    private static async Task<bool> StartFailsAsync(MemoryFileSystem disk, MemberHistory history)
     {
         try
         {
@@ -83,13 +83,13 @@ public class FailingReadTests
             history.AssertKept(running);
             return false;
         }
-        catch (Exception refusal) when (refusal is IOException or MemberStartException)
+        catch (Exception error) when (error is IOException or MemberStartException)
         {
-            OperatorText.AssertComplete(refusal);
-            Assert.Contains("simulated", refusal.Message, StringComparison.Ordinal);
-            if (disk.FailedOperation!.StartsWith("read", StringComparison.Ordinal)) // It failed, or there were no refusal.
+            OperatorMessageAssert.AssertComplete(error);
+            Assert.Contains("simulated", error.Message, StringComparison.Ordinal);
+            if (disk.FailedOperation!.StartsWith("read", StringComparison.Ordinal)) // Not null: the start failed because an operation did.
             {
-                Assert.Contains("at byte", refusal.Message, StringComparison.Ordinal);
+                Assert.Contains("at byte", error.Message, StringComparison.Ordinal);
             }
 
             return true;

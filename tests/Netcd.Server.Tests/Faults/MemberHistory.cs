@@ -8,15 +8,15 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Faults;
 
-/// <summary>A member's life with snapshots and several segments: it remembers what clients were promised.</summary>
-/// <remarks>The keys are numbered and written in order, so that a state is valid if it ends before some number.</remarks>
-/// <param name="dialect">Of its directory.</param>
-/// <param name="servesV3">Whether every other key is one of the v3 API.</param>
+/// <summary>Runs a member through enough writes for snapshots and several WAL segments, and records which were acknowledged.</summary>
+/// <remarks>Keys are numbered and written in order, so a valid state is a prefix of the writes.</remarks>
+/// <param name="dialect">The dialect of the data directory.</param>
+/// <param name="servesV3">Whether every second key is a v3 key.</param>
 internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisposable
 {
     public const int Writes = 30;
 
-    private const int RequestBytesMax = 1_000_000;
+    private const int MaxRequestBytes = 1_000_000;
 
     private RunningMember? _leftRunning;
 
@@ -32,19 +32,19 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
         ServesV3 = servesV3,
     };
 
-    /// <summary>How many writes were tried.</summary>
-    public int Tried { get; private set; }
+    /// <summary>The number of writes attempted.</summary>
+    public int Attempted { get; private set; }
 
-    /// <summary>Those that were answered with success, by number.</summary>
+    /// <summary>The numbers of the acknowledged writes.</summary>
     public List<int> Acknowledged { get; } = [];
 
-    /// <summary>What ended the member before it had written all; null if nothing did.</summary>
+    /// <summary>The error that stopped the member before the last write, or null.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>Starts a member on <paramref name="disk"/> and writes until all is written or the member ends.</summary>
-    /// <param name="disk">Its disk, which a test may copy as a crash would leave it.</param>
-    /// <param name="stopsCleanly">Whether the member stops then. If not, it runs until this is disposed of.</param>
-    public async Task LiveAsync(MemoryFileSystem disk, bool stopsCleanly)
+    /// <summary>Starts a member on <paramref name="disk"/> and writes until all writes are done or the member stops.</summary>
+    /// <param name="disk">The member's disk, which a test may copy to simulate a crash.</param>
+    /// <param name="stopsCleanly">Whether to stop the member afterwards. If false, it runs until this object is disposed.</param>
+    public async Task RunAsync(MemoryFileSystem disk, bool stopsCleanly)
     {
         RunningMember running;
         try
@@ -57,9 +57,9 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
             return;
         }
 
-        while (Tried < Writes && !running.Member.Completion.IsCompleted)
+        while (Attempted < Writes && !running.Member.Completion.IsCompleted)
         {
-            await WriteAsync(running, Tried++);
+            await WriteAsync(running, Attempted++);
         }
 
         if (running.Member.Completion.IsCompleted)
@@ -77,32 +77,32 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
 
     public ValueTask DisposeAsync() => _leftRunning?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Checks a restarted member: a beginning of what was written, and all that was acknowledged.</summary>
+    /// <summary>Checks that a restarted member has a prefix of the writes, including all acknowledged ones.</summary>
     public void AssertKept(RunningMember running)
     {
-        AssertBeginning(running);
+        AssertPrefix(running);
         foreach (var number in Acknowledged)
         {
             Assert.True(Read(running, number) == Value(number), $"{Key(number)} was acknowledged and is gone");
         }
     }
 
-    /// <summary>Checks that every key has its own value and that none is missing before one that is there.</summary>
-    public void AssertBeginning(RunningMember running)
+    /// <summary>Checks that the member has a prefix of the writes: each key has the right value, and there are no gaps.</summary>
+    public void AssertPrefix(RunningMember running)
     {
-        var ended = false;
-        for (var number = 0; number < Tried; number++)
+        var prefixEnded = false;
+        for (var number = 0; number < Attempted; number++)
         {
             var value = Read(running, number);
             if (value is null)
             {
-                // What was refused may be missing in the middle; what was acknowledged may not.
-                ended |= Acknowledged.Contains(number);
+                // Rejected writes may be missing in the middle, but acknowledged ones may not.
+                prefixEnded |= Acknowledged.Contains(number);
             }
             else
             {
                 Assert.Equal(Value(number), value);
-                Assert.False(ended && Acknowledged.Contains(number), $"{Key(number)} is there, an earlier one is not");
+                Assert.False(prefixEnded && Acknowledged.Contains(number), $"{Key(number)} is there, an earlier one is not");
             }
         }
     }
@@ -110,24 +110,24 @@ internal sealed class MemberHistory(Dialect dialect, bool servesV3) : IAsyncDisp
     private async Task WriteAsync(RunningMember running, int number)
     {
         var proposals = running.Member.Proposals;
-        var result = IsOfV3(number)
+        var result = IsV3Key(number)
             ? await proposals.ProposeRequestAsync(
-                EntryKind.Put, RevisionTests.Put(Key(number), Value(number)), RequestBytesMax, CancellationToken.None)
+                EntryKind.Put, V3ReplicationTests.Put(Key(number), Value(number)), MaxRequestBytes, CancellationToken.None)
             : await proposals.ProposeAsync(RunningMember.Put(Key(number), Value(number)), CancellationToken.None);
-        if (result is ProposalResult.Applied or ProposalResult.Revised)
+        if (result is ProposalResult.V2Applied or ProposalResult.V3Applied)
         {
             Acknowledged.Add(number);
         }
         else
         {
-            running.Clock.Advance(running.Options.HeartbeatInterval); // The next try of a member whose disk was full.
+            running.Clock.Advance(running.Options.HeartbeatInterval); // Triggers the retry of a member whose disk was full.
         }
     }
 
     private string? Read(RunningMember running, int number) =>
-        IsOfV3(number) ? RevisionTests.Read(running.Member, Key(number)) : running.Read(Key(number));
+        IsV3Key(number) ? V3ReplicationTests.Read(running.Member, Key(number)) : running.Read(Key(number));
 
-    private bool IsOfV3(int number) => servesV3 && number % 2 == 1;
+    private bool IsV3Key(int number) => servesV3 && number % 2 == 1;
 
     private static string Key(int number) => string.Create(CultureInfo.InvariantCulture, $"/k/{number}");
 

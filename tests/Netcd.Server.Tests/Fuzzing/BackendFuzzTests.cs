@@ -31,9 +31,9 @@ public sealed class BackendFuzzTests
         Fuzz(() => BoltMutation.Of(valid, random), file =>
         {
             disk.WriteAll(Path, file);
-            using var stored = StoredRevisions.TryOpen(disk, Path);
-            var loader = new RevisionLoader();
-            foreach (var bucket in RevisionLoader.Buckets.SelectMany(name => stored?.Buckets.Where(bucket => bucket.Name == name) ?? []))
+            using var stored = StoredV3Data.TryOpen(disk, Path);
+            var loader = new MvccLoader();
+            foreach (var bucket in MvccLoader.Buckets.SelectMany(name => stored?.Buckets.Where(bucket => bucket.Name == name) ?? []))
             {
                 bucket.Read((key, value) => loader.Add(bucket.Name, key, value));
             }
@@ -46,9 +46,9 @@ public sealed class BackendFuzzTests
     public async Task Mutated_records_are_loaded_or_refused()
     {
         var random = new Random(FuzzSeed.Value);
-        using var stored = StoredRevisions.TryOpen(await StoppedDiskAsync(), Path)!;
+        using var stored = StoredV3Data.TryOpen(await StoppedDiskAsync(), Path)!;
         List<(string Bucket, byte[] Key, byte[] Value)> records = [];
-        foreach (var name in RevisionLoader.Buckets)
+        foreach (var name in MvccLoader.Buckets)
         {
             stored.Buckets.Single(bucket => bucket.Name == name).Read((key, value) => records.Add((name, key.ToArray(), value.ToArray())));
         }
@@ -62,7 +62,7 @@ public sealed class BackendFuzzTests
             },
             mutated =>
             {
-                var loader = new RevisionLoader();
+                var loader = new MvccLoader();
                 foreach (var (i, (bucket, key, value)) in records.Index())
                 {
                     loader.Add(bucket, i == index && isKey ? mutated : key, i == index && !isKey ? mutated : value);
@@ -101,7 +101,7 @@ public sealed class BackendFuzzTests
     internal static async Task<ScriptedMember> FillAsync()
     {
         var scripted = await ScriptedMember.StartAsync();
-        await scripted.CommitAsync(KeyCommandCodec.Encode(RunningMember.Put("/d/k", "v") with { ExpirationNs = long.MaxValue }));
+        await scripted.CommitAsync(V2CommandCodec.Encode(RunningMember.Put("/d/k", "v") with { ExpirationNs = long.MaxValue }));
         await CommitAsync(EntryKind.LeaseGrant, [.. Number(1, 60), .. Number(2, 1)]);
         for (var i = 0; i < 24; i++)
         {
@@ -115,7 +115,7 @@ public sealed class BackendFuzzTests
         await CommitAsync(EntryKind.Alarm, [.. Number(1, 1), .. Number(2, 9), .. Number(3, 1)]);
         return scripted;
 
-        Task CommitAsync(EntryKind field, byte[] body) => scripted.CommitAsync(LogCommandCodec.Encode(requestId: 1, field, body));
+        Task CommitAsync(EntryKind field, byte[] body) => scripted.CommitAsync(V3CommandCodec.Encode(requestId: 1, field, body));
     }
 
     private static async Task<MemoryFileSystem> StoppedDiskAsync()
@@ -132,7 +132,7 @@ public sealed class BackendFuzzTests
             var input = mutate();
             var before = GC.GetAllocatedBytesForCurrentThread();
             var failure = Record.Exception(() => load(input));
-            if (failure is not (null or DataDirectoryException or StoredFormatException))
+            if (failure is not (null or DataDirectoryException or MvccFormatException))
             {
                 throw FuzzSeed.Failure(i, input, failure);
             }
@@ -146,13 +146,13 @@ public sealed class BackendFuzzTests
     }
 
     /// <summary>Reads, deletes, compacts and saves all that was loaded.</summary>
-    private static void Use(RevisionStore store)
+    private static void Use(MvccStore store)
     {
         byte[] all = [.. Bytes(1, [0]), .. Bytes(2, [0])];
-        store.Range(KeyRequestCodec.DecodeRange(all));
+        store.Range(MvccRequestCodec.DecodeRange(all));
         store.Hash(revision: 0, out _);
         store.Revoke(id: 1);
-        store.Apply(KeyRequestCodec.DecodeDeleteRange(all));
+        store.Apply(MvccRequestCodec.DecodeDeleteRange(all));
         store.Compact(store.CurrentRevision);
         while (store.ContinueCompaction())
         {
@@ -160,8 +160,8 @@ public sealed class BackendFuzzTests
         }
 
         var frozen = store.Freeze();
-        var loader = new RevisionLoader();
-        foreach (var bucket in RevisionLoader.Buckets)
+        var loader = new MvccLoader();
+        foreach (var bucket in MvccLoader.Buckets)
         {
             frozen.Read(bucket, (key, value) => loader.Add(bucket, key, value));
         }

@@ -69,7 +69,7 @@ public sealed class EntryFuzzTests
                     await follower.CommitAsync(entry = random.Next(4) > 0 ? valid : ProtoMutation.Of(valid, random, GrowthBytesMax), type);
                 }
             }
-            catch (EntryNotUnderstoodException refusal)
+            catch (EntryNotApplicableException refusal)
             {
                 Assert.Contains($"at index {follower.Last.Index} ", refusal.Message, StringComparison.Ordinal);
             }
@@ -89,7 +89,7 @@ public sealed class EntryFuzzTests
         await using var follower = await ScriptedMember.StartAsync();
         var put = RunningMember.Put("/", json) with { Path = ClusterKeys.Attributes(follower.Peers[0]) };
 
-        var refusal = await Assert.ThrowsAsync<EntryNotUnderstoodException>(() => follower.CommitAsync(KeyCommandCodec.Encode(put)));
+        var refusal = await Assert.ThrowsAsync<EntryNotApplicableException>(() => follower.CommitAsync(V2CommandCodec.Encode(put)));
 
         Assert.Contains("index 4 of term 2 cannot be applied: the attributes", refusal.Message, StringComparison.Ordinal);
     }
@@ -98,7 +98,7 @@ public sealed class EntryFuzzTests
     {
         var field = random.GetItems([EntryKind.Put, EntryKind.Txn, EntryKind.Txn, .. StoreKinds], 1)[0];
         var body = ValidEntries.V3Body(field, random, follower.Member.V3.Revisions.CurrentRevision);
-        return LogCommandCodec.Encode(requestId: 1, field, mutatesBody ? ProtoMutation.Of(body, random, GrowthBytesMax) : body).ToArray();
+        return V3CommandCodec.Encode(requestId: 1, field, mutatesBody ? ProtoMutation.Of(body, random, GrowthBytesMax) : body).ToArray();
     }
 
     /// <summary>Also checks that the state can be written as a <c>db</c>.</summary>

@@ -25,7 +25,7 @@ public sealed class PeerMessageFuzzTests
         for (var run = 0; run < Members; run++)
         {
             await using var scripted = await ScriptedMember.StartAsync();
-            await TakeRoleAsync(scripted, random.GetItems([Role.Follower, Role.Candidate, Role.Leader], 1)[0]);
+            await TakeRoleAsync(scripted, random.GetItems([RaftRole.Follower, RaftRole.Candidate, RaftRole.Leader], 1)[0]);
             byte[] input = [];
             try
             {
@@ -40,7 +40,7 @@ public sealed class PeerMessageFuzzTests
                     await scripted.TickAsync();
                 }
             }
-            catch (Exception refusal) when (refusal is EntryNotUnderstoodException || IsLogConflict(refusal))
+            catch (Exception refusal) when (refusal is EntryNotApplicableException || IsLogConflict(refusal))
             {
                 // Raft trusts its leader: to go on after either would lose acknowledged writes.
             }
@@ -121,7 +121,7 @@ public sealed class PeerMessageFuzzTests
     {
         await using var source = await BackendFuzzTests.FillAsync();
         ArrayBufferWriter<byte> data = new(), backend = new();
-        ((KeyStore)source.Member.Store).Freeze().WriteTo(data);
+        ((V2Store)source.Member.Store).Freeze().WriteTo(data);
         (await source.Member.V3.FreezeBackendAsync()).Write(backend);
         var message = new Message
         {
@@ -137,16 +137,16 @@ public sealed class PeerMessageFuzzTests
         return (message, Encoding.UTF8.GetBytes(text), backend.WrittenSpan.ToArray());
     }
 
-    private static async Task TakeRoleAsync(ScriptedMember scripted, Role role)
+    private static async Task TakeRoleAsync(ScriptedMember scripted, RaftRole role)
     {
         var progress = scripted.Member.Progress;
         for (var ticks = 0; progress.Role != role; ticks++)
         {
             Assert.True(ticks < 100, $"The member does not become {role}.");
             await scripted.TickAsync();
-            if (progress.Role != role && progress.Role != Role.Follower)
+            if (progress.Role != role && progress.Role != RaftRole.Follower)
             {
-                var isPreVote = progress.Role != Role.Candidate;
+                var isPreVote = progress.Role != RaftRole.Candidate;
                 await scripted.StepAsync(new Message
                 {
                     Type = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse,

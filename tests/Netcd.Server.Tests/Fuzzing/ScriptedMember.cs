@@ -37,7 +37,8 @@ internal sealed class ScriptedMember : IAsyncDisposable
         {
             Name = "a",
             DataDirectory = "/data",
-            InitialCluster = [RunningCluster.FounderOf("a"), RunningCluster.FounderOf("b"), RunningCluster.FounderOf("c")],
+            InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b"),
+                RunningCluster.InitialMemberOf("c")],
             AdvertiseClientUrls = ["http://a:2379"],
             AdvertisePeerUrls = [RunningCluster.UrlOf("a")],
             ServesV3 = true,
@@ -93,7 +94,7 @@ internal sealed class ScriptedMember : IAsyncDisposable
         while (!Member.Completion.IsCompleted) // A leader first waits for a successor.
         {
             _clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Member.TurnAsync().WaitAsync(Poll.Deadline);
+            await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
         }
 
         await stopping;
@@ -101,8 +102,8 @@ internal sealed class ScriptedMember : IAsyncDisposable
 
     private async Task SettleAsync()
     {
-        await Member.TurnAsync().WaitAsync(Poll.Deadline);
-        await Member.TurnAsync().WaitAsync(Poll.Deadline);
+        await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
+        await Member.DrainInboxAsync().WaitAsync(Poll.Deadline);
         if (Member.Completion.IsCompleted)
         {
             await Member.Completion;

@@ -30,21 +30,21 @@ internal static class ValidEntries
 
     public static byte[] V2(Random random, MemberId peer)
     {
-        var put = new KeyCommand { RequestId = 1, Method = KeyMethod.Put, Path = KeyPath.Parse($"/1/d/k{random.Next(3)}"), Value = [1] };
-        KeyCommand[] commands =
+        var put = new V2Command { RequestId = 1, Method = V2Method.Put, Path = KeyPath.Parse($"/1/d/k{random.Next(3)}"), Value = [1] };
+        V2Command[] commands =
         [
             put,
             put with { ExpirationNs = 5, PrevExist = true, Refresh = true },
             put with { PrevValue = [1], PrevIndex = 9 },
             put with { Directory = true, ExpirationNs = long.MaxValue, PrevExist = false },
-            put with { Method = KeyMethod.Post },
-            put with { Method = KeyMethod.Delete, Directory = true, Recursive = true },
-            put with { Method = KeyMethod.Sync, TimeNs = 9 },
-            put with { Method = KeyMethod.QuorumGet },
+            put with { Method = V2Method.Post },
+            put with { Method = V2Method.Delete, Directory = true, Recursive = true },
+            put with { Method = V2Method.Sync, TimeNs = 9 },
+            put with { Method = V2Method.QuorumGet },
             put with { Path = ClusterKeys.Attributes(peer), Value = MemberJson.WriteAttributes("b", ["http://b:2379"]) },
             put with { Path = ClusterKeys.Version, Value = "3.4.0"u8.ToArray() },
         ];
-        return KeyCommandCodec.Encode(commands[random.Next(commands.Length)]);
+        return V2CommandCodec.Encode(commands[random.Next(commands.Length)]);
     }
 
     public static byte[] ConfChange(Random random)

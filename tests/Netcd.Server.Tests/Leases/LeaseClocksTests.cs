@@ -12,13 +12,13 @@ public sealed class LeaseClocksTests
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(3);
 
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch.AddYears(50));
-    private readonly RevisionStore _store = new();
+    private readonly MvccStore _store = new();
     private readonly LeaseClocks _clocks;
 
     public LeaseClocksTests() => _clocks = new LeaseClocks(_store, _clock, grace: TimeSpan.FromSeconds(1));
 
     [Fact]
-    public void A_lease_is_over_when_its_time_has_passed_and_not_before()
+    public void A_lease_expires_exactly_when_its_TTL_has_passed()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 10);
@@ -32,7 +32,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void A_renewed_lease_lives_for_its_whole_time_again()
+    public void A_renewal_restores_the_full_TTL()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 10);
@@ -101,7 +101,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void A_lease_that_is_over_can_not_be_renewed_and_comes_again_until_it_is_revoked()
+    public void An_expired_lease_cannot_be_renewed_and_is_reported_again_until_revoked()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 10);
@@ -119,7 +119,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void A_new_leader_begins_all_leases_anew_and_adds_the_time_without_a_leader()
+    public void A_new_leader_restarts_all_TTLs_and_adds_a_grace_period()
     {
         Grant(id: 7, ttlSeconds: 10); // Under another leader.
         _clock.Advance(TimeSpan.FromSeconds(100));
@@ -131,7 +131,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void The_longest_lease_has_an_end()
+    public void The_maximum_TTL_does_not_overflow()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 9_000_000_000);
@@ -143,7 +143,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void A_member_that_has_just_lost_the_lead_calls_no_lease_gone()
+    public void A_member_that_just_lost_leadership_reports_no_lease_as_expired()
     {
         _clocks.Start();
         Grant(id: 7, ttlSeconds: 10);
@@ -154,7 +154,7 @@ public sealed class LeaseClocksTests
     }
 
     [Fact]
-    public void Revoked_leases_are_forgotten_long_before_their_time_is_over()
+    public void Revoked_leases_leave_the_queue_long_before_their_expiry()
     {
         _clocks.Start();
         Grant(id: 1, ttlSeconds: 10);
@@ -172,5 +172,5 @@ public sealed class LeaseClocksTests
     private void Grant(long id, long ttlSeconds) => _clocks.Add(GrantInStore(id, ttlSeconds));
 
     private Lease GrantInStore(long id, long ttlSeconds) =>
-        Assert.IsType<KeyResult.Granted>(_store.Grant(id, ttlSeconds)).Lease;
+        Assert.IsType<V3Result.Granted>(_store.Grant(id, ttlSeconds)).Lease;
 }

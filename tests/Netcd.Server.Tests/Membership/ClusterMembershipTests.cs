@@ -13,13 +13,13 @@ public class ClusterMembershipTests
     private static readonly WalMetadata Self = new(One.Id, new ClusterId(1));
     private static readonly MemberRecord Two = new() { Id = new MemberId(2), PeerUrls = ["http://two:2380"] };
 
-    private readonly KeyStore _store = new();
+    private readonly V2Store _store = new();
     private readonly ClusterMembership _membership;
 
     public ClusterMembershipTests() => _membership = new ClusterMembership(Self, _store);
 
     [Fact]
-    public void Adding_a_member_costs_one_index_and_stands_where_etcd_keeps_it()
+    public void Adding_a_member_uses_one_index_and_the_same_key_as_etcd()
     {
         Assert.IsType<MembershipResult.Done>(Apply(ConfChangeType.AddMember, One));
 
@@ -28,7 +28,7 @@ public class ClusterMembershipTests
     }
 
     [Fact]
-    public void What_does_not_fit_the_membership_changes_nothing()
+    public void An_invalid_membership_change_has_no_effect()
     {
         Apply(ConfChangeType.AddMember, One);
 
@@ -51,7 +51,7 @@ public class ClusterMembershipTests
     }
 
     [Fact]
-    public void Removing_a_member_costs_two_indexes_and_its_ID_never_comes_back()
+    public void Removing_a_member_uses_two_indexes_and_its_ID_cannot_be_reused()
     {
         Apply(ConfChangeType.AddMember, One);
 
@@ -64,7 +64,7 @@ public class ClusterMembershipTests
     }
 
     [Fact]
-    public void A_learner_becomes_a_voter_when_it_is_promoted_and_not_by_a_second_addition()
+    public void A_learner_becomes_a_voter_by_promotion_and_not_by_being_added_again()
     {
         Assert.Equal(Failed(MembershipFailure.IdNotFound), Promote());
         Apply(ConfChangeType.AddLearner, One);
@@ -80,7 +80,7 @@ public class ClusterMembershipTests
     }
 
     [Fact]
-    public void An_update_says_whether_the_member_is_a_learner_and_that_of_an_etcd_never_does()
+    public void An_update_carries_the_learner_flag_and_an_update_by_etcd_clears_it()
     {
         Apply(ConfChangeType.AddLearner, One);
 
@@ -94,7 +94,7 @@ public class ClusterMembershipTests
     }
 
     [Fact]
-    public void The_membership_is_found_again_in_the_store()
+    public void The_membership_is_recovered_from_the_store()
     {
         Apply(ConfChangeType.AddMember, One);
         Apply(ConfChangeType.AddMember, Two);
@@ -115,7 +115,7 @@ public class ClusterMembershipTests
         Assert.Equal("3.4.0", found.Current.Version);
     }
 
-    /// <summary>As etcd 3.4 writes it.</summary>
+    /// <summary>Applies a promotion in the format of etcd 3.4.</summary>
     private MembershipResult Promote() => _membership.Apply(
         new ConfChange
         {

@@ -5,8 +5,8 @@ namespace Netcd.Server.Tests.Membership;
 
 public class IdentityHashTests
 {
-    // Each row is what a real etcd showed for these URLs and this token.
-    public static TheoryData<string[], string, ulong> Founders => new()
+    // Each row is the ID that a real etcd reported for these URLs and this token.
+    public static TheoryData<string[], string, ulong> InitialMembers => new()
     {
         { ["http://localhost:2380", "http://localhost:7001"], "etcd-cluster", 0xce2a822cea30bfca },
         { ["http://localhost:7001", "http://localhost:2380"], "etcd-cluster", 0xce2a822cea30bfca },
@@ -15,9 +15,9 @@ public class IdentityHashTests
         { ["http://127.0.0.1:24502"], "tok-k", 0x1d8cbbf38cc73eb5 },
     };
 
-    [Theory, MemberData(nameof(Founders))]
-    public void A_founding_member_has_the_ID_that_etcd_gives_it(string[] peerUrls, string token, ulong id) =>
-        Assert.Equal(new MemberId(id), IdentityHash.OfFoundingMember(peerUrls, token));
+    [Theory, MemberData(nameof(InitialMembers))]
+    public void An_initial_member_has_the_ID_that_etcd_gives_it(string[] peerUrls, string token, ulong id) =>
+        Assert.Equal(new MemberId(id), IdentityHash.OfInitialMember(peerUrls, token));
 
     [Fact]
     public void An_added_member_has_the_ID_that_etcd_gives_it() =>

@@ -26,16 +26,16 @@ public class MemberJsonTests
         Encoding.UTF8.GetString(MemberJson.WriteAttributes(Member.Name, Member.ClientUrls)));
 
     [Fact]
-    public void Nothing_published_is_an_empty_object() =>
+    public void Unpublished_attributes_are_an_empty_object() =>
         Assert.Equal("{}", Encoding.UTF8.GetString(MemberJson.WriteAttributes("", [])));
 
     [Fact]
-    public void A_learner_is_marked() => Assert.Equal(
+    public void A_learner_has_the_isLearner_field() => Assert.Equal(
         """{"peerURLs":["http://localhost:2380"],"isLearner":true}""",
         Encoding.UTF8.GetString(MemberJson.WriteRaftAttributes(Member with { IsLearner = true })));
 
     [Fact]
-    public void What_was_written_is_read_again()
+    public void A_member_round_trips()
     {
         var empty = new MemberRecord { Id = Member.Id };
 
@@ -51,6 +51,6 @@ public class MemberJsonTests
     [InlineData("")]
     [InlineData("[]")]
     [InlineData("{\"peerURLs\":")]
-    public void Anything_else_is_refused(string json) => Assert.ThrowsAny<JsonException>(
+    public void Malformed_JSON_is_rejected(string json) => Assert.ThrowsAny<JsonException>(
         () => MemberJson.Read(Encoding.UTF8.GetBytes(json), Member));
 }

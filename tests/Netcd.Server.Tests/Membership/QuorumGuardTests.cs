@@ -10,22 +10,22 @@ public class QuorumGuardTests
     private static readonly MemberId Self = new(1);
 
     [Theory]
-    [InlineData("1", MembershipFailure.NotEnoughStarted)] // Nothing could be written until the second runs.
+    [InlineData("1", MembershipFailure.NotEnoughStarted)] // No write could commit until the second member starts.
     [InlineData("1 2 3", null)]
-    [InlineData("1 2 3?", MembershipFailure.NotEnoughStarted)] // Four would need three.
+    [InlineData("1 2 3?", MembershipFailure.NotEnoughStarted)] // Four members would need a quorum of three.
     [InlineData("1 2?", MembershipFailure.NotEnoughStarted)]
     [InlineData("1 2 3-", MembershipFailure.Unhealthy)]
-    [InlineData("1 2 3!", MembershipFailure.Unhealthy)] // Connected, but only just.
+    [InlineData("1 2 3!", MembershipFailure.Unhealthy)] // Only recently connected.
     public void Adding_a_voter(string members, MembershipFailure? expected)
     {
         var cluster = new Cluster(members);
 
-        Assert.Equal(expected, QuorumGuard.FindObstacleToAdding(cluster.View, Self, cluster.ActiveSince, Now)?.Failure);
+        Assert.Equal(expected, QuorumGuard.ValidateAddVoter(cluster.View, Self, cluster.ActiveSince, Now)?.Failure);
     }
 
     [Theory]
     [InlineData("1", null)]
-    [InlineData("1 2 3-", null)] // Two of three agree.
+    [InlineData("1 2 3-", null)] // Two of three are a quorum.
     [InlineData("1 2 3!", null)]
     [InlineData("1 2- 3-", MembershipFailure.Unhealthy)]
     [InlineData("1 2 3~", MembershipFailure.TooManyLearners)]
@@ -34,7 +34,7 @@ public class QuorumGuardTests
     {
         var cluster = new Cluster(members);
 
-        var obstacle = QuorumGuard.FindObstacleToAddingLearner(cluster.View, Self, cluster.ActiveSince);
+        var obstacle = QuorumGuard.ValidateAddLearner(cluster.View, Self, cluster.ActiveSince);
 
         Assert.Equal(expected, obstacle?.Failure);
         Assert.NotEqual("", obstacle?.Explanation);
@@ -42,22 +42,24 @@ public class QuorumGuardTests
 
     [Theory]
     [InlineData("1 2 3", 3, null)]
-    [InlineData("1 2 3-", 3, null)] // It is down: the quorum does without it.
+    [InlineData("1 2 3-", 3, null)] // It is down, so the quorum does not depend on it.
     [InlineData("1 2 3-", 2, MembershipFailure.Unhealthy)]
     [InlineData("1 2 3?", 2, MembershipFailure.NotEnoughStarted)]
     [InlineData("1", 1, MembershipFailure.NotEnoughStarted)]
     [InlineData("1 2 3 4 5-", 2, null)]
     [InlineData("1 2 3- 4 5-", 2, MembershipFailure.Unhealthy)]
-    [InlineData("1 2- 3~", 3, null)] // It has no vote.
-    public void Removing(string members, ulong target, MembershipFailure? expected)
+    [InlineData("1 2- 3~", 3, null)] // A learner has no vote.
+    public void Removing_a_member(string members, ulong target, MembershipFailure? expected)
     {
         var cluster = new Cluster(members);
 
-        Assert.Equal(expected, QuorumGuard.FindObstacleToRemoving(
+        Assert.Equal(expected, QuorumGuard.ValidateRemove(
             new MemberId(target), cluster.View, Self, cluster.ActiveSince, Now)?.Failure);
     }
 
-    /// <summary>Members by their number; ? has never started, - is down, ! has been up for a second, ~ is a learner.</summary>
+    /// <summary>
+    /// Parses a list of member numbers with suffixes: ? never started, - is down, ! has been up for one second, ~ is a learner.
+    /// </summary>
     private sealed class Cluster
     {
         private readonly Dictionary<MemberId, DateTimeOffset?> _activeSince = [];

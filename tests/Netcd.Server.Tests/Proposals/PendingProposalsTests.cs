@@ -12,7 +12,7 @@ public sealed class PendingProposalsTests : IDisposable
         _clock, TimeSpan.FromSeconds(7), _ => ProposalResult.TimedOut);
 
     [Fact]
-    public async Task A_wait_ends_with_the_result()
+    public async Task A_wait_completes_with_the_result()
     {
         var wait = _pending.Add(1);
 
@@ -22,10 +22,10 @@ public sealed class PendingProposalsTests : IDisposable
     }
 
     [Fact]
-    public void The_result_of_somebody_elses_request_is_ignored() => _pending.Complete(99, ProposalResult.Done);
+    public void The_result_of_an_unknown_request_is_ignored() => _pending.Complete(99, ProposalResult.Done);
 
     [Fact]
-    public async Task A_wait_times_out_after_its_time_and_not_before()
+    public async Task A_wait_times_out_at_its_deadline_and_not_earlier()
     {
         var wait = _pending.Add(1);
 
@@ -37,7 +37,7 @@ public sealed class PendingProposalsTests : IDisposable
     }
 
     [Fact]
-    public async Task Answered_waits_do_not_keep_later_ones_from_timing_out()
+    public async Task Completed_waits_do_not_keep_later_ones_from_timing_out()
     {
         _ = _pending.Add(1);
         _pending.Complete(1, ProposalResult.Done);
@@ -49,7 +49,7 @@ public sealed class PendingProposalsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_wait_that_begins_after_a_time_without_any_times_out_as_well()
+    public async Task A_wait_that_starts_after_an_idle_period_also_times_out()
     {
         _ = _pending.Add(1);
         _pending.Complete(1, ProposalResult.Done);
@@ -62,7 +62,7 @@ public sealed class PendingProposalsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stop_ends_all_waits_and_those_that_come_after_it()
+    public async Task A_stop_completes_current_and_future_waits()
     {
         var before = _pending.Add(1);
 

@@ -17,7 +17,7 @@ public class RequestIdSequenceTests
     }
 
     [Fact]
-    public void A_counter_that_runs_over_stays_out_of_the_members_bits()
+    public void A_counter_overflow_does_not_change_the_member_bits()
     {
         var ids = new RequestIdSequence(new MemberId(1), DateTimeOffset.FromUnixTimeMilliseconds((1L << 40) - 1));
 

@@ -24,7 +24,7 @@ public sealed class CarriedBucketsTests
 
         await using (var running = await RunningMember.StartAsync(disk))
         {
-            await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, RevisionTests.Put("k", "v"), int.MaxValue, default);
+            await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, V3ReplicationTests.Put("k", "v"), int.MaxValue, default);
         }
 
         var found = new List<(string Bucket, string Key)>();

@@ -124,9 +124,9 @@ public sealed class CheckpointTests
         Assert.Equal(2, running.Member.V3.Revisions.CurrentRevision);
     }
 
-    private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.Revised>(
+    private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.V3Applied>(
         await running.Member.Proposals.ProposeRequestAsync(
-            EntryKind.Put, RevisionTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));
+            EntryKind.Put, V3ReplicationTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));
 
     /// <summary>Advances the clock by seconds, and waits for what each of them starts.</summary>
     private static async Task PassAsync(RunningMember running, int seconds)
@@ -134,10 +134,10 @@ public sealed class CheckpointTests
         for (var second = 0; second < seconds; second++)
         {
             running.Clock.Advance(TimeSpan.FromSeconds(1));
-            await running.Member.TurnAsync();
+            await running.Member.DrainInboxAsync();
             do
             {
-                await running.Member.TurnAsync(); // The first call may have run in the same iteration as the tick.
+                await running.Member.DrainInboxAsync(); // The first call may have run in the same iteration as the tick.
             }
             while (running.Member.IsSavingSnapshot);
         }

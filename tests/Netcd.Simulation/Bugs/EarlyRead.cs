@@ -10,28 +10,28 @@ using Netcd.Simulation.Running;
 namespace Netcd.Simulation.Bugs;
 
 /// <summary>
-/// A snapshot counts as applied as soon as it has taken the log's place: quorum reads that know their index and wait for
-/// it go on while the store is still the old one.
+/// Treats a snapshot as applied as soon as it has replaced the log. Quorum reads that are waiting for their read index then proceed
+/// against the old store.
 /// </summary>
 internal sealed class EarlyRead : PlantedBug
 {
     private readonly List<Reader> _readers = [];
 
-    public override IReadOnlyList<Rule> FoundBy => [Rule.TrueReads];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.TrueReads];
 
-    /// <summary>It takes a reader at a member that only a snapshot can bring up to date.</summary>
+    /// <summary>Needs a reader on a member that can catch up only through a snapshot.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.LeftBehind];
 
-    public override async Task<ProposalResult.Failed?> OnRead(Process process, Task<ProposalResult.Failed?> confirmed)
+    public override async Task<ProposalResult.Failed?> OnRead(SimulatedProcess process, Task<ProposalResult.Failed?> confirmed)
     {
         var reader = new Reader(process);
         _readers.Add(reader);
-        var first = await Task.WhenAny(confirmed, reader.GoesOn.Task);
+        var first = await Task.WhenAny(confirmed, reader.Released.Task);
         _readers.Remove(reader);
         return await first;
     }
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message)
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message)
     {
         if (message.Type == MessageType.ReadIndexResponse)
         {
@@ -46,18 +46,18 @@ internal sealed class EarlyRead : PlantedBug
         file.Sync();
         if (disk.Process.Driver is { Node: var node } && node.AppliedIndex < node.Compacted.Index)
         {
-            ReadersOf(disk.Process).FindAll(reader => reader.KnowsIndex).ForEach(reader => reader.GoesOn.TrySetResult(null));
+            ReadersOf(disk.Process).FindAll(reader => reader.KnowsIndex).ForEach(reader => reader.Released.TrySetResult(null));
         }
     }
 
-    private List<Reader> ReadersOf(Process process) => _readers.FindAll(reader => reader.Process == process);
+    private List<Reader> ReadersOf(SimulatedProcess process) => _readers.FindAll(reader => reader.Process == process);
 
-    private sealed class Reader(Process process)
+    private sealed class Reader(SimulatedProcess process)
     {
-        public Process Process => process;
+        public SimulatedProcess Process => process;
 
         public bool KnowsIndex { get; set; }
 
-        public TaskCompletionSource<ProposalResult.Failed?> GoesOn { get; } = new();
+        public TaskCompletionSource<ProposalResult.Failed?> Released { get; } = new();
     }
 }

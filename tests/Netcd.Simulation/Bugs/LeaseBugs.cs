@@ -8,16 +8,16 @@ namespace Netcd.Simulation.Bugs;
 /// <summary>The leader confirms a renewal from its own store, without a read index.</summary>
 internal sealed class StaleRenewal : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.RevokedLeasesStayGone];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.RevokedLeasesStayGone];
 
     /// <summary>Followers apply what a leader with a full disk cannot.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTime?> OnRenewal(Member leader, long lease)
+    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease)
     {
         var renewal = base.OnRenewal(leader, lease);
         return leader.V3.LeaseClocks.IsRunning && leader.V3.Revisions.Leases.TryFind(lease, out var found)
-            ? new(new LeaseTime(found.TtlSeconds, found.TtlSeconds, Keys: []))
+            ? new(new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: []))
             : renewal;
     }
 }
@@ -25,10 +25,10 @@ internal sealed class StaleRenewal : PlantedBug
 /// <summary>The leader drops renewals that it cannot confirm, and lets their leases expire.</summary>
 internal sealed class RefusedRenewal : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.RenewalsCountOnArrival];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.RenewalsCountOnArrival];
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.FullDisk];
 
-    public override ValueTask<LeaseTime?> OnRenewal(Member leader, long lease) =>
-        leader.RefusesWrites ? default : base.OnRenewal(leader, lease);
+    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
+        leader.RejectsWrites ? default : base.OnRenewal(leader, lease);
 }

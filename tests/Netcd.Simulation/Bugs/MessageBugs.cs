@@ -7,32 +7,32 @@ using Netcd.Simulation.Network;
 
 namespace Netcd.Simulation.Bugs;
 
-/// <summary>The leader counts a follower as soon as it has sent it an entry.</summary>
+/// <summary>The leader counts a follower toward the quorum as soon as it has sent the entry.</summary>
 internal sealed class EarlyQuorum : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.CommittedEntriesStay];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.CommittedEntriesStay];
 
-    public override IEnumerable<Message> OnSend(SimulatedNetwork network, SimulatedTransport from, Message message)
+    public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message)
     {
         if (message is { Type: MessageType.Append, Entries: [.., var last] })
         {
-            var counted = Forged.Answer(message, MessageType.AppendResponse) with { Previous = new EntryId(0, last.Index) };
+            var counted = ForgedMessages.ResponseTo(message, MessageType.AppendResponse) with { Previous = new EntryId(0, last.Index) };
             from.Process.After(TimeSpan.Zero, () => from.Receiver.TryReceive(counted));
         }
 
         return [message];
     }
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) =>
-        [Forged.Believable(at, message)];
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) =>
+        [ForgedMessages.ClampCommit(at, message)];
 }
 
-/// <summary>A follower acknowledges what has arrived before it is written.</summary>
+/// <summary>A follower acknowledges entries before it has written them.</summary>
 internal sealed class EarlyAcknowledgement : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.PromisesOutliveCrashes];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.PromisesOutliveCrashes];
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message)
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message)
     {
         if (message is { Type: MessageType.Append, Entries: [.., var last] }
             && at.Process.Driver is { Node: var node }
@@ -42,35 +42,35 @@ internal sealed class EarlyAcknowledgement : PlantedBug
             && node.TermAt(message.Previous.Index) == message.Previous.Term
             && at.HostOf(message.From) is { } leader)
         {
-            network.Carry(
-                at, leader, Forged.Answer(message, MessageType.AppendResponse) with { Previous = new EntryId(0, last.Index) });
+            network.Transmit(
+                at, leader, ForgedMessages.ResponseTo(message, MessageType.AppendResponse) with { Previous = new EntryId(0, last.Index) });
         }
 
-        return [Forged.Believable(at, message)];
+        return [ForgedMessages.ClampCommit(at, message)];
     }
 }
 
-/// <summary>A member that refuses its vote gives it all the same.</summary>
+/// <summary>A member grants a vote that it should reject.</summary>
 internal sealed class SecondVote : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.OneVoteInATerm];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.OneVoteInATerm];
 
-    public override IEnumerable<Message> OnSend(SimulatedNetwork network, SimulatedTransport from, Message message) =>
+    public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message) =>
         [message.Type == MessageType.VoteResponse ? message with { Reject = false } : message];
 }
 
 /// <summary>
-/// An entry of an earlier term counts as committed once a majority holds it (figure 8 of the Raft paper). The leader
-/// sends the entries of earlier terms on their own, which is allowed.
+/// Commits an entry of an earlier term as soon as a majority has it (figure 8 of the Raft paper). The leader sends entries of earlier
+/// terms in separate messages, which Raft allows.
 /// </summary>
-internal sealed class CommitByCounting(Chance chance) : PlantedBug
+internal sealed class CommitByCounting(SimulationRandom random) : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.CommittedEntriesStay];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.CommittedEntriesStay];
 
-    /// <summary>It takes four leaders that come and go, with hardly a word said.</summary>
+    /// <summary>Needs four short-lived leaders in a row that exchange few messages.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.LeaderCrashes];
 
-    public override IEnumerable<Message> OnSend(SimulatedNetwork network, SimulatedTransport from, Message message)
+    public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message)
     {
         if (message.Type != MessageType.Append || from.Process.Driver is not { Node: var node })
         {
@@ -78,81 +78,82 @@ internal sealed class CommitByCounting(Chance chance) : PlantedBug
         }
 
         var earlier = message.Entries.TakeWhile(entry => entry.Term < message.Term).ToArray();
-        if (earlier.Length < message.Entries.Count && (earlier.Length > 0 || chance.Percent(75)))
+        if (earlier.Length < message.Entries.Count && (earlier.Length > 0 || random.Percent(75)))
         {
             message = message with { Entries = earlier };
         }
 
-        ulong[] held = [.. node.Progress().Where(other => !other.IsLearner).Select(other => other.Match).Append(node.Last.Index).Order()];
-        var majority = held[(held.Length - 1) / 2];
+        ulong[] matchIndexes =
+            [.. node.Progress().Where(other => !other.IsLearner).Select(other => other.Match).Append(node.Last.Index).Order()];
+        var majority = matchIndexes[(matchIndexes.Length - 1) / 2];
         return [majority > message.Commit && node.TermAt(majority) < node.Term ? message with { Commit = majority } : message];
     }
 }
 
-/// <summary>Changes of the members get lost on the way to the followers, which hold an empty entry in their place.</summary>
+/// <summary>Followers receive an empty entry instead of a configuration change.</summary>
 internal sealed class LostConfChange : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.EqualStores, Rule.SameEvents];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.EqualStores, Rule.SameEvents];
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) =>
-        [Forged.WithoutData(message, entry => entry.Type == EntryType.ConfChange)];
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) =>
+        [ForgedMessages.WithoutData(message, entry => entry.Type == EntryType.ConfChange)];
 }
 
-/// <summary>A follower now and then holds an empty entry in the place of a command.</summary>
-internal sealed class LostCommand(Chance chance) : PlantedBug
+/// <summary>A follower occasionally receives an empty entry instead of a command.</summary>
+internal sealed class LostCommand(SimulationRandom random) : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.EqualStores, Rule.SameEvents];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.EqualStores, Rule.SameEvents];
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) =>
-        [Forged.WithoutData(message, _ => chance.Percent(1))];
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) =>
+        [ForgedMessages.WithoutData(message, _ => random.Percent(1))];
 }
 
-/// <summary>Compactions of the v3 API get lost on the way to the followers, in the same way.</summary>
+/// <summary>Followers receive an empty entry instead of a v3 compaction.</summary>
 internal sealed class LostCompaction : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.EqualStores];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.EqualStores];
 
-    public override IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) =>
-        [Forged.WithoutData(message, entry =>
-            entry.Type == EntryType.Normal && LogCommandCodec.Decode(entry.Data) is LogCommand.Compaction)];
+    public override IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) =>
+        [ForgedMessages.WithoutData(message, entry =>
+            entry.Type == EntryType.Normal && V3CommandCodec.Decode(entry.Data) is V3Command.Compaction)];
 }
 
-/// <summary>A leader takes it for granted that its followers answer its heartbeats, so its reads are never confirmed.</summary>
+/// <summary>The leader assumes that its heartbeats are acknowledged, so it serves reads without confirming its leadership.</summary>
 internal sealed class UnconfirmedRead : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.TrueReads];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.TrueReads];
 
-    /// <summary>It takes a leader that is cut off while another one is elected, and a reader on its side.</summary>
+    /// <summary>Needs a partitioned leader, a newly elected one, and a reader on the old leader's side.</summary>
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.Partition];
 
-    public override IEnumerable<Message> OnSend(SimulatedNetwork network, SimulatedTransport from, Message message)
+    public override IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message)
     {
         if (message.Type == MessageType.Heartbeat)
         {
-            var answer = Forged.Answer(message, MessageType.HeartbeatResponse) with { Context = message.Context };
-            from.Process.After(TimeSpan.Zero, () => from.Receiver.TryReceive(answer));
+            var response = ForgedMessages.ResponseTo(message, MessageType.HeartbeatResponse) with { Context = message.Context };
+            from.Process.After(TimeSpan.Zero, () => from.Receiver.TryReceive(response));
         }
 
         return [message];
     }
 }
 
-/// <summary>Messages that nobody sent.</summary>
-internal static class Forged
+/// <summary>Builds forged Raft messages.</summary>
+internal static class ForgedMessages
 {
-    public static Message Answer(Message asked, MessageType type) => new()
+    public static Message ResponseTo(Message request, MessageType type) => new()
     {
         Type = type,
-        From = asked.To,
-        To = asked.From,
-        Term = asked.Term,
+        From = request.To,
+        To = request.From,
+        Term = request.Term,
     };
 
     /// <summary>
-    /// A heartbeat that commits no more than its recipient has. One that does is known for wrong there, so that such a bug
-    /// would never get as far as to what clients see.
+    /// Caps the commit index of a heartbeat at the recipient's last index. The recipient would detect a higher one as invalid, and the
+    /// bug would never become visible to clients.
     /// </summary>
-    public static Message Believable(SimulatedTransport at, Message message) =>
+    public static Message ClampCommit(SimulatedTransport at, Message message) =>
         message.Type == MessageType.Heartbeat && at.Process.Driver is { Node.Last.Index: var last } && message.Commit > last
             ? message with { Commit = last }
             : message;

@@ -7,65 +7,67 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Bugs;
 
-/// <summary>A watcher is now and then told of an event twice.</summary>
-internal sealed class RepeatedEvent(Chance chance) : PlantedBug
+/// <summary>A watcher occasionally receives an event twice.</summary>
+internal sealed class RepeatedEvent(SimulationRandom random) : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.WatchedInOrder];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.WatchedInOrder];
 
-    public override int Deliveries(StoreEvent watched) => chance.Percent(2) ? 2 : 1;
+    public override int DeliveryCount(StoreEvent watched) => random.Percent(2) ? 2 : 1;
 }
 
-/// <summary>From some event on a watcher is told of none, and not that its watch is over.</summary>
-internal sealed class LostWatch(Chance chance) : PlantedBug
+/// <summary>A watcher stops receiving events at some point, and its watch is not closed.</summary>
+internal sealed class LostWatch(SimulationRandom random) : PlantedBug
 {
-    private readonly ulong _last = (ulong)(20 + chance.Below(100));
+    private readonly ulong _last = (ulong)(20 + random.Below(100));
 
-    public override IReadOnlyList<Rule> FoundBy => [Rule.WatchedToTheEnd];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.WatchedToTheEnd];
 
-    public override int Deliveries(StoreEvent watched) => watched.Index > _last ? 0 : 1;
+    public override int DeliveryCount(StoreEvent watched) => watched.Index > _last ? 0 : 1;
 }
 
-/// <summary>A new leader takes the time for later than it is, and lets keys expire that are still to live.</summary>
+/// <summary>The clock of a new leader jumps ahead, so keys expire early.</summary>
 internal sealed class EarlyExpiry : PlantedBug
 {
     private static readonly TimeSpan Jump = TimeSpan.FromSeconds(20);
 
-    public override IReadOnlyList<Rule> FoundBy => [Rule.NoEarlyExpiry];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.NoEarlyExpiry];
 
     public override void OnElected(HostClock clock) => clock.Jump(Jump);
 }
 
-/// <summary>A leader that is asked by a follower says that a lease of the v3 API lives on, and does not see to it.</summary>
+/// <summary>The leader acknowledges a v3 lease renewal forwarded by a follower, but does not renew the lease.</summary>
 internal sealed class LostRenewal : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.LeasesLast];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.LeasesLast];
 
-    public override ValueTask<LeaseTime?> OnRenewal(Member leader, long lease) =>
-        new(leader.V3.Revisions.Leases.TryFind(lease, out var found) ? new LeaseTime(found.TtlSeconds, found.TtlSeconds, Keys: []) : LeaseTime.Gone);
+    public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
+        new(leader.V3.Revisions.Leases.TryFind(lease, out var found)
+            ? new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: [])
+            : LeaseTtl.NotFound);
 }
 
-/// <summary>A watcher of the v3 API is told of a transaction key by key.</summary>
+/// <summary>A v3 watcher receives the events of one transaction in separate responses.</summary>
 internal sealed class SplitTransaction : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.WholeRevisions];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.WholeRevisions];
 
-    public override IEnumerable<WatchResponse> OnWatch(WatchResponse answer) => answer.Events.Count < 2
-        ? [answer]
-        : answer.Events.Select(one => new WatchResponse { Header = answer.Header, Events = { one } });
+    public override IEnumerable<WatchResponse> OnWatch(WatchResponse response) => response.Events.Count < 2
+        ? [response]
+        : response.Events.Select(one => new WatchResponse { Header = response.Header, Events = { one } });
 }
 
-/// <summary>A new leader counts the time before its election as part of the time that it grants.</summary>
+/// <summary>A new leader counts the time before its election toward the expiry grace period.</summary>
 internal sealed class LostGrace : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.GraceOfNewLeaders];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.GraceOfNewLeaders];
 
     public override void OnElected(HostClock clock) => clock.Jump(Simulation.ElectionTimeout);
 }
 
-/// <summary>The end of a snapshot's data does not arrive, and nobody notices that on the way.</summary>
+/// <summary>The snapshot data is silently truncated in transit.</summary>
 internal sealed class LostSnapshotTail : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.Recovery];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.Recovery];
 
     public override byte[] OnSnapshot(byte[] data) => data[..(data.Length / 2)];
 }

@@ -14,51 +14,51 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Simulation.Bugs;
 
 /// <summary>
-/// A mistake that a member could make, planted from outside: in what the network carries, the disk keeps, the clock
-/// shows or a client is told. This one is none. A new one for each simulation.
+/// A bug that a member could have, injected from outside through the network, the disk, the clock or the responses to clients. This
+/// base class injects nothing. Each simulation gets a new instance.
 /// </summary>
 internal class PlantedBug
 {
-    /// <summary>What it breaks: the rules by which it must be found. None for no bug.</summary>
-    public virtual IReadOnlyList<Rule> FoundBy => [];
+    /// <summary>The invariants that the bug violates, and through which it must be detected. Empty for no bug.</summary>
+    public virtual IReadOnlyList<Rule> DetectedBy => [];
 
-    /// <summary>The faults that it comes out under; it is looked for under no others.</summary>
+    /// <summary>The fault kinds that expose the bug. Runs with this bug inject no others.</summary>
     public virtual IReadOnlyList<FaultKind> Faults => Enum.GetValues<FaultKind>();
 
-    /// <summary>What goes on its way when a member sends <paramref name="message"/>.</summary>
-    public virtual IEnumerable<Message> OnSend(SimulatedNetwork network, SimulatedTransport from, Message message) => [message];
+    /// <summary>Returns the messages to transmit when a member sends <paramref name="message"/>.</summary>
+    public virtual IEnumerable<Message> OnSend(HostNetwork network, SimulatedTransport from, Message message) => [message];
 
-    /// <summary>What a member is given when <paramref name="message"/> arrives.</summary>
-    public virtual IEnumerable<Message> OnArrival(SimulatedNetwork network, SimulatedTransport at, Message message) => [message];
+    /// <summary>Returns the messages to deliver when <paramref name="message"/> arrives.</summary>
+    public virtual IEnumerable<Message> OnArrival(HostNetwork network, SimulatedTransport at, Message message) => [message];
 
-    /// <summary>What arrives of a snapshot's data.</summary>
+    /// <summary>Returns the snapshot data to deliver.</summary>
     public virtual byte[] OnSnapshot(byte[] data) => data;
 
     /// <summary>Writes to a file.</summary>
     public virtual void OnWrite(IFile file, long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
 
-    /// <summary>Makes a file durable.</summary>
-    /// <param name="disk">Its disk.</param>
-    /// <param name="file">Which one.</param>
-    /// <param name="writtenBytes">How much was written to it since the last time.</param>
+    /// <summary>Syncs a file.</summary>
+    /// <param name="disk">The disk of the file.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="writtenBytes">The bytes written to it since the last sync.</param>
     public virtual void OnSync(SimulatedDisk disk, IFile file, int writtenBytes) => file.Sync();
 
-    /// <summary>How a client's quorum read waits at a member until the store there is new enough.</summary>
-    /// <param name="process">The member's.</param>
-    /// <param name="confirmed">How it waits without the bug.</param>
-    public virtual Task<ProposalResult.Failed?> OnRead(Process process, Task<ProposalResult.Failed?> confirmed) => confirmed;
+    /// <summary>Returns the task on which a quorum read waits until the member's store is up to date.</summary>
+    /// <param name="process">The member's process.</param>
+    /// <param name="confirmed">The task that it waits on without the bug.</param>
+    public virtual Task<ProposalResult.Failed?> OnRead(SimulatedProcess process, Task<ProposalResult.Failed?> confirmed) => confirmed;
 
-    /// <summary>How often a watcher is told of an event.</summary>
-    public virtual int Deliveries(StoreEvent watched) => 1;
+    /// <summary>Returns how many times an event is delivered to a watcher.</summary>
+    public virtual int DeliveryCount(StoreEvent watched) => 1;
 
-    /// <summary>How a leader has a lease live on when a follower asks it to; null if it does not lead.</summary>
-    public virtual ValueTask<LeaseTime?> OnRenewal(Member leader, long lease) =>
-        leader.V3.LeaseTimes.RenewHereAsync(lease, CancellationToken.None);
+    /// <summary>Handles a lease renewal forwarded by a follower. Returns null if the member is not the leader.</summary>
+    public virtual ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
+        leader.V3.LeaseTimes.RenewLocalAsync(lease, CancellationToken.None);
 
-    /// <summary>What a watcher of the v3 API is told of an answer.</summary>
-    public virtual IEnumerable<WatchResponse> OnWatch(WatchResponse answer) => [answer];
+    /// <summary>Returns the responses to deliver to a v3 watcher in place of a response.</summary>
+    public virtual IEnumerable<WatchResponse> OnWatch(WatchResponse response) => [response];
 
-    /// <summary>Another member leads.</summary>
+    /// <summary>Called when a member becomes leader.</summary>
     public virtual void OnElected(HostClock clock)
     {
     }

@@ -3,12 +3,12 @@ namespace Netcd.Simulation.Bugs;
 /// <summary>All bugs that can be planted, by name.</summary>
 internal static class PlantedBugs
 {
-    private static readonly Dictionary<string, Func<Chance, PlantedBug>> Known = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Func<SimulationRandom, PlantedBug>> Known = new(StringComparer.Ordinal)
     {
-        ["skip-sync"] = chance => new SkippedSync(chance),
+        ["skip-sync"] = random => new SkippedSync(random),
         ["acknowledge-before-quorum"] = _ => new EarlyQuorum(),
         ["vote-twice"] = _ => new SecondVote(),
-        ["commit-by-counting"] = chance => new CommitByCounting(chance),
+        ["commit-by-counting"] = random => new CommitByCounting(random),
         ["apply-before-persist"] = _ => new LateSync(),
         ["lose-conf-change"] = _ => new LostConfChange(),
         ["acknowledge-before-sync"] = _ => new EarlyAcknowledgement(),
@@ -17,12 +17,12 @@ internal static class PlantedBugs
         ["forget-vote"] = _ => new ForgottenVote(),
         ["read-without-quorum"] = _ => new UnconfirmedRead(),
         ["read-before-restore"] = _ => new EarlyRead(),
-        ["watch-twice"] = chance => new RepeatedEvent(chance),
-        ["lose-watch"] = chance => new LostWatch(chance),
+        ["watch-twice"] = random => new RepeatedEvent(random),
+        ["lose-watch"] = random => new LostWatch(random),
         ["expire-early"] = _ => new EarlyExpiry(),
         ["expire-without-grace"] = _ => new LostGrace(),
         ["drop-snapshot-tail"] = _ => new LostSnapshotTail(),
-        ["lose-command"] = chance => new LostCommand(chance),
+        ["lose-command"] = random => new LostCommand(random),
         ["lose-compaction"] = _ => new LostCompaction(),
         ["split-transaction"] = _ => new SplitTransaction(),
         ["lose-renewal"] = _ => new LostRenewal(),
@@ -32,9 +32,9 @@ internal static class PlantedBugs
 
     public static IReadOnlyCollection<string> Names => Known.Keys;
 
-    /// <param name="name">Which one; null for none.</param>
-    /// <param name="chance">Its own.</param>
-    public static PlantedBug Create(string? name, Chance chance) => name is null ? new PlantedBug()
-        : Known.TryGetValue(name, out var create) ? create(chance)
+    /// <param name="name">The name of the bug, or null for none.</param>
+    /// <param name="random">The bug's own random generator.</param>
+    public static PlantedBug Create(string? name, SimulationRandom random) => name is null ? new PlantedBug()
+        : Known.TryGetValue(name, out var create) ? create(random)
         : throw new ArgumentException($"no bug is called {name}; there are {string.Join(", ", Known.Keys)}", nameof(name));
 }

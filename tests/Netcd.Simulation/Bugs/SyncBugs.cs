@@ -5,30 +5,30 @@ using Netcd.Simulation.Faults;
 
 namespace Netcd.Simulation.Bugs;
 
-/// <summary>One sync of the log in three is left out.</summary>
-internal sealed class SkippedSync(Chance chance) : PlantedBug
+/// <summary>Skips one in three WAL syncs.</summary>
+internal sealed class SkippedSync(SimulationRandom random) : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.PromisesOutliveCrashes];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.PromisesOutliveCrashes];
 
     public override void OnSync(SimulatedDisk disk, IFile file, int writtenBytes)
     {
-        if (!Segment.Is(file) || !chance.Percent(33))
+        if (!WalFile.Is(file) || !random.Percent(33))
         {
             file.Sync();
         }
     }
 }
 
-/// <summary>What is written counts as durable a while before it is: entries are applied and answered before.</summary>
+/// <summary>Delays WAL syncs, so entries are applied and acknowledged before they are durable.</summary>
 internal sealed class LateSync : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.PromisesOutliveCrashes];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.PromisesOutliveCrashes];
 
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(60);
 
     public override void OnSync(SimulatedDisk disk, IFile file, int writtenBytes)
     {
-        if (Segment.Is(file))
+        if (WalFile.Is(file))
         {
             disk.Process.After(Delay, file.Sync);
         }
@@ -39,34 +39,34 @@ internal sealed class LateSync : PlantedBug
     }
 }
 
-/// <summary>A hard state that is written without entries, as that of a vote, is not synced: a crash forgets it.</summary>
+/// <summary>Does not sync a hard state that is written without entries, such as a vote. A crash loses it.</summary>
 internal sealed class ForgottenVote : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.PromisesOutliveCrashes];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.PromisesOutliveCrashes];
 
     private const int StateBytesMax = 64;
 
     public override void OnSync(SimulatedDisk disk, IFile file, int writtenBytes)
     {
-        if (!Segment.Is(file) || writtenBytes > StateBytesMax)
+        if (!WalFile.Is(file) || writtenBytes > StateBytesMax)
         {
             file.Sync();
         }
     }
 }
 
-/// <summary>The log is written when it is synced: until then a commit index that moved alone is in the process only.</summary>
+/// <summary>Buffers WAL writes until the next sync. Until then, a change of the commit index alone exists only in process memory.</summary>
 internal sealed class BufferedWrites : PlantedBug
 {
     private readonly List<(IFile File, long Offset, byte[] Data)> _buffered = [];
 
-    public override IReadOnlyList<Rule> FoundBy => [Rule.AnswersAreInTheDirectory];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.AnswersAreInTheDirectory];
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.Kill];
 
     public override void OnWrite(IFile file, long offset, ReadOnlySpan<byte> data)
     {
-        if (Segment.Is(file))
+        if (WalFile.Is(file))
         {
             _buffered.Add((file, offset, data.ToArray()));
         }
@@ -88,24 +88,24 @@ internal sealed class BufferedWrites : PlantedBug
     }
 }
 
-/// <summary>The log is never synced. Where no member loses power, only copies of their directories that go on alone do.</summary>
+/// <summary>Never syncs the WAL. No member loses power in these runs; only the copies started with --force-new-cluster do.</summary>
 internal sealed class NoSync : PlantedBug
 {
-    public override IReadOnlyList<Rule> FoundBy => [Rule.AnswersAreInTheDirectory];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.AnswersAreInTheDirectory];
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.BackUp];
 
     public override void OnSync(SimulatedDisk disk, IFile file, int writtenBytes)
     {
-        if (!Segment.Is(file))
+        if (!WalFile.Is(file))
         {
             file.Sync();
         }
     }
 }
 
-/// <summary>Which files hold the log.</summary>
-internal static class Segment
+/// <summary>Identifies WAL segment files.</summary>
+internal static class WalFile
 {
     public static bool Is(IFile file) => file.Path.EndsWith(".wal", StringComparison.Ordinal);
 }

@@ -10,16 +10,16 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Calls;
 
-/// <summary>Calls of the v3 API in states of a cluster that real processes reach only by chance, or after a long wait.</summary>
+/// <summary>Tests v3 calls in cluster states that real processes reach only rarely or after a long wait.</summary>
 public sealed class ClusterCallTests : IAsyncLifetime
 {
-    private RunningCluster _cluster = null!; // Founded before each test.
+    private RunningCluster _cluster = null!; // Bootstrapped before each test.
     private Member _leader = null!;
     private Member[] _followers = [];
 
     public async Task InitializeAsync()
     {
-        _cluster = await RunningCluster.FoundAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
+        _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
         _leader = await _cluster.LeaderAsync();
         _followers = [.. _cluster.Members.Where(member => member != _leader)];
@@ -32,14 +32,15 @@ public sealed class ClusterCallTests : IAsyncLifetime
     {
         _cluster.Network.Isolate(_followers[0].Id);
 
-        Assert.Equal("OK", await AnswerAsync(CallAsync(_followers[0], new MemberListRequest())));
-        Assert.Equal("OK", await AnswerAsync(CallAsync(_leader, new MemberListRequest { Linearizable = true })));
+        Assert.Equal("OK", await StatusOfAsync(CallAsync(_followers[0], new MemberListRequest())));
+        Assert.Equal("OK", await StatusOfAsync(CallAsync(_leader, new MemberListRequest { Linearizable = true })));
         Assert.StartsWith(
-            "Unavailable ", await AnswerAsync(CallAsync(_followers[0], new MemberListRequest { Linearizable = true })), StringComparison.Ordinal);
+            "Unavailable ", await StatusOfAsync(CallAsync(_followers[0], new MemberListRequest { Linearizable = true })),
+            StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Only_the_leader_hands_over()
+    public async Task Only_the_leader_can_transfer_leadership()
     {
         var request = new MoveLeaderRequest { TargetID = _followers[0].Id.Value };
 
@@ -47,11 +48,11 @@ public sealed class ClusterCallTests : IAsyncLifetime
         Assert.Equal("OK", await MoveAsync(_leader));
         Assert.Same(_followers[0], _cluster.FindLeader());
 
-        Task<string> MoveAsync(Member asked) => AnswerAsync(CallAsync(asked, request));
+        Task<string> MoveAsync(Member target) => StatusOfAsync(CallAsync(target, request));
     }
 
     [Fact]
-    public async Task A_removal_that_would_cost_the_quorum_is_refused()
+    public async Task A_removal_that_would_break_the_quorum_is_rejected()
     {
         await _cluster.StopAsync(_followers[0].Statistics.Self.Name);
         await _cluster.TickAsync(count: 1);
@@ -59,51 +60,53 @@ public sealed class ClusterCallTests : IAsyncLifetime
 
         Assert.Equal(
             "Unavailable etcdserver: unhealthy cluster",
-            await AnswerAsync(CallAsync(_leader, request)));
+            await StatusOfAsync(CallAsync(_leader, request)));
     }
 
     [Fact]
     public async Task A_learner_serves_only_its_status_and_serializable_ranges()
     {
-        var added = await _cluster.WhileTimePassesAsync(new V3Calls(_leader).CallAsync<MemberAddResponse>(
+        var added = await _cluster.TickUntilDoneAsync(new InProcessV3Api(_leader).CallAsync<MemberAddResponse>(
             new MemberAddRequest { PeerURLs = { RunningCluster.UrlOf("d") }, IsLearner = true }, CancellationToken.None));
         await _cluster.SettleAsync();
-        _cluster.Network.Loses = message => message.From == _followers[0].Id || message.From == _followers[1].Id; // No quorum promotes it.
+        // Without a quorum it cannot be promoted.
+        _cluster.Network.ShouldDrop = message => message.From == _followers[0].Id || message.From == _followers[1].Id;
         var learner = await _cluster.StartAsync("d", static options => options with
         {
             JoinsExisting = true,
-            InitialCluster = [.. ((string[])["a", "b", "c", "d"]).Select(RunningCluster.FounderOf)],
+            InitialCluster = [.. ((string[])["a", "b", "c", "d"]).Select(RunningCluster.InitialMemberOf)],
         });
         await _cluster.TickUntilAsync(() => learner.IsLearner, "the new member to know that it is a learner");
 
         Assert.Equal(new MemberId(added.Member.ID), learner.Id);
-        Assert.Equal("OK", await AnswerAsync(CallAsync(learner, new StatusRequest())));
-        Assert.Equal("OK", await AnswerAsync(CallAsync(learner, new RangeRequest { Key = ByteString.CopyFromUtf8("k"), Serializable = true })));
+        Assert.Equal("OK", await StatusOfAsync(CallAsync(learner, new StatusRequest())));
+        Assert.Equal(
+            "OK", await StatusOfAsync(CallAsync(learner, new RangeRequest { Key = ByteString.CopyFromUtf8("k"), Serializable = true })));
         foreach (var request in (IMessage[])[new RangeRequest(), new PutRequest(), new MemberListRequest(), new WatchRequest()])
         {
-            Assert.Equal("Unavailable etcdserver: rpc not supported for learner", await AnswerAsync(CallAsync(learner, request)));
+            Assert.Equal("Unavailable etcdserver: rpc not supported for learner", await StatusOfAsync(CallAsync(learner, request)));
         }
     }
 
     [Fact]
-    public async Task A_member_that_lags_learns_that_authentication_is_on_before_it_admits_a_change()
+    public async Task A_lagging_member_learns_that_authentication_is_enabled_before_it_admits_a_change()
     {
-        var auth = new AuthChanges(_leader.Proposals, _leader.AuthRecords, NullLogger.Instance);
+        var auth = new AuthAdmin(_leader.Proposals, _leader.AuthRecords, NullLogger.Instance);
         await auth.CreateUserAsync(new AuthUser { Name = "root" }, "p"u8.ToArray());
         var lagging = _followers[0];
         _cluster.Network.Isolate(lagging.Id);
         await auth.EnableAsync();
         await _cluster.SettleAsync();
         Assert.Equal((true, false), (_leader.AuthRecords.IsEnabled, lagging.AuthRecords.IsEnabled));
-        _cluster.Network.Rejoin(lagging.Id);
+        _cluster.Network.Reconnect(lagging.Id);
 
-        Assert.Equal("PermissionDenied etcdserver: permission denied", await AnswerAsync(CallAsync(lagging, new MemberRemoveRequest())));
+        Assert.Equal("PermissionDenied etcdserver: permission denied", await StatusOfAsync(CallAsync(lagging, new MemberRemoveRequest())));
     }
 
     private static Task<IMessage> CallAsync(Member member, IMessage request) =>
-        new V3Calls(member).CallAsync<IMessage>(request, CancellationToken.None);
+        new InProcessV3Api(member).CallAsync<IMessage>(request, CancellationToken.None);
 
-    private async Task<string> AnswerAsync(Task call)
+    private async Task<string> StatusOfAsync(Task call)
     {
         await _cluster.TickUntilAsync(() => call.IsCompleted, "an answer");
         try
@@ -111,9 +114,9 @@ public sealed class ClusterCallTests : IAsyncLifetime
             await call;
             return "OK";
         }
-        catch (RpcException refused)
+        catch (RpcException error)
         {
-            return $"{refused.StatusCode} {refused.Status.Detail}";
+            return $"{error.StatusCode} {error.Status.Detail}";
         }
     }
 }

@@ -8,7 +8,7 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Calls;
 
-/// <summary>While all threads for long work are held, a call that is answered was carried out on a shared thread.</summary>
+/// <summary>The tests block all long-work threads, so a call that still completes must have run on a shared thread.</summary>
 public sealed class LongWorkTests : IAsyncLifetime
 {
     private const int ManyKeys = 21_000;
@@ -19,7 +19,7 @@ public sealed class LongWorkTests : IAsyncLifetime
 
     private readonly TaskCompletionSource _release = new();
     private RunningMember _running = null!; // Started before each test.
-    private V3Calls _calls = null!;
+    private InProcessV3Api _calls = null!;
 
     private static RangeRequest All => new() { Key = First, RangeEnd = End, Serializable = true };
 
@@ -27,7 +27,7 @@ public sealed class LongWorkTests : IAsyncLifetime
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
-        _calls = new V3Calls(_running.Member);
+        _calls = new InProcessV3Api(_running.Member);
     }
 
     public async Task DisposeAsync()
@@ -37,10 +37,10 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reads_of_many_keys_wait_for_a_thread_of_their_own_and_small_ones_pass_them()
+    public async Task Large_reads_wait_for_a_dedicated_thread_and_small_reads_overtake_them()
     {
         await PutAsync(ManyKeys, bytes: 64);
-        await HoldAsync(10, 100, 1000);
+        await BlockThreadsAsync(10, 100, 1000);
 
         var counting = _calls.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None);
         Task[] large =
@@ -60,14 +60,14 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nothing_is_read_for_a_client_that_left_while_it_waited()
+    public async Task A_read_canceled_while_queued_is_not_executed()
     {
         await PutAsync(ManyKeys, bytes: 64);
-        await HoldAsync(10, 100, 1000);
-        using var leaving = new CancellationTokenSource();
-        var range = _calls.RangeAsync(All, leaving.Token);
+        await BlockThreadsAsync(10, 100, 1000);
+        using var cancellation = new CancellationTokenSource();
+        var range = _calls.RangeAsync(All, cancellation.Token);
 
-        await leaving.CancelAsync();
+        await cancellation.CancelAsync();
         _release.SetResult();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => range);
@@ -77,9 +77,9 @@ public sealed class LongWorkTests : IAsyncLifetime
     public async Task A_page_does_not_wait_for_sorted_lists()
     {
         await PutAsync(ManyKeys, bytes: 64);
-        await HoldAsync(100, 1000);
+        await BlockThreadsAsync(100, 1000);
         var sorted = new RangeRequest(All) { SortTarget = RangeRequest.Types.SortTarget.Mod };
-        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsOfLaneMax).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
+        Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsPerClassMax).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
 
         var page = await _calls.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
 
@@ -87,10 +87,10 @@ public sealed class LongWorkTests : IAsyncLifetime
         Assert.All(lists, static list => Assert.False(list.IsCompleted));
     }
 
-    /// <summary>Takes all threads for work of these lengths.</summary>
-    private async Task HoldAsync(params int[] lengthsMs)
+    /// <summary>Blocks all threads of the cost classes for these durations.</summary>
+    private async Task BlockThreadsAsync(params int[] durationsMs)
     {
-        foreach (var ms in lengthsMs.SelectMany(static ms => Enumerable.Repeat(ms, LongWork.ThreadsOfLaneMax)))
+        foreach (var ms in durationsMs.SelectMany(static ms => Enumerable.Repeat(ms, LongWork.ThreadsPerClassMax)))
         {
             var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             new LongWork(ms * 1_000_000L).OnCompleted(() =>

@@ -20,7 +20,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     private RunningCluster _cluster = null!; // Founded by each test.
     private Member _leader = null!;
 
-    private V3Calls Calls => new(_leader);
+    private InProcessV3Api Calls => new(_leader);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -146,7 +146,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
 
     private async Task FoundAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
-        _cluster = await RunningCluster.FoundAsync(options => adapt(options with { ServesV3 = true }), names);
+        _cluster = await RunningCluster.BootstrapAsync(options => adapt(options with { ServesV3 = true }), names);
         _cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
         _leader = await _cluster.LeaderAsync();
     }

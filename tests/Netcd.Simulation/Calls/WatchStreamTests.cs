@@ -8,58 +8,58 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Calls;
 
-/// <summary>A stream of watches that stands still after each answer, so that a test decides what is written between two answers.</summary>
+/// <summary>The watch stream pauses after each response, so a test controls what is written between two responses.</summary>
 public sealed class WatchStreamTests : IAsyncLifetime
 {
-    private const int AnswersMax = 200;
+    private const int ResponsesMax = 200;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Channel<WatchRequest> _requests = Channel.CreateUnbounded<WatchRequest>();
     private RunningMember _running = null!; // Started before each test.
-    private V3Calls _calls = null!;
+    private InProcessV3Api _calls = null!;
 
     public async Task InitializeAsync()
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
-        _calls = new V3Calls(_running.Member);
+        _calls = new InProcessV3Api(_running.Member);
     }
 
     public async Task DisposeAsync() => await _running.DisposeAsync();
 
-    /// <summary>Progress is told only when no watch is behind, so its answer shows that the watch has caught up.</summary>
+    /// <summary>Progress is reported only when no watch is behind, so a progress response shows that the watch has caught up.</summary>
     [Fact]
-    public async Task A_watch_far_behind_misses_nothing_and_catches_up_beside_a_steady_writer()
+    public async Task A_watch_far_behind_catches_up_without_gaps_during_continuous_writes()
     {
         await PutAsync("a", count: 30);
         Create(new WatchCreateRequest { Key = Text("a"), WatchId = 1, StartRevision = 2 });
         Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
-        AskProgress();
+        RequestProgress();
 
-        // Each live event is followed by a put, so each round has more new revisions than one reading of the history gives.
-        var answers = await ReadUntilAsync(IsProgress, answer => PutAsync(
-            "a", answer.WatchId != 2 ? 0 : answer.Created ? V3Calls.Options.WatchRevisionsAtOnceMax + 1 : 1));
+        // Each live event triggers a put, so each round adds more revisions than one history read returns.
+        var responses = await ReadUntilAsync(IsProgress, response => PutAsync(
+            "a", response.WatchId != 2 ? 0 : response.Created ? InProcessV3Api.Options.WatchBatchRevisionsMax + 1 : 1));
 
-        var told = RevisionsOf(answers, id: 1);
-        Assert.Equal(Enumerable.Range(2, told.Length).Select(static revision => (long)revision), told);
-        Assert.True(IsProgress(answers[^1]));
-        Assert.Equal(answers[^1].Header.Revision, told[^1]);
-        Assert.Equal(told[^1], RevisionsOf(answers, id: 2)[^1]);
+        var received = RevisionsOf(responses, id: 1);
+        Assert.Equal(Enumerable.Range(2, received.Length).Select(static revision => (long)revision), received);
+        Assert.True(IsProgress(responses[^1]));
+        Assert.Equal(responses[^1].Header.Revision, received[^1]);
+        Assert.Equal(received[^1], RevisionsOf(responses, id: 2)[^1]);
     }
 
     [Theory]
     [InlineData(3, true)]
-    [InlineData(30, false)] // More than its queue holds.
-    public async Task A_stream_that_is_late_misses_nothing(int puts, bool compacts)
+    [InlineData(30, false)] // Overflows its queue.
+    public async Task A_slow_stream_misses_no_events(int puts, bool compacts)
     {
         Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 1 });
         Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
-        AskProgress();
+        RequestProgress();
 
-        var answers = await ReadUntilAsync(IsProgress, async answer =>
+        var responses = await ReadUntilAsync(IsProgress, async response =>
         {
-            if (answer is { Created: true, WatchId: 2 })
+            if (response is { Created: true, WatchId: 2 })
             {
                 await PutAsync("a", puts);
                 await PutAsync("other", count: 30);
@@ -67,44 +67,44 @@ public sealed class WatchStreamTests : IAsyncLifetime
             }
         });
 
-        Assert.DoesNotContain(answers, static answer => answer.Canceled);
-        Assert.Equal(Enumerable.Range(2, puts).Select(static revision => (long)revision), RevisionsOf(answers, id: 2));
+        Assert.DoesNotContain(responses, static response => response.Canceled);
+        Assert.Equal(Enumerable.Range(2, puts).Select(static revision => (long)revision), RevisionsOf(responses, id: 2));
     }
 
     [Fact]
-    public async Task A_quiet_watch_hears_of_progress_beside_a_steady_writer()
+    public async Task An_idle_watch_gets_progress_notifications_during_continuous_writes()
     {
         Create(new WatchCreateRequest { Key = Text("busy"), WatchId = 1 });
         Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 2, ProgressNotify = true });
 
-        var answers = await ReadUntilAsync(IsProgress, async answer =>
+        var responses = await ReadUntilAsync(IsProgress, async response =>
         {
             await PutAsync("busy", count: 1);
-            if (answer is { Created: true, WatchId: 2 })
+            if (response is { Created: true, WatchId: 2 })
             {
-                _running.Clock.Advance(V3Calls.Options.ProgressInterval);
-                await _running.Member.TurnAsync();
+                _running.Clock.Advance(InProcessV3Api.Options.ProgressInterval);
+                await _running.Member.DrainInboxAsync();
             }
         });
 
-        Assert.Equal(2, answers[^1].WatchId);
+        Assert.Equal(2, responses[^1].WatchId);
     }
 
     [Fact]
-    public async Task No_progress_is_told_from_before_the_start_of_a_watch()
+    public async Task No_progress_is_reported_before_the_start_revision_of_a_watch()
     {
         await PutAsync("a", count: 1);
         Create(new WatchCreateRequest { Key = Text("later"), WatchId = 1, StartRevision = 100, ProgressNotify = true });
         Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 2, ProgressNotify = true });
-        AskProgress();
+        RequestProgress();
 
-        var answers = await ReadUntilAsync(IsProgress, async _ =>
+        var responses = await ReadUntilAsync(IsProgress, async _ =>
         {
-            _running.Clock.Advance(V3Calls.Options.ProgressInterval);
-            await _running.Member.TurnAsync();
+            _running.Clock.Advance(InProcessV3Api.Options.ProgressInterval);
+            await _running.Member.DrainInboxAsync();
         });
 
-        Assert.Equal(2, answers[^1].WatchId);
+        Assert.Equal(2, responses[^1].WatchId);
     }
 
     [Fact]
@@ -117,35 +117,37 @@ public sealed class WatchStreamTests : IAsyncLifetime
             Create(new WatchCreateRequest { Key = Text("a"), WatchId = id, StartRevision = 2 });
         }
 
-        AskProgress();
+        RequestProgress();
 
-        var answers = await ReadUntilAsync(IsProgress, answer => PutAsync("live", count: answer is { Created: false, WatchId: 1 } ? 1 : 0));
+        var responses = await ReadUntilAsync(
+            IsProgress, response => PutAsync("live", count: response is { Created: false, WatchId: 1 } ? 1 : 0));
 
-        Assert.Equal([1, 2, 9, 3, 4, 5], answers.Where(static answer => answer.Events.Count > 0).Select(static answer => answer.WatchId));
+        Assert.Equal(
+            [1, 2, 9, 3, 4, 5], responses.Where(static response => response.Events.Count > 0).Select(static response => response.WatchId));
     }
 
     [Fact]
-    public async Task Progress_is_told_though_the_queue_overflows_again_and_again()
+    public async Task Progress_is_reported_even_if_the_queue_keeps_overflowing()
     {
         for (var id = 1; id <= 5; id++)
         {
             Create(new WatchCreateRequest { Key = Text($"{id}"), WatchId = id });
         }
 
-        AskProgress();
-        var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[V3Calls.Options.WatchQueueBytesMax]) };
+        RequestProgress();
+        var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[InProcessV3Api.Options.WatchQueueBytesMax]) };
 
-        var answers = await ReadUntilAsync(
-            IsProgress, answer => answer.WatchId == 1 ? _calls.PutAsync(large, CancellationToken.None) : Task.CompletedTask);
+        var responses = await ReadUntilAsync(
+            IsProgress, response => response.WatchId == 1 ? _calls.PutAsync(large, CancellationToken.None) : Task.CompletedTask);
 
-        Assert.True(IsProgress(answers[^1]));
-        Assert.Equal(RevisionsOf(answers, id: 1)[^1], answers[^1].Header.Revision);
+        Assert.True(IsProgress(responses[^1]));
+        Assert.Equal(RevisionsOf(responses, id: 1)[^1], responses[^1].Header.Revision);
     }
 
     [Fact]
-    public async Task Watches_beyond_the_limit_are_refused_and_cancelled_ones_leave_the_others_alone()
+    public async Task Watches_over_the_limit_are_rejected_and_canceling_one_does_not_affect_others()
     {
-        for (var id = 1; id <= V3Calls.Options.WatchesPerStreamMax + 1; id++)
+        for (var id = 1; id <= InProcessV3Api.Options.WatchesPerStreamMax + 1; id++)
         {
             Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text(id % 2 == 0 ? "b" : ""), WatchId = id });
         }
@@ -156,24 +158,27 @@ public sealed class WatchStreamTests : IAsyncLifetime
         }
 
         Create(new WatchCreateRequest { Key = Text("a"), WatchId = 10 });
-        AskProgress();
+        RequestProgress();
 
-        var answers = await ReadUntilAsync(IsProgress, answer => PutAsync("a", count: answer is { Created: true, WatchId: 10 } ? 1 : 0));
+        var responses = await ReadUntilAsync(
+            IsProgress, response => PutAsync("a", count: response is { Created: true, WatchId: 10 } ? 1 : 0));
 
-        Assert.Single(answers, static answer => answer.CancelReason == "mvcc: too many watchers on the WatchStream (limit 8)");
-        Assert.Equal([3, 4, 5, 6, 10], answers.Where(static answer => answer.Events.Count > 0).Select(static answer => answer.WatchId).Order());
+        Assert.Single(responses, static response => response.CancelReason == "mvcc: too many watchers on the WatchStream (limit 8)");
+        Assert.Equal([3, 4, 5, 6, 10],
+            responses.Where(static response => response.Events.Count > 0).Select(static response => response.WatchId).Order());
     }
 
-    private static bool IsProgress(WatchResponse answer) => answer is { Created: false, Canceled: false, Events.Count: 0 };
+    private static bool IsProgress(WatchResponse response) => response is { Created: false, Canceled: false, Events.Count: 0 };
 
-    private static long[] RevisionsOf(List<WatchResponse> answers, long id) =>
-        [.. answers.Where(answer => answer.WatchId == id).SelectMany(static answer => answer.Events).Select(static told => told.Kv.ModRevision)];
+    private static long[] RevisionsOf(List<WatchResponse> responses, long id) =>
+        [.. responses.Where(response => response.WatchId == id).SelectMany(static response => response.Events).Select(
+            static watchEvent => watchEvent.Kv.ModRevision)];
 
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 
     private void Create(WatchCreateRequest request) => _requests.Writer.TryWrite(new WatchRequest { CreateRequest = request });
 
-    private void AskProgress() => _requests.Writer.TryWrite(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+    private void RequestProgress() => _requests.Writer.TryWrite(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
 
     private async Task PutAsync(string key, int count)
     {
@@ -185,13 +190,14 @@ public sealed class WatchStreamTests : IAsyncLifetime
 
     private async Task<List<WatchResponse>> ReadUntilAsync(Func<WatchResponse, bool> isLast, Func<WatchResponse, Task> afterEachAsync)
     {
-        var answers = new List<WatchResponse>();
-        var stream = _calls.Watch(answer =>
+        var responses = new List<WatchResponse>();
+        var stream = _calls.Watch(response =>
         {
-            answers.Add(answer);
-            return isLast(answer) || answers.Count == AnswersMax ? throw new EndOfStreamException() : afterEachAsync(answer);
+            responses.Add(response);
+            return isLast(response) || responses.Count == ResponsesMax ? throw new EndOfStreamException() : afterEachAsync(response);
         });
-        await Assert.ThrowsAsync<EndOfStreamException>(() => stream.RunAsync(_requests.Reader, CancellationToken.None).WaitAsync(Patience));
-        return answers;
+        await Assert.ThrowsAsync<EndOfStreamException>(
+            () => stream.RunAsync(_requests.Reader, CancellationToken.None).WaitAsync(TestTimeout));
+        return responses;
     }
 }

@@ -4,7 +4,7 @@ using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Everything that is looked at while a simulation runs.</summary>
+/// <summary>All invariant checks of a simulation.</summary>
 internal sealed class AllChecks
 {
     private readonly Simulation _simulation;
@@ -12,17 +12,17 @@ internal sealed class AllChecks
     public AllChecks(Simulation simulation, TimeSpan electionTimeout, TimeSpan clockDifferenceMax)
     {
         _simulation = simulation;
-        Members = new MemberChecks(simulation, History, new GraceChecks(electionTimeout));
-        Clients = new ClientChecks(History, clockDifferenceMax);
-        Members.Happened = happened => Clients.OnEvent(happened, simulation.Timeline.Now);
+        Members = new MemberChecks(simulation, History, new GracePeriodChecks(electionTimeout));
+        Clients = new V2ResponseChecks(History, clockDifferenceMax);
+        Members.NewEvent = storeEvent => Clients.OnEvent(storeEvent, simulation.Timeline.Now);
         simulation.Network.Sent = Members.OnSend;
     }
 
-    public TrueHistory History { get; } = new();
+    public V2ReferenceHistory History { get; } = new();
 
     public MemberChecks Members { get; }
 
-    public ClientChecks Clients { get; }
+    public V2ResponseChecks Clients { get; }
 
     public V3Checks V3 { get; } = new();
 
@@ -30,32 +30,35 @@ internal sealed class AllChecks
     {
         Members.OnStart(host);
         V3.OnStart(host);
-        V3.Look(host, host.Member!, _simulation.Timeline.Now); // It has just started.
-        Watchers(host);
+        V3.Observe(host, host.Member!, _simulation.Timeline.Now); // It has just started.
+        PollWatchers(host);
     }
 
-    /// <summary>Looks at what a member holds before its tasks go on while its driver waits for the disk.</summary>
-    public void AmidTurn(Host host, Member member)
+    /// <summary>Checks a member's state while its driver waits for the disk, before its other tasks resume.</summary>
+    public void MidIteration(Host host, Member member)
     {
         Members.CheckStore(host, member);
-        V3.Look(host, member, _simulation.Timeline.Now);
+        V3.Observe(host, member, _simulation.Timeline.Now);
     }
 
-    public void AfterTurn(Host host, Member member)
+    public void AfterIteration(Host host, Member member)
     {
-        Members.AfterTurn(host, member);
-        V3.Look(host, member, _simulation.Timeline.Now);
-        Watchers(host);
+        Members.AfterIteration(host, member);
+        V3.Observe(host, member, _simulation.Timeline.Now);
+        PollWatchers(host);
     }
 
-    /// <summary>Looks at a member that goes on alone with a copy of this one's directory: it has all that the original had applied.</summary>
-    public Action<Member> LookAtCopyOf(Host host) => Members.LookAtCopyOf(host) + V3.LookAtCopyOf(host);
+    /// <summary>
+    /// Creates the check for a forced new cluster started from a copy of this host's directory: it must have everything that the
+    /// original had applied.
+    /// </summary>
+    public Action<Member> CreateCopyCheck(Host host) => Members.CreateCopyCheck(host) + V3.CreateCopyCheck(host);
 
-    private void Watchers(Host host)
+    private void PollWatchers(Host host)
     {
         foreach (var watcher in _simulation.Watchers)
         {
-            watcher.AfterTurn(host);
+            watcher.AfterIteration(host);
         }
     }
 }

@@ -4,11 +4,11 @@ using Netcd.Server.Proposals;
 using Netcd.Store;
 using Netcd.Store.Events;
 using Netcd.TestKit.Histories;
-using Operation = Netcd.Simulation.Clients.Operation;
+using ClientOperation = Netcd.Simulation.Clients.ClientOperation;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Each check against a few events made by hand: what is right passes, and one wrong thing is found.</summary>
+/// <summary>Runs each check on a few hand-made events: correct input passes, and a single violation is detected.</summary>
 public sealed class CheckTests
 {
     private const long LaterNs = 2_000_000_000_000_000_000;
@@ -17,303 +17,305 @@ public sealed class CheckTests
     private static readonly KeyPath Key = KeyPath.Parse("/1/d/k");
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly KeyStore _store = new();
-    private readonly TrueHistory _history = new();
-    private readonly ConsensusChecks _consensus = new();
+    private readonly V2Store _store = new();
+    private readonly V2ReferenceHistory _history = new();
+    private readonly RaftSafetyChecks _consensus = new();
     private readonly StoreChecks _stores = new();
-    private readonly GraceChecks _grace = new(Second);
-    private readonly ClientChecks _clients;
-    private readonly WatchChecks _watch;
+    private readonly GracePeriodChecks _grace = new(Second);
+    private readonly V2ResponseChecks _clients;
+    private readonly V2WatchChecks _watch;
 
     public CheckTests()
     {
-        _clients = new ClientChecks(_history, clockDifferenceMax: TimeSpan.Zero);
-        _watch = new WatchChecks(_history, "w", KeySpaces.Client);
+        _clients = new V2ResponseChecks(_history, clockDifferenceMax: TimeSpan.Zero);
+        _watch = new V2WatchChecks(_history, "w", KeySpaces.Client);
     }
 
     [Fact]
-    public void Two_leaders_in_a_term_are_found()
+    public void Two_leaders_in_a_term_are_detected()
     {
         Assert.True(_consensus.OnLeader(One, 2, Log()));
         Assert.False(_consensus.OnLeader(One, 2, Log()));
         _consensus.OnLeader(Other, 3, Log());
 
-        AssertFound(Rule.OneLeaderInATerm, () => _consensus.OnLeader(Other, 2, Log()));
+        AssertViolation(Rule.OneLeaderInATerm, () => _consensus.OnLeader(Other, 2, Log()));
     }
 
     [Fact]
-    public void Two_votes_in_a_term_are_found()
+    public void Two_votes_in_a_term_are_detected()
     {
         _consensus.OnVote(One, 2, Other);
         _consensus.OnVote(One, 2, Other);
         _consensus.OnVote(One, 3, One);
 
-        AssertFound(Rule.OneVoteInATerm, () => _consensus.OnVote(One, 2, One));
+        AssertViolation(Rule.OneVoteInATerm, () => _consensus.OnVote(One, 2, One));
     }
 
     [Fact]
-    public void Two_entries_at_a_place_are_found()
+    public void Different_entries_with_the_same_term_and_index_are_detected()
     {
         _consensus.OnEntry(Entry("x"));
         _consensus.OnEntry(Entry("x"));
 
-        AssertFound(Rule.OneEntryAtAPlace, () => _consensus.OnEntry(Entry("y")));
+        AssertViolation(Rule.OneEntryAtAPlace, () => _consensus.OnEntry(Entry("y")));
     }
 
     [Fact]
-    public void A_committed_entry_that_changes_is_found()
+    public void A_changed_committed_entry_is_detected()
     {
         _consensus.OnCommitted("n0", 2, new EntryId(2, 1));
         _consensus.OnCommitted("n1", 3, new EntryId(2, 1));
 
-        AssertFound(Rule.CommittedEntriesStay, () => _consensus.OnCommitted("n2", 4, new EntryId(4, 1)));
+        AssertViolation(Rule.CommittedEntriesStay, () => _consensus.OnCommitted("n2", 4, new EntryId(4, 1)));
     }
 
     [Fact]
-    public void A_leader_without_a_committed_entry_is_found()
+    public void A_leader_that_lacks_a_committed_entry_is_detected()
     {
         _consensus.OnCommitted("n0", 3, new EntryId(2, 1));
         _consensus.OnCommitted("n0", 3, new EntryId(3, 2));
-        _consensus.OnLeader(One, 2, Log(2)); // Elected late, in a term that is over.
+        _consensus.OnLeader(One, 2, Log(2)); // Elected late, in a stale term.
         _consensus.OnLeader(One, 4, Log(2, 3));
 
-        AssertFound(Rule.CommittedEntriesStay, () => _consensus.OnLeader(One, 5, Log(2)));
-        AssertFound(Rule.CommittedEntriesStay, () => _consensus.OnLeader(One, 6, Log(2, 4)));
+        AssertViolation(Rule.CommittedEntriesStay, () => _consensus.OnLeader(One, 5, Log(2)));
+        AssertViolation(Rule.CommittedEntriesStay, () => _consensus.OnLeader(One, 6, Log(2, 4)));
     }
 
     [Fact]
-    public void Other_events_at_another_member_are_found()
+    public void Different_events_on_two_members_are_detected()
     {
-        var happened = Set("x");
-        Assert.True(_history.Add(happened, "n0"));
-        Assert.False(_history.Add(happened, "n1"));
+        var record = Set("x");
+        Assert.True(_history.Add(record, "n0"));
+        Assert.False(_history.Add(record, "n1"));
 
-        AssertFound(Rule.SameEvents, () => _history.Add(happened with { Value = "y" }, "n2"));
+        AssertViolation(Rule.SameEvents, () => _history.Add(record with { Value = "y" }, "n2"));
     }
 
     [Theory]
-    [InlineData("y", 0)] // Another value.
-    [InlineData("x", LaterNs)] // Another moment of expiry.
-    public void A_store_with_other_content_at_the_same_index_is_found(string value, long expirationNs)
+    [InlineData("y", 0)] // A different value.
+    [InlineData("x", LaterNs)] // A different expiry time.
+    public void Different_store_content_at_the_same_index_is_detected(string value, long expirationNs)
     {
-        var other = new KeyStore();
+        var other = new V2Store();
         Set("x");
         Set("x", into: other);
         CompareAt(5, _store);
         CompareAt(5, other);
-        var third = new KeyStore();
+        var third = new V2Store();
         third.Set(Key, directory: false, Bytes(value), Expiration.At(expirationNs), nowNs: 0);
 
-        AssertFound(Rule.EqualStores, () => CompareAt(5, third));
+        AssertViolation(Rule.EqualStores, () => CompareAt(5, third));
     }
 
     [Fact]
-    public void A_store_that_lags_at_the_same_applied_index_is_found()
+    public void A_lagging_store_at_the_same_applied_index_is_detected()
     {
         CompareAt(5, _store);
         Set("x");
 
-        AssertFound(Rule.EqualStores, () => CompareAt(5, _store));
+        AssertViolation(Rule.EqualStores, () => CompareAt(5, _store));
     }
 
     [Fact]
-    public void A_watcher_that_is_told_of_everything_passes()
+    public void A_watcher_that_receives_every_event_passes()
     {
         foreach (var value in new[] { "x", "y", "z" })
         {
-            Tell(Happens(value));
+            Deliver(WriteAndRecord(value));
         }
 
         Assert.Null(_watch.Missed(_history.LastIndex));
     }
 
     [Fact]
-    public void A_gap_in_what_a_watcher_is_told_is_found()
+    public void A_gap_in_watch_events_is_detected()
     {
-        Tell(Happens("x"));
-        Happens("y");
-        var last = Happens("z");
+        Deliver(WriteAndRecord("x"));
+        WriteAndRecord("y");
+        var last = WriteAndRecord("z");
 
-        AssertFound(Rule.WatchedInOrder, () => Tell(last));
+        AssertViolation(Rule.WatchedInOrder, () => Deliver(last));
     }
 
     [Fact]
-    public void What_a_watcher_is_told_twice_or_wrongly_is_found()
+    public void A_duplicate_or_wrong_watch_event_is_detected()
     {
-        var first = Happens("x");
-        Tell(first);
-        var second = Happens("y");
+        var first = WriteAndRecord("x");
+        Deliver(first);
+        var second = WriteAndRecord("y");
 
-        AssertFound(Rule.WatchedInOrder, () => Tell(first));
-        AssertFound(Rule.WatchedInOrder, () => Tell(WithValue(second, "q")));
+        AssertViolation(Rule.WatchedInOrder, () => Deliver(first));
+        AssertViolation(Rule.WatchedInOrder, () => Deliver(WithValue(second, "q")));
     }
 
     [Fact]
-    public void A_watcher_that_hears_nothing_more_misses_the_last_event()
+    public void A_stalled_watcher_misses_the_last_event()
     {
-        Tell(Happens("x"));
-        var last = Happens("y");
+        Deliver(WriteAndRecord("x"));
+        var last = WriteAndRecord("y");
 
         Assert.Equal(last.Index, _watch.Missed(_history.LastIndex)?.Index);
     }
 
     [Fact]
-    public void A_watch_that_is_refused_what_happened_just_now_is_found()
+    public void A_watch_rejected_for_a_recent_index_is_detected()
     {
-        Happens("x");
+        WriteAndRecord("x");
 
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnForgotten(_store.CurrentIndex));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnHistoryCleared(_store.CurrentIndex));
     }
 
     [Fact]
-    public void A_write_that_is_acknowledged_where_something_else_happened_is_found()
+    public void A_write_acknowledged_at_the_wrong_index_is_detected()
     {
-        var first = Happens("x");
-        var second = Happens("y");
+        var first = WriteAndRecord("x");
+        var second = WriteAndRecord("y");
         _clients.OnWrite(Write("x"), Done(first));
 
-        AssertFound(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Done(WithValue(second, "z"))));
-        AssertFound(Rule.TrueAnswers, () => _clients.OnWrite(Write("x", known: first.Index), Done(first)));
+        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Done(WithValue(second, "z"))));
+        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("x", known: first.Index), Done(first)));
     }
 
     [Fact]
-    public void A_wrong_refusal_is_found()
+    public void A_wrong_error_response_is_detected()
     {
-        var index = Happens("x").Index;
-        _clients.OnWrite(Write("y"), Refused(StoreErrorCode.KeyExists, index));
+        var index = WriteAndRecord("x").Index;
+        _clients.OnWrite(Write("y"), Refused(V2StoreErrorCode.KeyExists, index));
 
-        AssertFound(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Refused(StoreErrorCode.KeyNotFound, index)));
-        AssertFound(Rule.TrueAnswers, () => _clients.OnWrite(Write("y", known: index + 1), Refused(StoreErrorCode.KeyExists, index)));
+        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Refused(V2StoreErrorCode.KeyNotFound, index)));
+        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y", known: index + 1), Refused(V2StoreErrorCode.KeyExists, index)));
     }
 
     [Fact]
-    public void A_wrong_or_old_read_is_found()
+    public void A_wrong_or_stale_read_is_detected()
     {
-        var first = Happens("x").Index;
+        var first = WriteAndRecord("x").Index;
         var old = _store.Peek(Key);
-        var second = Happens("y").Index;
+        var second = WriteAndRecord("y").Index;
         _clients.OnRead(Read(known: second), second, _store.Peek(Key));
         _clients.OnRead(Read(known: first), first, old);
 
-        AssertFound(Rule.TrueReads, () => _clients.OnRead(Read(known: second), first, old));
-        AssertFound(Rule.TrueReads, () => _clients.OnRead(Read(known: second), second, old));
-        AssertFound(Rule.TrueReads, () => _clients.OnRead(Read(known: second), second, node: null));
+        AssertViolation(Rule.TrueReads, () => _clients.OnRead(Read(known: second), first, old));
+        AssertViolation(Rule.TrueReads, () => _clients.OnRead(Read(known: second), second, old));
+        AssertViolation(Rule.TrueReads, () => _clients.OnRead(Read(known: second), second, node: null));
     }
 
     [Fact]
-    public void An_acknowledged_write_that_is_not_in_the_store_in_the_end_is_found()
+    public void An_acknowledged_write_missing_from_the_final_store_is_detected()
     {
         var operation = Write("x");
         _clients.OnInvoke(operation, TimeSpan.Zero);
-        _clients.OnTold(operation, Happens("x").Index, Outcome.Written(_store.CurrentIndex));
+        _clients.OnReceived(operation, WriteAndRecord("x").Index, Outcome.Written(_store.CurrentIndex));
         _clients.AtEnd(_store);
 
-        AssertFound(Rule.NoLostWrite, () => _clients.AtEnd(new KeyStore())); // It ends before.
-        var other = new KeyStore();
+        AssertViolation(Rule.NoLostWrite, () => _clients.AtEnd(new V2Store())); // Its index is too low.
+        var other = new V2Store();
         Set("y", into: other);
-        AssertFound(Rule.NoLostWrite, () => _clients.AtEnd(other));
+        AssertViolation(Rule.NoLostWrite, () => _clients.AtEnd(other));
     }
 
     [Fact]
-    public void A_history_of_clients_that_is_not_linearizable_is_found()
+    public void A_non_linearizable_client_history_is_detected()
     {
-        var told = new ClientHistory();
-        Ask(told, Write("x"), Outcome.Written(3));
-        Ask(told, Read(), Outcome.Found("x", 3));
-        told.Check();
-        Ask(told, Write("y"), Outcome.Written(4));
-        Ask(told, Read(), Outcome.Found("x", 3));
+        var history = new ClientHistory();
+        Record(history, Write("x"), Outcome.Written(3));
+        Record(history, Read(), Outcome.Found("x", 3));
+        history.Check();
+        Record(history, Write("y"), Outcome.Written(4));
+        Record(history, Read(), Outcome.Found("x", 3));
 
-        AssertFound(Rule.LinearizableHistory, () => told.Check());
+        AssertViolation(Rule.LinearizableHistory, () => history.Check());
     }
 
     [Fact]
-    public void A_history_of_clients_that_cannot_be_decided_fails()
+    public void An_undecidable_client_history_fails()
     {
-        var told = new ClientHistory();
-        Ask(told, Write("x"), Outcome.Written(3));
-        Ask(told, Read(), Outcome.Found("x", 3));
+        var history = new ClientHistory();
+        Record(history, Write("x"), Outcome.Written(3));
+        Record(history, Read(), Outcome.Found("x", 3));
 
-        AssertFound(Rule.LinearizableHistory, () => told.Check(stepsMaxPerKey: 1));
+        AssertViolation(Rule.LinearizableHistory, () => history.Check(stepsMaxPerKey: 1));
     }
 
     [Fact]
-    public void A_key_that_expires_early_is_found()
+    public void A_key_that_expires_early_is_detected()
     {
         _clients.OnInvoke(Write("x", LaterNs, ttl: 10 * Second), now: Second);
         _store.Set(Key, directory: false, Bytes("x"), Expiration.At(LaterNs), nowNs: 0);
         _store.DeleteExpired(LaterNs, nowNs: 0);
-        EventPrint[] happened = [.. _store.EventsAfter(0).Select(EventPrint.Of)];
-        Assert.All(happened, print => _history.Add(print, "n0"));
+        V2EventRecord[] events = [.. _store.EventsAfter(0).Select(V2EventRecord.Of)];
+        Assert.All(events, record => _history.Add(record, "n0"));
 
-        _clients.OnEvent(happened[^1], now: 11 * Second);
-        AssertFound(Rule.NoEarlyExpiry, () => _clients.OnEvent(happened[^1], now: 10 * Second));
+        _clients.OnEvent(events[^1], now: 11 * Second);
+        AssertViolation(Rule.NoEarlyExpiry, () => _clients.OnEvent(events[^1], now: 10 * Second));
     }
 
     [Fact]
-    public void A_key_that_expires_before_a_new_leader_has_granted_its_time_is_found()
+    public void A_key_that_expires_in_the_grace_period_of_a_new_leader_is_detected()
     {
         var expired = Set("x") with { Action = StoreAction.Expire };
         _grace.OnTerm(3, now: Second);
         _grace.OnProposed(new EntryId(3, 5), now: 1.5 * Second);
         _grace.OnProposed(new EntryId(3, 6), now: 2 * Second);
-        _grace.OnExpired(expired, [new EntryId(2, 4), new EntryId(3, 5)]); // Of an earlier leader, maybe.
+        _grace.OnExpired(expired, [new EntryId(2, 4), new EntryId(3, 5)]); // Possibly proposed by an earlier leader.
         _grace.OnExpired(expired, [new EntryId(3, 6)]);
 
-        AssertFound(Rule.GraceOfNewLeaders, () => _grace.OnExpired(expired, [new EntryId(3, 5)]));
+        AssertViolation(Rule.GraceOfNewLeaders, () => _grace.OnExpired(expired, [new EntryId(3, 5)]));
     }
 
-    private static void AssertFound(Rule rule, Action look) => Assert.Equal(rule, Assert.Throws<SimulationFailedException>(look).Rule);
+    private static void AssertViolation(Rule rule, Action check) =>
+        Assert.Equal(rule, Assert.Throws<SimulationFailedException>(check).Rule);
 
-    /// <summary>A log of entries of these terms.</summary>
-    private static ConsensusChecks.LogView Log(params ulong[] terms) => new(Compacted: 0, (ulong)terms.Length, index => terms[(int)index - 1]);
+    /// <summary>Creates a log whose entries have these terms.</summary>
+    private static RaftSafetyChecks.LogView Log(params ulong[] terms) =>
+        new(Compacted: 0, (ulong)terms.Length, index => terms[(int)index - 1]);
 
     private static Entry Entry(string data) => new() { Type = EntryType.Normal, Id = new EntryId(2, 1), Data = Bytes(data) };
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
-    private void CompareAt(ulong appliedIndex, KeyStore store) =>
+    private void CompareAt(ulong appliedIndex, V2Store store) =>
         _stores.OnApplied("n", appliedIndex, store.CurrentIndex, store.Peek(KeyPath.Root)!.Value);
 
-    private EventPrint Set(string value, KeyStore? into = null) => EventPrint.Of(Write(value, into ?? _store));
+    private V2EventRecord Set(string value, V2Store? into = null) => V2EventRecord.Of(Write(value, into ?? _store));
 
-    /// <summary>A write that the history knows of.</summary>
-    private StoreEvent Happens(string value)
+    /// <summary>Writes a value and records the event in the history.</summary>
+    private StoreEvent WriteAndRecord(string value)
     {
-        var happened = Write(value, _store);
-        _history.Add(EventPrint.Of(happened), "n0");
-        return happened;
+        var storeEvent = Write(value, _store);
+        _history.Add(V2EventRecord.Of(storeEvent), "n0");
+        return storeEvent;
     }
 
-    private static StoreEvent Write(string value, KeyStore store) =>
-        ((StoreResult.Done)store.Set(Key, directory: false, Bytes(value), Expiration.At(0), nowNs: 0)).Event;
+    private static StoreEvent Write(string value, V2Store store) =>
+        ((V2WriteResult.Done)store.Set(Key, directory: false, Bytes(value), Expiration.At(0), nowNs: 0)).Event;
 
-    private static StoreEvent WithValue(StoreEvent told, string value) =>
-        new() { Action = told.Action, Node = told.Node with { Value = Bytes(value) }, PrevNode = told.PrevNode };
+    private static StoreEvent WithValue(StoreEvent original, string value) =>
+        new() { Action = original.Action, Node = original.Node with { Value = Bytes(value) }, PrevNode = original.PrevNode };
 
-    private void Tell(StoreEvent happened) => _watch.OnEvent(happened);
+    private void Deliver(StoreEvent storeEvent) => _watch.OnEvent(storeEvent);
 
-    private static Operation Write(string value, long expirationNs = 0, TimeSpan? ttl = null, ulong known = 0) => new()
+    private static ClientOperation Write(string value, long expirationNs = 0, TimeSpan? ttl = null, ulong known = 0) => new()
     {
         Client = 1,
         Key = Key,
-        Command = new KeyCommand { Method = KeyMethod.Put, Path = Key, Value = Bytes(value), ExpirationNs = expirationNs },
+        Command = new V2Command { Method = V2Method.Put, Path = Key, Value = Bytes(value), ExpirationNs = expirationNs },
         InvokedAt = TimeSpan.Zero,
         KnownIndex = known,
         Ttl = ttl,
     };
 
-    private static Operation Read(ulong known = 0) =>
+    private static ClientOperation Read(ulong known = 0) =>
         new() { Client = 2, Key = Key, InvokedAt = TimeSpan.Zero, KnownIndex = known };
 
-    private static ProposalResult.Applied Done(StoreEvent told) => new(new StoreResult.Done(told));
+    private static ProposalResult.V2Applied Done(StoreEvent storeEvent) => new(new V2WriteResult.Done(storeEvent));
 
-    private static ProposalResult.Applied Refused(StoreErrorCode code, ulong index) =>
-        new(new StoreResult.Refused(new StoreError(code, Key.Span, index)));
+    private static ProposalResult.V2Applied Refused(V2StoreErrorCode code, ulong index) =>
+        new(new V2WriteResult.Refused(new V2StoreError(code, Key.Span, index)));
 
-    private static void Ask(ClientHistory told, Operation operation, Outcome outcome)
+    private static void Record(ClientHistory history, ClientOperation operation, Outcome outcome)
     {
-        told.Invoke(operation);
-        told.Return(operation, outcome);
+        history.Invoke(operation);
+        history.Return(operation, outcome);
     }
 }

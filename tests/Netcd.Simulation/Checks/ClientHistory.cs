@@ -2,13 +2,13 @@ using System.Globalization;
 using Netcd.Server.Proposals;
 using Netcd.Store;
 using Netcd.TestKit.Histories;
-using Request = Netcd.Simulation.Clients.Operation;
+using Request = Netcd.Simulation.Clients.ClientOperation;
 
 namespace Netcd.Simulation.Checks;
 
 /// <summary>
-/// What the clients asked and were told, for the checker that knows nothing of how the store works. It sees more than
-/// <see cref="ClientChecks"/> where an index in an answer is wrong, and less where a request got no answer.
+/// Records client requests and responses for the black-box linearizability checker. That checker detects more than
+/// <see cref="V2ResponseChecks"/> when a response has a wrong index, and less when a request got no response.
 /// </summary>
 internal sealed class ClientHistory
 {
@@ -25,16 +25,16 @@ internal sealed class ClientHistory
     public void Return(Request request, Outcome outcome) =>
         _requests[request] = _requests[request] with { ReturnedAt = _now++, Outcome = outcome };
 
-    public static Outcome OutcomeOf(ProposalResult result) => (result as ProposalResult.Applied)?.Result switch
+    public static Outcome OutcomeOf(ProposalResult result) => (result as ProposalResult.V2Applied)?.Result switch
     {
-        StoreResult.Done done => Outcome.Written(done.Event.Index),
-        StoreResult.Refused { Error.Code: StoreErrorCode.KeyNotFound } => Outcome.Missing(),
-        StoreResult.Refused { Error.Code: StoreErrorCode.KeyExists } => new Outcome { Kind = OutcomeKind.AlreadyExists },
-        StoreResult.Refused { Error.Code: StoreErrorCode.CompareFailed } => new Outcome { Kind = OutcomeKind.CompareFailed },
+        V2WriteResult.Done done => Outcome.Written(done.Event.Index),
+        V2WriteResult.Refused { Error.Code: V2StoreErrorCode.KeyNotFound } => Outcome.Missing(),
+        V2WriteResult.Refused { Error.Code: V2StoreErrorCode.KeyExists } => new Outcome { Kind = OutcomeKind.AlreadyExists },
+        V2WriteResult.Refused { Error.Code: V2StoreErrorCode.CompareFailed } => new Outcome { Kind = OutcomeKind.CompareFailed },
         _ => Outcome.Unknown,
     };
 
-    /// <param name="stepsMaxPerKey">What the search may cost; no history of a run needs as much.</param>
+    /// <param name="stepsMaxPerKey">The search budget. No history of a real run needs this much.</param>
     public void Check(long stepsMaxPerKey = LinearizabilityChecker.StepsMaxPerKey)
     {
         var verdict = LinearizabilityChecker.Check([.. _inOrder.Select(Convert)], stepsMaxPerKey);
@@ -46,7 +46,8 @@ internal sealed class ClientHistory
         if (verdict.UndecidedKeys.Count > 0)
         {
             throw new SimulationFailedException(
-                Rule.LinearizableHistory, $"the history of the clients is too tangled to decide: {string.Join(", ", verdict.UndecidedKeys)}");
+                Rule.LinearizableHistory,
+                $"the history of the clients is too tangled to decide: {string.Join(", ", verdict.UndecidedKeys)}");
         }
     }
 
@@ -60,17 +61,17 @@ internal sealed class ClientHistory
             Kind = KindOf(request.Command),
             InvokedAt = invokedAt,
             ReturnedAt = returnedAt,
-            Value = request.Command is { Method: KeyMethod.Put, Refresh: null } put ? EventPrint.Text(put.Value) : null,
-            PreviousValue = request.Command is { PrevValue.Length: > 0 } swap ? EventPrint.Text(swap.PrevValue) : null,
+            Value = request.Command is { Method: V2Method.Put, Refresh: null } put ? V2EventRecord.Text(put.Value) : null,
+            PreviousValue = request.Command is { PrevValue.Length: > 0 } swap ? V2EventRecord.Text(swap.PrevValue) : null,
             Ttl = request.Ttl,
             Outcome = outcome,
         };
     }
 
-    private static OperationKind KindOf(KeyCommand? command) => command switch
+    private static OperationKind KindOf(V2Command? command) => command switch
     {
         null => OperationKind.Get,
-        { Method: KeyMethod.Delete } => OperationKind.Delete,
+        { Method: V2Method.Delete } => OperationKind.Delete,
         { Refresh: true } => OperationKind.Refresh,
         { PrevExist: false } => OperationKind.Create,
         { PrevValue.Length: > 0 } => OperationKind.CompareAndSwap,

@@ -10,17 +10,17 @@ using Netcd.Store;
 namespace Netcd.Simulation.Checks;
 
 /// <summary>
-/// Looks at a member after each of its turns, and at each of its messages: what it does must fit what the others do, and
-/// what it promised must be there after a crash.
+/// Checks a member after each driver iteration and at each message that it sends. Its behavior must be consistent with the other
+/// members, and whatever it acknowledged must survive a crash.
 /// </summary>
-internal sealed class MemberChecks(Simulation simulation, TrueHistory history, GraceChecks grace)
+internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory history, GracePeriodChecks grace)
 {
-    private readonly ConsensusChecks _consensus = new();
+    private readonly RaftSafetyChecks _consensus = new();
     private readonly StoreChecks _stores = new();
-    private readonly Dictionary<int, Seen> _seen = []; // By host.
+    private readonly Dictionary<int, ObservedState> _seen = []; // By host.
 
-    /// <summary>Is told of each event that nobody has told of before.</summary>
-    public Action<EventPrint>? Happened { get; set; }
+    /// <summary>Called for each event the first time that any member applies it.</summary>
+    public Action<V2EventRecord>? NewEvent { get; set; }
 
     public int LeaderCount => _consensus.LeaderCount;
 
@@ -42,35 +42,39 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         }
 
         seen.Restart(node.Compacted.Index);
-        AfterTurn(host, host.Member!);
+        AfterIteration(host, host.Member!);
     }
 
-    /// <summary>Looks at a member that goes on alone with a copy of a directory: it has all that its original had applied.</summary>
-    public Action<Member> LookAtCopyOf(Host host)
+    /// <summary>
+    /// Creates the check for a forced new cluster started from a copy of a directory: it must have everything that the original had
+    /// applied.
+    /// </summary>
+    public Action<Member> CreateCopyCheck(Host host)
     {
         var (name, last) = (host.Name, SeenOf(host).StoreIndex);
-        return alone =>
+        return copy =>
         {
-            var other = alone.Store.EventsAfter(0).Where(happened => happened.Index <= last)
-                .Select(EventPrint.Of).FirstOrDefault(print => history.At(print.Index) is { } known && known != print);
-            if (other is not null || alone.Store.CurrentIndex < last)
+            var other = copy.Store.EventsAfter(0).Where(storeEvent => storeEvent.Index <= last)
+                .Select(V2EventRecord.Of).FirstOrDefault(record => history.At(record.Index) is { } known && known != record);
+            if (other is not null || copy.Store.CurrentIndex < last)
             {
                 throw new SimulationFailedException(
                     Rule.AnswersAreInTheDirectory,
                     $"{name} had applied all up to index {last} when its directory was copied; with that a member that goes on alone "
-                        + (other is null ? $"is at {alone.Store.CurrentIndex}" : $"has {other} where {history.At(other.Index)} was"));
+                        + (other is null ? $"is at {copy.Store.CurrentIndex}" : $"has {other} where {history.At(other.Index)} was"));
             }
         };
     }
 
-    public void AfterTurn(Host host, Member member)
+    public void AfterIteration(Host host, Member member)
     {
         var node = host.Process!.Driver!.Node;
         var seen = SeenOf(host);
-        simulation.Trace.Add(((ulong)host.Number << 56) ^ (node.Term << 40) ^ (node.CommitIndex << 20) ^ node.AppliedIndex, simulation.Timeline.Now);
-        if (node.Role == Role.Leader)
+        simulation.Trace.Add(
+            ((ulong)host.Number << 56) ^ (node.Term << 40) ^ (node.CommitIndex << 20) ^ node.AppliedIndex, simulation.Timeline.Now);
+        if (node.Role == RaftRole.Leader)
         {
-            Lead(member, node, seen);
+            CheckLeader(member, node, seen);
         }
 
         if (node.Leader != seen.Leader)
@@ -86,12 +90,12 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         CheckStore(host, member);
     }
 
-    /// <summary>Looks at what a member holds; also amid a turn, before anybody reads it.</summary>
+    /// <summary>Checks a member's store. Also called in the middle of an iteration, before any reader sees the store.</summary>
     public void CheckStore(Host host, Member member)
     {
         var node = host.Process!.Driver!.Node;
         var seen = SeenOf(host);
-        TakeEvents(host, member.Store, node, seen);
+        ReadNewEvents(host, member.Store, node, seen);
         if (seen.Applied != node.AppliedIndex)
         {
             seen.Applied = node.AppliedIndex;
@@ -99,11 +103,11 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         }
     }
 
-    /// <summary>Compares what a member holds with those that were where it is now.</summary>
+    /// <summary>Compares a member's store with the other members' stores at the same applied index.</summary>
     public void CompareStore(Host host, Member member) => _stores.OnApplied(
         host.Name, host.Process!.Driver!.Node.AppliedIndex, member.Store.CurrentIndex, member.Store.Peek(KeyPath.Root)!.Value);
 
-    /// <summary>Remembers what a message promises, before the network has it.</summary>
+    /// <summary>Records the term, vote or acknowledgement in a message before it enters the network.</summary>
     public void OnSend(SimulatedTransport from, Message message)
     {
         var seen = SeenOf(simulation.Hosts[from.Host]);
@@ -134,21 +138,21 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         }
     }
 
-    /// <summary>The entry up to which a follower says that it has the leader's log.</summary>
-    private EntryId AcknowledgedBy(SimulatedTransport follower, Message answer)
+    /// <summary>Returns the last entry that a follower acknowledges.</summary>
+    private EntryId AcknowledgedBy(SimulatedTransport follower, Message response)
     {
-        var index = answer.Previous.Index;
-        var leader = simulation.Hosts.FirstOrDefault(host => host.Member?.Id == answer.To)?.Process!.Driver!.Node;
-        var node = Has(follower.Process.Driver?.Node, index) ?? Has(leader, index);
+        var index = response.Previous.Index;
+        var leader = simulation.Hosts.FirstOrDefault(host => host.Member?.Id == response.To)?.Process!.Driver!.Node;
+        var node = IfContains(follower.Process.Driver?.Node, index) ?? IfContains(leader, index);
         return node is null ? EntryId.Zero : new EntryId(node.TermAt(index), index);
     }
 
-    private static RaftNode? Has(RaftNode? node, ulong index) =>
+    private static RaftNode? IfContains(RaftNode? node, ulong index) =>
         node is not null && index > node.Compacted.Index && index <= node.Last.Index ? node : null;
 
-    private void Lead(Member member, RaftNode node, Seen seen)
+    private void CheckLeader(Member member, RaftNode node, ObservedState seen)
     {
-        var log = new ConsensusChecks.LogView(node.Compacted.Index, node.Last.Index, node.TermAt);
+        var log = new RaftSafetyChecks.LogView(node.Compacted.Index, node.Last.Index, node.TermAt);
         if (_consensus.OnLeader(member.Id, node.Term, log))
         {
             grace.OnTerm(node.Term, simulation.Timeline.Now);
@@ -165,7 +169,7 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         seen.Proposed = node.Last.Index;
     }
 
-    private void CheckCommitted(Host host, RaftNode node, Seen seen)
+    private void CheckCommitted(Host host, RaftNode node, ObservedState seen)
     {
         var first = Math.Max(seen.Committed + 1, node.Compacted.Index);
         for (var index = Math.Max(first, 1); index <= node.CommitIndex && index <= node.Last.Index; index++)
@@ -176,33 +180,33 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         seen.Committed = Math.Max(seen.Committed, node.CommitIndex);
     }
 
-    /// <summary>Reads on in the store's own history, which knows of refreshes, too.</summary>
-    private void TakeEvents(Host host, KeyReader store, RaftNode node, Seen seen)
+    /// <summary>Reads new events from the store's own history, which also contains refreshes.</summary>
+    private void ReadNewEvents(Host host, V2StoreReader store, RaftNode node, ObservedState seen)
     {
         if (store.CurrentIndex == seen.StoreIndex)
         {
             return;
         }
 
-        foreach (var happened in store.EventsAfter(seen.StoreIndex))
+        foreach (var storeEvent in store.EventsAfter(seen.StoreIndex))
         {
-            var print = EventPrint.Of(happened);
-            if (!history.Add(print, host.Name))
+            var record = V2EventRecord.Of(storeEvent);
+            if (!history.Add(record, host.Name))
             {
                 continue;
             }
 
-            Happened?.Invoke(print);
-            if (print.Action == Netcd.Store.Events.StoreAction.Expire)
+            NewEvent?.Invoke(record);
+            if (record.Action == Netcd.Store.Events.StoreAction.Expire)
             {
-                grace.OnExpired(print, AppliedSince(seen.Applied, node));
+                grace.OnExpired(record, AppliedSince(seen.Applied, node));
             }
         }
 
         seen.StoreIndex = store.CurrentIndex;
     }
 
-    /// <summary>The entries that a member has applied in this turn; none if that is not known any more.</summary>
+    /// <summary>Returns the entries that a member applied in this iteration, or none if they are already compacted.</summary>
     private static List<EntryId> AppliedSince(ulong applied, RaftNode node)
     {
         List<EntryId> entries = [];
@@ -214,18 +218,18 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
         return entries;
     }
 
-    private Seen SeenOf(Host host)
+    private ObservedState SeenOf(Host host)
     {
         if (!_seen.TryGetValue(host.Number, out var seen))
         {
-            _seen.Add(host.Number, seen = new Seen());
+            _seen.Add(host.Number, seen = new ObservedState());
         }
 
         return seen;
     }
 
-    /// <summary>What was seen of one member so far.</summary>
-    private sealed class Seen
+    /// <summary>The state observed so far for one member.</summary>
+    private sealed class ObservedState
     {
         public EntryId Acknowledged { get; set; }
 
@@ -233,7 +237,7 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
 
         public ulong Committed { get; set; }
 
-        /// <summary>Up to where its log was looked through for what it proposed.</summary>
+        /// <summary>The last log index scanned for the member's own proposals.</summary>
         public ulong Proposed { get; set; }
 
         public ulong Applied { get; set; }
@@ -242,7 +246,7 @@ internal sealed class MemberChecks(Simulation simulation, TrueHistory history, G
 
         public MemberId Leader { get; set; }
 
-        /// <summary>It begins anew with what its disk holds.</summary>
+        /// <summary>Resets the state to what the member recovers from disk.</summary>
         public void Restart(ulong compacted) => (Committed, Proposed, Applied, StoreIndex) = (compacted, 0, 0, 0);
     }
 }

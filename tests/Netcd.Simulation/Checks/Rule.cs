@@ -1,27 +1,27 @@
 namespace Netcd.Simulation.Checks;
 
-/// <summary>What must hold at all times; a failure says which of these did not.</summary>
+/// <summary>The invariants of a simulation. A failure names the one that was violated.</summary>
 internal enum Rule
 {
-    /// <summary>No member ends, refuses to start or hangs by itself, nor does a check inside of it fail.</summary>
+    /// <summary>No member stops, fails to start or hangs by itself, and none of its internal assertions fails.</summary>
     MembersRun,
 
     OneLeaderInATerm,
 
     OneVoteInATerm,
 
-    /// <summary>Entries of the same term and index hold the same.</summary>
+    /// <summary>Log matching: entries with the same term and index have the same content.</summary>
     OneEntryAtAPlace,
 
-    /// <summary>What one member committed is what all commit, and in the log of every later leader.</summary>
+    /// <summary>All members commit the same entries, and every later leader has them in its log.</summary>
     CommittedEntriesStay,
 
-    /// <summary>What a member acknowledged, and the term it spoke in, are there after a crash.</summary>
+    /// <summary>Acknowledged entries and the term of sent messages survive a crash.</summary>
     PromisesOutliveCrashes,
 
     /// <summary>
-    /// A member that goes on alone with a copy of a directory has all that the original had applied and may have answered; what it then
-    /// answers itself is there after a crash.
+    /// A forced new cluster started from a copy of a directory has everything that the original had applied and may have acknowledged.
+    /// The writes that it then acknowledges itself survive a crash.
     /// </summary>
     AnswersAreInTheDirectory,
 
@@ -30,31 +30,31 @@ internal enum Rule
     /// <summary>Equal stores at equal applied indexes.</summary>
     EqualStores,
 
-    /// <summary>A write or refusal stands where its index says, after all that was known before.</summary>
+    /// <summary>A write or error response matches the history at its index, and follows everything that clients had seen before.</summary>
     TrueAnswers,
 
     TrueReads,
 
-    /// <summary>What was acknowledged is in the store in the end.</summary>
+    /// <summary>Every acknowledged write is in the final store.</summary>
     NoLostWrite,
 
     LinearizableHistory,
 
-    /// <summary>A watcher is told without gap, duplicate and reordering.</summary>
+    /// <summary>A watcher receives events without gaps, duplicates or reordering.</summary>
     WatchedInOrder,
 
-    /// <summary>Once all is mended, a watcher has been told of everything.</summary>
+    /// <summary>After all faults are healed, a watcher has received every event.</summary>
     WatchedToTheEnd,
 
     NoEarlyExpiry,
 
-    /// <summary>An answer of the v3 API is true at its revision, which comes after all that was known before.</summary>
+    /// <summary>A v3 response matches the history at its revision, and follows everything that clients had seen before.</summary>
     TrueRevisions,
 
-    /// <summary>A watcher of the v3 API is told of all that happened in a revision at once.</summary>
+    /// <summary>A v3 watcher receives all events of a revision in one response.</summary>
     WholeRevisions,
 
-    /// <summary>A lease lasts for as long as a client was told.</summary>
+    /// <summary>A lease lasts at least for the TTL returned to a client.</summary>
     LeasesLast,
 
     /// <summary>No lease is renewed or called alive after its revocation was acknowledged anywhere.</summary>
@@ -63,9 +63,9 @@ internal enum Rule
     /// <summary>A renewal that reaches the leader in time keeps its lease alive, even if the leader cannot respond.</summary>
     RenewalsCountOnArrival,
 
-    /// <summary>A new leader grants an election time-out before it lets keys expire.</summary>
+    /// <summary>A new leader waits one election timeout before it expires keys.</summary>
     GraceOfNewLeaders,
 
-    /// <summary>Once all is mended, members take writes and agree.</summary>
+    /// <summary>After all faults are healed, members accept writes and converge.</summary>
     Recovery,
 }

@@ -3,16 +3,16 @@ using Netcd.Store.Tree;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Members that have applied the same entries hold the same keys, with the same values, indexes and moments of expiry.</summary>
+/// <summary>Checks that members that have applied the same entries have the same keys, values, indexes and expiry times.</summary>
 internal sealed class StoreChecks
 {
     private readonly Dictionary<ulong, Content> _contents = []; // By applied index.
 
-    /// <summary>A member has got to an applied index.</summary>
-    /// <param name="by">Which one.</param>
-    /// <param name="appliedIndex">That index.</param>
+    /// <summary>Checks a member's store at an applied index.</summary>
+    /// <param name="by">The member's name.</param>
+    /// <param name="appliedIndex">The applied index.</param>
     /// <param name="storeIndex">The index of its store.</param>
-    /// <param name="root">What is in it.</param>
+    /// <param name="root">The root of its store.</param>
     public void OnApplied(string by, ulong appliedIndex, ulong storeIndex, StoreNode root)
     {
         var content = new Content(by, storeIndex, HashOf(root), root);
@@ -22,7 +22,8 @@ internal sealed class StoreChecks
         {
             throw new SimulationFailedException(
                 Rule.EqualStores,
-                $"after entry {appliedIndex} {known.By} has the store at {known.Index} with\n{Text(known.Root)}and {by} at {storeIndex} with\n{Text(root)}");
+                $"after entry {appliedIndex} {known.By} has the store "
+                    + $"at {known.Index} with\n{Text(known.Root)}and {by} at {storeIndex} with\n{Text(root)}");
         }
     }
 
@@ -33,7 +34,7 @@ internal sealed class StoreChecks
         return hash.ToHashCode();
     }
 
-    /// <summary>By way of the nodes themselves: it happens at every entry of every member.</summary>
+    /// <summary>Walks the internal nodes directly, because this runs for every entry on every member.</summary>
     private static void Add(Node node, ref HashCode hash)
     {
         hash.AddBytes(node.Name);
@@ -64,7 +65,7 @@ internal sealed class StoreChecks
 
     private static void Write(StoreNode node, StringBuilder text)
     {
-        text.Append("  ").Append(node.Path).Append('=').Append(EventPrint.Text(node.Value) ?? "/").Append(' ')
+        text.Append("  ").Append(node.Path).Append('=').Append(V2EventRecord.Text(node.Value) ?? "/").Append(' ')
             .Append(node.CreatedIndex).Append('/').Append(node.ModifiedIndex).Append('/').Append(node.ExpirationNs).Append('\n');
         foreach (var child in node.Children)
         {

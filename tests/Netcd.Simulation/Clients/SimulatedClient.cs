@@ -4,35 +4,35 @@ using Netcd.Simulation.Running;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>
-/// A client that makes one request after another, of whichever member it is with. When no answer comes it gives up and
-/// turns to another one; what it asked for may still be done.
+/// A client that sends one request at a time to its current member. On a timeout it fails over to another member; the request may still
+/// be executed.
 /// </summary>
-/// <param name="simulation">Where.</param>
-/// <param name="chance">Its own.</param>
-internal abstract class SimulatedClient(Simulation simulation, Chance chance)
+/// <param name="simulation">The simulation.</param>
+/// <param name="random">The client's own random generator.</param>
+internal abstract class SimulatedClient(Simulation simulation, SimulationRandom random)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan PatienceMin = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan WayMin = TimeSpan.FromMilliseconds(0.1);
-    private static readonly TimeSpan WayMax = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan LatencyMin = TimeSpan.FromMilliseconds(0.1);
+    private static readonly TimeSpan LatencyMax = TimeSpan.FromMilliseconds(3);
 
-    private Host _host = chance.Of(simulation.Hosts);
+    private Host _host = random.Pick(simulation.Hosts);
 
     public long TimedOut { get; private set; }
 
     protected Simulation Simulation => simulation;
 
-    protected Chance Chance => chance;
+    protected SimulationRandom Random => random;
 
-    public void Start() => simulation.Timeline.After(chance.Between(PauseMin, PauseMax), Request);
+    public void Start() => simulation.Timeline.After(random.Between(PauseMin, PauseMax), SendRequest);
 
     /// <summary>Chooses a request for a member.</summary>
-    /// <returns>How a member serves it; the result of that is what the client does when it gets the answer.</returns>
-    protected abstract Func<Process, Member, Task<Action>> Choose(Member asked);
+    /// <returns>A function that executes the request on a member and returns the client's response handler.</returns>
+    protected abstract Func<SimulatedProcess, Member, Task<Action>> Choose(Member target);
 
-    private void Request()
+    private void SendRequest()
     {
         if (simulation.IsQuiet)
         {
@@ -41,54 +41,55 @@ internal abstract class SimulatedClient(Simulation simulation, Chance chance)
 
         if (_host.Member is not { } member)
         {
-            _host = chance.Of(simulation.Hosts);
+            _host = random.Pick(simulation.Hosts);
             Start();
             return;
         }
 
-        var request = new OpenRequest();
+        var request = new PendingRequest();
         var serveAsync = Choose(member);
-        var process = _host.Process!; // A member runs in one.
-        simulation.Timeline.After(chance.Between(PatienceMin, PatienceMax), () => GiveUp(request));
-        simulation.Timeline.After(Way(), () => process.Begin(async () => Answer(request, await serveAsync(process, member))));
+        var process = _host.Process!; // A running member has a process.
+        simulation.Timeline.After(random.Between(TimeoutMin, TimeoutMax), () => OnTimeout(request));
+        simulation.Timeline.After(
+            NextLatency(), () => process.Spawn(async () => DeliverResponse(request, await serveAsync(process, member))));
     }
 
-    /// <summary>The answer goes back, unless it gets lost.</summary>
-    private void Answer(OpenRequest request, Action take)
+    /// <summary>Delivers the response, unless it is lost.</summary>
+    private void DeliverResponse(PendingRequest request, Action handle)
     {
-        if (chance.Percent(simulation.LostAnswersPercent))
+        if (random.Percent(simulation.LostResponsesPercent))
         {
-            simulation.LostAnswers++;
+            simulation.LostResponses++;
             return;
         }
 
-        simulation.Timeline.After(Way(), () =>
+        simulation.Timeline.After(NextLatency(), () =>
         {
-            if (request.IsOpen)
+            if (request.IsPending)
             {
-                request.IsOpen = false;
-                take();
+                request.IsPending = false;
+                handle();
                 Start();
             }
         });
     }
 
-    private void GiveUp(OpenRequest request)
+    private void OnTimeout(PendingRequest request)
     {
-        if (request.IsOpen)
+        if (request.IsPending)
         {
-            request.IsOpen = false;
+            request.IsPending = false;
             TimedOut++;
-            _host = chance.Of(simulation.Hosts);
+            _host = random.Pick(simulation.Hosts);
             Start();
         }
     }
 
-    private TimeSpan Way() => chance.Between(WayMin, WayMax);
+    private TimeSpan NextLatency() => random.Between(LatencyMin, LatencyMax);
 
-    private sealed class OpenRequest
+    private sealed class PendingRequest
     {
-        /// <summary>Whether the client still waits.</summary>
-        public bool IsOpen { get; set; } = true;
+        /// <summary>Whether the client is still waiting.</summary>
+        public bool IsPending { get; set; } = true;
     }
 }

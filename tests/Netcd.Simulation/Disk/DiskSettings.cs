@@ -2,7 +2,7 @@ using Netcd.Simulation.Bugs;
 
 namespace Netcd.Simulation.Disk;
 
-/// <summary>How fast a machine's disk is at present, and what is wrong with it.</summary>
+/// <summary>The current latency and fault state of a host's disk.</summary>
 internal sealed class DiskSettings(PlantedBug bug)
 {
     private static readonly TimeSpan Fast = TimeSpan.FromMilliseconds(0.05);
@@ -13,14 +13,14 @@ internal sealed class DiskSettings(PlantedBug bug)
 
     public PlantedBug Bug => bug;
 
-    /// <summary>How many syncs were slow so far.</summary>
+    /// <summary>The number of slow syncs so far.</summary>
     public long SlowSyncs { get; private set; }
 
-    /// <summary>How many writes found it full so far.</summary>
-    public long RefusedWrites { get; private set; }
+    /// <summary>The number of writes that failed because the disk was full.</summary>
+    public long FailedWrites { get; private set; }
 
-    /// <summary>How long the next sync takes.</summary>
-    public TimeSpan SyncTime(Chance chance)
+    /// <summary>Draws the duration of the next sync.</summary>
+    public TimeSpan SyncTime(SimulationRandom random)
     {
         if (_stall is { } stall)
         {
@@ -29,10 +29,10 @@ internal sealed class DiskSettings(PlantedBug bug)
         }
 
         SlowSyncs += _sync.Max > Usual ? 1 : 0;
-        return chance.Between(_sync.Min, _sync.Max);
+        return random.Between(_sync.Min, _sync.Max);
     }
 
-    public void Refuse() => RefusedWrites++;
+    public void CountFailedWrite() => FailedWrites++;
 
     public void SlowDown(TimeSpan syncMax) => _sync = (syncMax / 4, syncMax);
 

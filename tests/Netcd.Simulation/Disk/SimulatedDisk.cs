@@ -5,27 +5,28 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Disk;
 
-/// <summary>The disk of one process: slow, and gone in the midst of any operation when the power fails.</summary>
-/// <param name="files">What is on it.</param>
-/// <param name="process">Whose time it takes.</param>
-/// <param name="chance">How long a sync takes.</param>
-/// <param name="settings">What is wrong with it.</param>
-internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Chance chance, DiskSettings settings) : IFileSystem
+/// <summary>The disk of one process. Syncs take time, and the power can fail during any operation.</summary>
+/// <param name="files">The disk's content.</param>
+/// <param name="process">The process that waits for the disk.</param>
+/// <param name="random">Draws the sync durations.</param>
+/// <param name="settings">The disk's latency and fault state.</param>
+internal sealed class SimulatedDisk(MemoryFileSystem files, SimulatedProcess process, SimulationRandom random, DiskSettings settings)
+    : IFileSystem
 {
     private int _operationsLeft;
-    private Action? _powerFails;
+    private Action? _onPowerFailure;
 
     public MemoryFileSystem Files => files;
 
-    /// <summary>Has the power fail at an operation to come.</summary>
-    /// <param name="operations">After how many; at least 1.</param>
-    /// <param name="powerFails">Called then; the operation and all later ones are refused.</param>
-    public void FailPowerAfter(int operations, Action powerFails) =>
-        (_operationsLeft, _powerFails) = (operations, powerFails);
+    /// <summary>Schedules a power failure during a future operation.</summary>
+    /// <param name="operations">The number of operations until then; at least 1.</param>
+    /// <param name="onPowerFailure">Called at the failure. That operation and all later ones fail.</param>
+    public void FailPowerAfter(int operations, Action onPowerFailure) =>
+        (_operationsLeft, _onPowerFailure) = (operations, onPowerFailure);
 
-    public IFile Open(string path, FileUse use)
+    public IFile Open(string path, FileOpenMode use)
     {
-        Operate(path);
+        BeginOperation(path);
         return new SimulatedFile(this, files.Open(path, use));
     }
 
@@ -35,25 +36,25 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
 
     public void CreateDirectory(string path)
     {
-        Operate(path);
+        BeginOperation(path);
         files.CreateDirectory(path);
     }
 
     public IReadOnlyList<string> List(string path)
     {
-        Operate(path);
+        BeginOperation(path);
         return files.List(path);
     }
 
     public void Rename(string from, string to)
     {
-        Operate(from);
+        BeginOperation(from);
         files.Rename(from, to);
     }
 
     public void DeleteFile(string path)
     {
-        Operate(path);
+        BeginOperation(path);
         files.DeleteFile(path);
     }
 
@@ -61,16 +62,16 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
 
     public void SyncDirectory(string path)
     {
-        Operate(path);
-        process.Spend(SyncTime());
+        BeginOperation(path);
+        process.WaitForDisk(SyncTime());
         files.SyncDirectory(path);
     }
 
-    private void Operate(string path)
+    private void BeginOperation(string path)
     {
         if (!process.IsDead && _operationsLeft > 0 && --_operationsLeft == 0)
         {
-            _powerFails!(); // Set along with the count.
+            _onPowerFailure!(); // Set together with the count.
         }
 
         if (process.IsDead)
@@ -79,7 +80,7 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
         }
     }
 
-    private TimeSpan SyncTime() => settings.SyncTime(chance);
+    private TimeSpan SyncTime() => settings.SyncTime(random);
 
     private sealed class SimulatedFile(SimulatedDisk disk, IFile file) : IFile
     {
@@ -97,7 +98,7 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
 
         public void Write(long offset, ReadOnlySpan<byte> data)
         {
-            disk.Operate(Path);
+            disk.BeginOperation(Path);
             _writtenBytes += data.Length;
             try
             {
@@ -105,23 +106,23 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
             }
             catch (DiskFailedException failure) when (failure.Error == DiskError.Full)
             {
-                disk.Settings.Refuse();
+                disk.Settings.CountFailedWrite();
                 throw;
             }
         }
 
         public void SetLength(long length)
         {
-            disk.Operate(Path);
+            disk.BeginOperation(Path);
             file.SetLength(length);
         }
 
         public void Sync()
         {
-            disk.Operate(Path);
+            disk.BeginOperation(Path);
             disk.Settings.Bug.OnSync(disk, file, _writtenBytes);
             _writtenBytes = 0;
-            disk.Spend();
+            disk.WaitForSync();
         }
 
         public bool TryLock() => file.TryLock();
@@ -131,7 +132,7 @@ internal sealed class SimulatedDisk(MemoryFileSystem files, Process process, Cha
 
     internal DiskSettings Settings => settings;
 
-    internal Process Process => process;
+    internal SimulatedProcess Process => process;
 
-    private void Spend() => process.Spend(SyncTime());
+    private void WaitForSync() => process.WaitForDisk(SyncTime());
 }

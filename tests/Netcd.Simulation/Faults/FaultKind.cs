@@ -1,6 +1,6 @@
 namespace Netcd.Simulation.Faults;
 
-/// <summary>What goes wrong in a simulation.</summary>
+/// <summary>The kinds of fault that a simulation injects.</summary>
 internal enum FaultKind
 {
     Delay,

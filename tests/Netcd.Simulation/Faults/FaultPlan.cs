@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Netcd.Simulation.Faults;
 
-/// <summary>Draws what goes wrong in a run, and when.</summary>
+/// <summary>Draws the faults of a run and their times.</summary>
 internal static class FaultPlan
 {
     private const int CountMin = 4;
@@ -11,15 +11,16 @@ internal static class FaultPlan
     private static readonly TimeSpan DurationMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DurationMax = TimeSpan.FromSeconds(5);
 
-    /// <param name="chance">What it depends on.</param>
-    /// <param name="kinds">What may go wrong.</param>
-    /// <param name="until">When the last one has begun.</param>
-    public static ImmutableArray<Fault> Draw(Chance chance, IReadOnlyList<FaultKind> kinds, TimeSpan until)
+    /// <param name="random">The random generator.</param>
+    /// <param name="kinds">The allowed fault kinds.</param>
+    /// <param name="until">The latest start time of a fault.</param>
+    public static ImmutableArray<PlannedFault> Draw(SimulationRandom random, IReadOnlyList<FaultKind> kinds, TimeSpan until)
     {
-        var count = CountMin + chance.Below(CountMax - CountMin + 1);
+        var count = CountMin + random.Below(CountMax - CountMin + 1);
         var drawn = Enumerable.Range(0, count)
-            .Select(_ => (At: chance.Between(FirstAt, until), Kind: chance.Of(kinds), Duration: chance.Between(DurationMin, DurationMax), Draw: chance.Next()))
+            .Select(_ => (At: random.Between(FirstAt, until), Kind: random.Pick(kinds), Duration: random.Between(DurationMin, DurationMax),
+                Draw: random.Next()))
             .OrderBy(fault => fault.At).ToArray();
-        return [.. drawn.Select((fault, number) => new Fault(number, fault.Kind, fault.At, fault.Duration, fault.Draw))];
+        return [.. drawn.Select((fault, number) => new PlannedFault(number, fault.Kind, fault.At, fault.Duration, fault.Draw))];
     }
 }

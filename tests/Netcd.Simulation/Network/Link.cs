@@ -1,15 +1,15 @@
 namespace Netcd.Simulation.Network;
 
-/// <summary>One direction between two machines, and what is wrong with it at present.</summary>
+/// <summary>A one-way link between two hosts, with its current faults.</summary>
 internal sealed class Link
 {
-    /// <summary>How many faults cut it; several may at a time.</summary>
+    /// <summary>The number of active faults that cut the link. Faults can overlap.</summary>
     public int Cuts { get; private set; }
 
     public bool IsCut => Cuts > 0;
 
-    /// <summary>Since when it has been whole.</summary>
-    public TimeSpan WholeSince { get; private set; }
+    /// <summary>The time since which the link has been up.</summary>
+    public TimeSpan UpSince { get; private set; }
 
     public int LossPercent { get; set; }
 
@@ -19,21 +19,21 @@ internal sealed class Link
 
     public bool Reorders { get; set; }
 
-    /// <summary>When the last message arrives; others do not overtake it unless it reorders.</summary>
+    /// <summary>The arrival time of the last message. Later messages overtake it only if the link reorders.</summary>
     public TimeSpan LastArrival { get; set; }
 
-    /// <summary>How many messages it has lost, delayed, repeated or let overtake others so far.</summary>
-    public long Harmed { get; private set; }
+    /// <summary>The number of messages lost, delayed, duplicated or reordered so far.</summary>
+    public long AffectedCount { get; private set; }
 
-    public void Harm() => Harmed++;
+    public void CountAffected() => AffectedCount++;
 
     public void Cut() => Cuts++;
 
-    public void Mend(TimeSpan now)
+    public void Heal(TimeSpan now)
     {
         if (--Cuts == 0)
         {
-            WholeSince = now;
+            UpSince = now;
         }
     }
 }

@@ -8,50 +8,50 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Simulation.Network;
 
-/// <summary>Asks other machines, which answer after a while or, when they cannot be reached, not at all.</summary>
+/// <summary>Queries other hosts. They respond after a delay, or not at all if they are unreachable.</summary>
 internal sealed class SimulatedInquiry(
-    SimulatedNetwork network, int host, Process process, Func<int, Member?> memberOn) : IClusterInquiry
+    HostNetwork network, int host, SimulatedProcess process, Func<int, Member?> memberOn) : IClusterInquiry
 {
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(3);
 
     public Task<RemoteCluster?> GetMembersAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peerUrl, timeout, InquiryAnswers.MembersOf);
+        QueryAsync(peerUrl, timeout, InquiryResponses.MembersOf);
 
     public Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peerUrl, timeout, InquiryAnswers.VersionOf);
+        QueryAsync(peerUrl, timeout, InquiryResponses.VersionOf);
 
     public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<RemoteV3State?>(null); // All are netcds.
+        Task.FromResult<RemoteV3State?>(null); // All members are netcd.
 
-    /// <summary>As the API writes it, as far as other members look at it.</summary>
-    public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => AskAsync(
+    /// <summary>Returns the fields of the API's status response that other members read.</summary>
+    public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,
         timeout,
         static member => Encoding.UTF8.GetBytes($$"""{"v3Revision":{{member.V3.Revisions.CurrentRevision}}}"""));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
-    public Task<byte[]?> AskAboutLeaseAsync(
-        string peerUrl, string path, ReadOnlyMemory<byte> question, TimeSpan timeout, CancellationToken cancellationToken)
+    public Task<byte[]?> SendLeaseRequestAsync(
+        string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var source = new TaskCompletionSource<byte[]?>();
         After(timeout, () => source.TrySetResult(null));
         network.Timeline.After(RoundTrip / 2, () =>
         {
-            if (network.FindHost([peerUrl]) is { } to && network.Reach(host, to) is { } other && memberOn(to) is { } member)
+            if (network.FindHost([peerUrl]) is { } to && network.FindReachable(host, to) is { } other && memberOn(to) is { } member)
             {
-                other.Process.Begin(async () =>
+                other.Process.Spawn(async () =>
                 {
-                    var answer = await (path == "/leases" ? RenewAsync(member, question) : ReadTimeToLiveAsync(member, question));
-                    After(RoundTrip / 2, () => source.TrySetResult(answer));
+                    var response = await (path == "/leases" ? RenewAsync(member, request) : ReadTimeToLiveAsync(member, request));
+                    After(RoundTrip / 2, () => source.TrySetResult(response));
                 });
             }
         });
         return source.Task;
 
-        void After(TimeSpan delay, Action action) => network.Timeline.After(delay, () => process.Do(action));
+        void After(TimeSpan delay, Action action) => network.Timeline.After(delay, () => process.Execute(action));
     }
 
-    /// <summary>A netcd that leads does it unasked.</summary>
+    /// <summary>A netcd leader promotes learners automatically.</summary>
     public Task<bool> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(false);
 
@@ -60,28 +60,28 @@ internal sealed class SimulatedInquiry(
 
     private async Task<byte[]?> RenewAsync(Member member, ReadOnlyMemory<byte> request)
     {
-        var lease = LeaseMessages.ReadRenewal(request.Span);
+        var lease = LeaseMessages.ReadRenewRequest(request.Span);
         network.RenewalArrived?.Invoke(member, lease);
         var time = await network.Bug.OnRenewal(member, lease);
-        return time is null ? null : time.IsGone ? [] : LeaseMessages.WriteRenewed(lease, time.SecondsLeft).ToArray();
+        return time is null ? null : time.IsNotFound ? [] : LeaseMessages.WriteRenewResponse(lease, time.SecondsLeft).ToArray();
     }
 
     private static async Task<byte[]?> ReadTimeToLiveAsync(Member member, ReadOnlyMemory<byte> request)
     {
-        var (lease, withKeys) = LeaseMessages.ReadQuestion(request.Span);
-        var time = await member.V3.LeaseTimes.ReadForMemberAsync(lease, withKeys, CancellationToken.None);
-        return time is null ? null : time.IsGone ? [] : LeaseMessages.WriteTime(lease, time).ToArray();
+        var (lease, withKeys) = LeaseMessages.ReadTtlRequest(request.Span);
+        var time = await member.V3.LeaseTimes.ReadForPeerAsync(lease, withKeys, CancellationToken.None);
+        return time is null ? null : time.IsNotFound ? [] : LeaseMessages.WriteTtlResponse(lease, time).ToArray();
     }
 
-    private Task<T?> AskAsync<T>(string peerUrl, TimeSpan timeout, Func<Member, T> answer)
+    private Task<T?> QueryAsync<T>(string peerUrl, TimeSpan timeout, Func<Member, T> respond)
         where T : class
     {
         var source = new TaskCompletionSource<T?>();
         var to = network.FindHost([peerUrl]);
-        var isCut = to is { } asked && (network[host, asked].IsCut || network[asked, host].IsCut);
-        network.Timeline.After(isCut ? timeout : RoundTrip, () => process.Do(() => source.SetResult(
-            to is { } target && network.Reach(host, target) is not null && memberOn(target) is { } member
-                ? answer(member)
+        var isCut = to is { } peer && (network[host, peer].IsCut || network[peer, host].IsCut);
+        network.Timeline.After(isCut ? timeout : RoundTrip, () => process.Execute(() => source.SetResult(
+            to is { } target && network.FindReachable(host, target) is not null && memberOn(target) is { } member
+                ? respond(member)
                 : null)));
         return source.Task;
     }

@@ -8,18 +8,18 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.Simulation.Network;
 
-/// <summary>One process's way to the others.</summary>
+/// <summary>The peer transport of one simulated process.</summary>
 internal sealed class SimulatedTransport(
-    SimulatedNetwork network,
+    HostNetwork network,
     int host,
-    Process process,
+    SimulatedProcess process,
     HostClock clock,
     PlantedBug bug,
     TransportOptions options,
     IPeerReceiver receiver,
     TimeProvider time) : IPeerTransport
 {
-    private static readonly TimeSpan EndNoticedAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DisconnectPollInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<MemberId, (IReadOnlyList<string> Urls, TimeSpan Since)> _peers = [];
     private readonly Dictionary<MemberId, IReadOnlyList<string>> _remotes = [];
@@ -28,7 +28,7 @@ internal sealed class SimulatedTransport(
 
     public int Host => host;
 
-    public Process Process => process;
+    public SimulatedProcess Process => process;
 
     public IPeerReceiver Receiver => receiver;
 
@@ -38,9 +38,9 @@ internal sealed class SimulatedTransport(
 
     public PeerStatistics Statistics { get; } = new(time);
 
-    /// <summary>Whether it is the member that <paramref name="from"/> means, of the same cluster.</summary>
-    public bool Knows(SimulatedTransport from, MemberId meant) =>
-        meant == options.Id && from.Options.ClusterId == options.ClusterId;
+    /// <summary>Whether this is the member that <paramref name="from"/> addresses, and in the same cluster.</summary>
+    public bool IsRecipient(SimulatedTransport from, MemberId recipient) =>
+        recipient == options.Id && from.Options.ClusterId == options.ClusterId;
 
     public bool HasRemoved(SimulatedTransport from) => receiver.IsRemoved(from.Options.Id);
 
@@ -57,8 +57,8 @@ internal sealed class SimulatedTransport(
 
     public void RemovePeer(MemberId member) => _peers.Remove(member);
 
-    /// <summary>Remembers where one is who spoke: a member that lags behind has to answer those it does not know yet.</summary>
-    public void Meet(SimulatedTransport from) => _remotes.TryAdd(from.Options.Id, from.Options.PeerUrls);
+    /// <summary>Records a sender's URLs. A lagging member must be able to respond to members that it does not know yet.</summary>
+    public void AddRemote(SimulatedTransport from) => _remotes.TryAdd(from.Options.Id, from.Options.PeerUrls);
 
     public void Send(IReadOnlyList<Message> messages)
     {
@@ -78,23 +78,23 @@ internal sealed class SimulatedTransport(
             return;
         }
 
-        network.Figures.Snapshots++;
+        network.Counters.Snapshots++;
         var written = new ArrayBufferWriter<byte>();
         content.Write(written);
         var data = bug.OnSnapshot(written.WrittenSpan.ToArray());
-        var arrival = process.Spent + network.Delay(network[host, to]) + network.SnapshotTime();
-        network.Timeline.After(arrival, () => ArriveAt(to, message, new SnapshotOnItsWay(network, data, content.WriteBackend)));
+        var arrival = process.DiskTime + network.Delay(network[host, to]) + network.SnapshotTime();
+        network.Timeline.After(arrival, () => ArriveAt(to, message, new InFlightSnapshot(network, data, content.WriteBackend)));
     }
 
     public DateTimeOffset? ActiveSince(MemberId member)
     {
         if (!_peers.TryGetValue(member, out var peer) || network.FindHost(peer.Urls) is not { } to
-            || network.Reach(host, to) is not { } other || other.Options.Id != member)
+            || network.FindReachable(host, to) is not { } other || other.Options.Id != member)
         {
             return null;
         }
 
-        var since = new[] { peer.Since, other._openedAt, network[host, to].WholeSince, network[to, host].WholeSince }.Max();
+        var since = new[] { peer.Since, other._openedAt, network[host, to].UpSince, network[to, host].UpSince }.Max();
         return clock.UtcAt(since);
     }
 
@@ -104,35 +104,35 @@ internal sealed class SimulatedTransport(
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>The machine that a member is to be found on; null if it is not known.</summary>
+    /// <summary>Returns the host of a member, or null if it is unknown.</summary>
     public int? HostOf(MemberId member) =>
         _peers.TryGetValue(member, out var peer) ? network.FindHost(peer.Urls)
         : _remotes.TryGetValue(member, out var urls) ? network.FindHost(urls)
         : null;
 
-    private void ArriveAt(int to, Message message, SnapshotOnItsWay snapshot)
+    private void ArriveAt(int to, Message message, InFlightSnapshot snapshot)
     {
-        var other = network.Reach(host, to);
-        if (other is null || !other.Knows(this, message.To))
+        var other = network.FindReachable(host, to);
+        if (other is null || !other.IsRecipient(this, message.To))
         {
             Report(message.To, isReceived: false);
             return;
         }
 
         var isReported = false;
-        other.Process.Begin(() => other.TakeAsync(message, snapshot, isReceived =>
+        other.Process.Spawn(() => other.ReceiveSnapshotAsync(message, snapshot, isReceived =>
         {
             isReported = true;
             Report(message.To, isReceived);
         }));
-        NoticeEnd();
+        PollForDisconnect();
 
-        // A process that ends amid a snapshot says nothing, but the connection breaks.
-        void NoticeEnd()
+        // A process that dies during a snapshot transfer sends no response, but the connection breaks.
+        void PollForDisconnect()
         {
             if (!isReported && other.IsOpen)
             {
-                network.Timeline.After(EndNoticedAfter, NoticeEnd);
+                network.Timeline.After(DisconnectPollInterval, PollForDisconnect);
             }
             else if (!isReported)
             {
@@ -142,9 +142,9 @@ internal sealed class SimulatedTransport(
     }
 
     private void Report(MemberId member, bool isReceived) => network.Timeline.After(
-        TimeSpan.FromMilliseconds(1), () => process.Do(() => receiver.ReportSnapshot(member, isReceived)));
+        TimeSpan.FromMilliseconds(1), () => process.Execute(() => receiver.ReportSnapshot(member, isReceived)));
 
-    private async Task TakeAsync(Message message, SnapshotOnItsWay snapshot, Action<bool> report)
+    private async Task ReceiveSnapshotAsync(Message message, InFlightSnapshot snapshot, Action<bool> report)
     {
         try
         {

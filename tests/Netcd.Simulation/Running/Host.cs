@@ -9,26 +9,26 @@ using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Running;
 
-/// <summary>One machine with its clock and its disk, and the process of a member that runs on it, if one does.</summary>
+/// <summary>One simulated machine: its clock, its disk, and the member process on it, if any.</summary>
 internal sealed class Host
 {
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private static readonly string[] RefusalsToJoin =
+    private static readonly string[] JoinErrors =
         ["error validating peerURLs", "cannot fetch cluster info from peer urls", "couldn't find local name"];
 
     private readonly Simulation _simulation;
-    private readonly Chance _chance;
+    private readonly SimulationRandom _random;
     private MemoryFileSystem _files = new();
     private SimulatedDisk? _disk;
     private int _starts;
 
-    public Host(Simulation simulation, string name, MemberOptions options, HostClock clock, Chance chance)
+    public Host(Simulation simulation, string name, MemberOptions options, HostClock clock, SimulationRandom random)
     {
         _simulation = simulation;
-        _chance = chance;
+        _random = random;
         Name = name;
         Options = options;
         Clock = clock;
@@ -46,18 +46,18 @@ internal sealed class Host
 
     public DiskSettings DiskSettings { get; }
 
-    public Process? Process { get; private set; }
+    public SimulatedProcess? Process { get; private set; }
 
-    /// <summary>The member that runs; null while none does.</summary>
+    /// <summary>The running member, or null.</summary>
     public Member? Member { get; private set; }
 
-    /// <summary>Its ID in the cluster, from its first start on.</summary>
+    /// <summary>The member ID, known from the first start on.</summary>
     public MemberId Id { get; private set; }
 
-    /// <summary>Whether its member left the cluster for good.</summary>
+    /// <summary>Whether the member was permanently removed from the cluster.</summary>
     public bool IsRemoved { get; private set; }
 
-    /// <summary>Whether somebody wants it to run.</summary>
+    /// <summary>Whether the member is supposed to be running.</summary>
     public bool IsOn { get; private set; }
 
     public static string UrlOf(string name) => $"http://{name}:2380";
@@ -73,14 +73,14 @@ internal sealed class Host
 
         IsOn = true;
         _starts++;
-        Clock.TakeBackSteps(); // To a member that nobody tells the time, a step looks like time that passed.
-        var process = new Process(_simulation.Timeline, _chance.Fork(), AfterTurn, AmidTurn);
+        Clock.ResetSteps(); // A member that gets no time from a leader would mistake a step for elapsed time.
+        var process = new SimulatedProcess(_simulation.Timeline, _random.Fork(), AfterIteration, MidIteration);
         Process = process;
-        _disk = new SimulatedDisk(_files, process, _chance.Fork(), DiskSettings);
-        process.Begin(() => StartAsync(process, _disk));
+        _disk = new SimulatedDisk(_files, process, _random.Fork(), DiskSettings);
+        process.Spawn(() => StartAsync(process, _disk));
     }
 
-    /// <summary>Has the power fail now; false if there is nobody to notice.</summary>
+    /// <summary>Cuts the power now. Returns false if the host is already off.</summary>
     public bool CutPower(CrashKind kind)
     {
         if (!IsOn)
@@ -89,20 +89,20 @@ internal sealed class Host
         }
 
         IsOn = false;
-        Process!.Kill(); // It has one while it is on.
+        Process!.Kill(); // A host that is on has a process.
         if (kind == CrashKind.KillProcess)
         {
             BackUp();
         }
 
         Member = null;
-        _files = _files.Crash(kind, _chance.Next() & int.MaxValue);
+        _files = _files.Crash(kind, _random.Next() & int.MaxValue);
         return true;
     }
 
     /// <summary>
-    /// Copies the directory of a member that works, and has the copy go on alone; false if there is none. One that has joined and
-    /// applied nothing yet has promised nothing either, and would ask to join again.
+    /// Copies the directory of a running member and starts a forced new cluster from the copy. Returns false if there is no such
+    /// member. A member that has joined but applied nothing is skipped: it has acknowledged nothing, and would try to join again.
     /// </summary>
     public bool BackUp()
     {
@@ -111,19 +111,19 @@ internal sealed class Host
             return false;
         }
 
-        new ForcedCopy(_simulation, this, _chance.Fork()).Start(
-            _files.Crash(CrashKind.KillProcess, seed: 0), _simulation.Checks.LookAtCopyOf(this));
+        new ForceNewClusterCopy(_simulation, this, _random.Fork()).Start(
+            _files.Crash(CrashKind.KillProcess, seed: 0), _simulation.Checks.CreateCopyCheck(this));
         return true;
     }
 
-    /// <summary>Has the power fail at one of the next operations of the disk, in the midst of whatever it is for.</summary>
+    /// <summary>Cuts the power during one of the next disk operations, whatever it is part of.</summary>
     public void CutPowerAfter(int operations, CrashKind kind, Action then) => _disk?.FailPowerAfter(operations, () =>
     {
         CutPower(kind);
         then();
     });
 
-    /// <summary>Stops the member cleanly, if one runs.</summary>
+    /// <summary>Stops the member cleanly, if it is running.</summary>
     public void Stop(Action then)
     {
         if (Member is not { } member)
@@ -133,7 +133,7 @@ internal sealed class Host
 
         var process = Process!;
         var isDone = false;
-        process.Begin(() => StopAsync());
+        process.Spawn(() => StopAsync());
         _simulation.Timeline.After(StopTimeMax, () =>
         {
             if (!isDone && Process == process && IsOn)
@@ -148,13 +148,13 @@ internal sealed class Host
             isDone = true;
             if (Process == process && IsOn)
             {
-                End(process);
+                Terminate(process);
                 then();
             }
         }
     }
 
-    private async Task StartAsync(Process process, SimulatedDisk disk)
+    private async Task StartAsync(SimulatedProcess process, SimulatedDisk disk)
     {
         try
         {
@@ -183,22 +183,22 @@ internal sealed class Host
         {
             if (process.IsDead)
             {
-                return; // The power failed meanwhile.
+                return; // The power failed during the start.
             }
 
             if (failure is IOException && _files.IsFull)
             {
-                End(process); // It says so, and a supervisor starts it again.
+                Terminate(process); // The member reports the error, and a supervisor restarts it.
                 _simulation.Timeline.After(RetryInterval, Start);
                 return;
             }
 
-            if (Options.JoinsExisting && IsRefusedToJoin(failure))
+            if (Options.JoinsExisting && IsJoinError(failure))
             {
-                End(process); // The member that it asked does not know it yet, or others were added or removed since.
+                Terminate(process); // The queried member does not know this one yet, or the membership has changed since.
                 _simulation.Timeline.After(RetryInterval, () =>
                 {
-                    Options = Options with { InitialCluster = _simulation.PresentMembers() };
+                    Options = Options with { InitialCluster = _simulation.CurrentMembers() };
                     Start();
                 });
                 return;
@@ -208,26 +208,26 @@ internal sealed class Host
         }
     }
 
-    /// <summary>Only a member that has nothing on its disk yet asks others who the members are, at its first start or after a power cut.</summary>
-    private static bool IsRefusedToJoin(Exception failure) => failure is MemberStartException
-        && RefusalsToJoin.Any(words => failure.Message.StartsWith(words, StringComparison.Ordinal));
+    /// <summary>Only a member with an empty disk asks its peers for the membership: at its first start, or after a power failure.</summary>
+    private static bool IsJoinError(Exception failure) => failure is MemberStartException
+        && JoinErrors.Any(prefix => failure.Message.StartsWith(prefix, StringComparison.Ordinal));
 
-    private void AmidTurn()
+    private void MidIteration()
     {
         if (Member is { } member)
         {
-            _simulation.Checks.AmidTurn(this, member);
+            _simulation.Checks.MidIteration(this, member);
         }
     }
 
-    private void AfterTurn()
+    private void AfterIteration()
     {
         if (Member is not { } member)
         {
             return;
         }
 
-        _simulation.Checks.AfterTurn(this, member);
+        _simulation.Checks.AfterIteration(this, member);
         if (!member.Completion.IsCompleted)
         {
             return;
@@ -235,33 +235,34 @@ internal sealed class Host
 
         if (member.Completion.IsFaulted && member.Completion.Exception.InnerException is MemberStartException && _files.IsFull)
         {
-            End(Process!); // It says that it cannot publish itself; a supervisor starts it again.
+            Terminate(Process!); // The member reports that it cannot publish its attributes, and a supervisor restarts it.
             _simulation.Timeline.After(RetryInterval, Start);
             return;
         }
 
         if (member.Completion.Exception?.InnerException is SimulationFailedException found)
         {
-            _simulation.Fail(found.Rule, found.Message, found); // It was found amid the turn, at something that was sent.
+            _simulation.Fail(found.Rule, found.Message, found); // Detected during the iteration, in a message that was sent.
         }
 
         if (member.Completion.IsFaulted)
         {
-            _simulation.Fail(Rule.MembersRun, $"{Name} ended by itself: {member.Completion.Exception.InnerException!.Message}", member.Completion.Exception);
+            _simulation.Fail(Rule.MembersRun, $"{Name} ended by itself: {member.Completion.Exception.InnerException!.Message}",
+                member.Completion.Exception);
         }
 
-        if (member.Completion.Result == MemberEnd.Removed)
+        if (member.Completion.Result == MemberStopReason.Removed)
         {
             IsRemoved = true;
-            End(Process!);
+            Terminate(Process!);
         }
     }
 
-    private void End(Process process)
+    private void Terminate(SimulatedProcess process)
     {
         IsOn = false;
         Member = null;
         process.Kill();
-        _files = _files.Crash(CrashKind.KillProcess, seed: 0); // The process is gone, and with it its locks.
+        _files = _files.Crash(CrashKind.KillProcess, seed: 0); // The process is gone, which releases its locks.
     }
 }

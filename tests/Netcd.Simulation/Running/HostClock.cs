@@ -1,6 +1,6 @@
 namespace Netcd.Simulation.Running;
 
-/// <summary>The clock of one machine: it is set wrong, runs a little too fast or slow, and is stepped by hand.</summary>
+/// <summary>The clock of one host. It has a skew and a drift, and can be stepped.</summary>
 internal sealed class HostClock(Timeline timeline, TimeSpan skew, int driftPpm)
 {
     private const int Million = 1_000_000;
@@ -9,24 +9,24 @@ internal sealed class HostClock(Timeline timeline, TimeSpan skew, int driftPpm)
     private TimeSpan _step;
     private TimeSpan _jump;
 
-    /// <summary>Time as this machine counts it; a step does not show in it.</summary>
-    public long Timestamp => Timestamp0(timeline.Now);
+    /// <summary>The host's monotonic time. Steps do not affect it.</summary>
+    public long Timestamp => TimestampAt(timeline.Now);
 
     public DateTimeOffset UtcNow => UtcAt(timeline.Now);
 
-    public DateTimeOffset UtcAt(TimeSpan trueTime) => Start + TimeSpan.FromTicks(Timestamp0(trueTime)) + skew + _step;
+    public DateTimeOffset UtcAt(TimeSpan trueTime) => Start + TimeSpan.FromTicks(TimestampAt(trueTime)) + skew + _step;
 
-    /// <summary>How long it truly takes until this clock has counted so much.</summary>
+    /// <summary>Converts a duration on this clock to true time.</summary>
     public TimeSpan TrueTime(TimeSpan counted) => TimeSpan.FromTicks(counted.Ticks - (counted.Ticks * driftPpm / Million));
 
-    /// <summary>Sets the wall clock.</summary>
+    /// <summary>Steps the wall clock.</summary>
     public void Step(TimeSpan step) => _step += step;
 
-    /// <summary>Takes back all steps, as a machine does whose clock is set when it boots.</summary>
-    public void TakeBackSteps() => _step = TimeSpan.Zero;
+    /// <summary>Undoes all steps, like a machine that sets its clock at boot.</summary>
+    public void ResetSteps() => _step = TimeSpan.Zero;
 
-    /// <summary>Lets even the steady time jump, which no real clock does: for a planted bug.</summary>
+    /// <summary>Makes even the monotonic time jump, which no real clock does. For planted bugs.</summary>
     public void Jump(TimeSpan jump) => _jump += jump;
 
-    private long Timestamp0(TimeSpan trueTime) => trueTime.Ticks + (trueTime.Ticks * driftPpm / Million) + _jump.Ticks;
+    private long TimestampAt(TimeSpan trueTime) => trueTime.Ticks + (trueTime.Ticks * driftPpm / Million) + _jump.Ticks;
 }

@@ -1,7 +1,7 @@
 namespace Netcd.Simulation.Running;
 
-/// <summary>A machine's clock as one process sees it: its timers fire in that process, and never after its end.</summary>
-internal sealed class ProcessClock(Timeline timeline, HostClock host, Process process) : TimeProvider
+/// <summary>A host's clock as seen by one process. Timers fire in that process, and never after it has died.</summary>
+internal sealed class ProcessClock(Timeline timeline, HostClock host, SimulatedProcess process) : TimeProvider
 {
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -19,21 +19,21 @@ internal sealed class ProcessClock(Timeline timeline, HostClock host, Process pr
     private sealed class Timer(ProcessClock clock, TimerCallback callback, object? state) : ITimer
     {
         private TimeSpan _period;
-        private int _changes; // What was planned before the last change is off.
+        private int _generation; // A change invalidates the callbacks scheduled before it.
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
             _period = period;
-            _changes++;
+            _generation++;
             if (dueTime != Timeout.InfiniteTimeSpan)
             {
-                Plan(dueTime);
+                Arm(dueTime);
             }
 
             return true;
         }
 
-        public void Dispose() => _changes++;
+        public void Dispose() => _generation++;
 
         public ValueTask DisposeAsync()
         {
@@ -41,19 +41,19 @@ internal sealed class ProcessClock(Timeline timeline, HostClock host, Process pr
             return ValueTask.CompletedTask;
         }
 
-        private void Plan(TimeSpan delay)
+        private void Arm(TimeSpan delay)
         {
-            var change = _changes;
+            var generation = _generation;
             clock.Schedule(delay, () =>
             {
-                if (change != _changes)
+                if (generation != _generation)
                 {
                     return;
                 }
 
                 if (_period > TimeSpan.Zero)
                 {
-                    Plan(_period);
+                    Arm(_period);
                 }
 
                 callback(state);
@@ -62,5 +62,5 @@ internal sealed class ProcessClock(Timeline timeline, HostClock host, Process pr
     }
 
     private void Schedule(TimeSpan delay, Action action) =>
-        timeline.After(host.TrueTime(delay), () => process.Do(action));
+        timeline.After(host.TrueTime(delay), () => process.Execute(action));
 }

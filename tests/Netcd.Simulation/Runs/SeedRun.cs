@@ -2,12 +2,12 @@ using Netcd.Simulation.Checks;
 
 namespace Netcd.Simulation.Runs;
 
-/// <summary>Plays one run from beginning to end.</summary>
+/// <summary>Runs one simulation from start to finish.</summary>
 internal static class SeedRun
 {
-    /// <summary>What happened; a failure names the command that plays it again.</summary>
-    /// <exception cref="SimulationFailedException">Something happened that must not.</exception>
-    public static RunFigures Play(SimulationOptions options)
+    /// <summary>Runs the simulation and returns its statistics. A failure includes the command that reproduces it.</summary>
+    /// <exception cref="SimulationFailedException">An invariant was violated.</exception>
+    public static RunStatistics Run(SimulationOptions options)
     {
         Simulation? simulation = null;
         try
@@ -26,12 +26,12 @@ internal static class SeedRun
         }
     }
 
-    /// <summary>What fails in it; null if nothing does.</summary>
+    /// <summary>Runs the simulation and returns its failure, or null if it passes.</summary>
     public static SimulationFailedException? FindFailure(SimulationOptions options)
     {
         try
         {
-            Play(options);
+            Run(options);
             return null;
         }
         catch (SimulationFailedException failure)

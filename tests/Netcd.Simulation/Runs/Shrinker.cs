@@ -1,21 +1,21 @@
 namespace Netcd.Simulation.Runs;
 
-/// <summary>Makes a run that fails short: leaves out faults, clients and time for as long as it still fails.</summary>
+/// <summary>Minimizes a failing run by removing faults, clients and time for as long as it still fails.</summary>
 internal static class Shrinker
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeResolution = TimeSpan.FromSeconds(1);
 
-    /// <param name="failing">A run that fails.</param>
-    /// <param name="fails">Whether a run fails.</param>
+    /// <param name="failing">A failing run.</param>
+    /// <param name="fails">Returns whether a run fails.</param>
     public static SimulationOptions Shrink(SimulationOptions failing, Func<SimulationOptions, bool> fails)
     {
-        var shortest = LeaveOutFaults(failing, fails);
-        shortest = LeaveOutClients(shortest, fails);
-        shortest = EndSooner(shortest, fails);
-        return LeaveOutFaults(shortest, fails);
+        var shortest = RemoveFaults(failing, fails);
+        shortest = RemoveClients(shortest, fails);
+        shortest = ShortenDuration(shortest, fails);
+        return RemoveFaults(shortest, fails);
     }
 
-    private static SimulationOptions LeaveOutFaults(SimulationOptions failing, Func<SimulationOptions, bool> fails)
+    private static SimulationOptions RemoveFaults(SimulationOptions failing, Func<SimulationOptions, bool> fails)
     {
         if (failing with { Only = [] } is var without && fails(without))
         {
@@ -23,11 +23,11 @@ internal static class Shrinker
         }
 
         var kept = failing.Only ?? [.. new Simulation(failing).Faults.Select(fault => fault.Number)];
-        for (var count = Math.Max(kept.Count / 2, 1); count > 0; count /= 2) // Halves first, then single ones.
+        for (var count = Math.Max(kept.Count / 2, 1); count > 0; count /= 2) // Removes halves first, down to single faults.
         {
-            foreach (var left in kept.Chunk(count))
+            foreach (var removed in kept.Chunk(count))
             {
-                var tried = failing with { Only = kept.Except(left) };
+                var tried = failing with { Only = kept.Except(removed) };
                 kept = fails(tried) ? tried.Only : kept;
             }
         }
@@ -35,7 +35,7 @@ internal static class Shrinker
         return failing with { Only = kept };
     }
 
-    private static SimulationOptions LeaveOutClients(SimulationOptions failing, Func<SimulationOptions, bool> fails)
+    private static SimulationOptions RemoveClients(SimulationOptions failing, Func<SimulationOptions, bool> fails)
     {
         for (var count = 1; count < 5; count++)
         {
@@ -49,10 +49,10 @@ internal static class Shrinker
         return failing;
     }
 
-    private static SimulationOptions EndSooner(SimulationOptions failing, Func<SimulationOptions, bool> fails)
+    private static SimulationOptions ShortenDuration(SimulationOptions failing, Func<SimulationOptions, bool> fails)
     {
         var (passes, shortest) = (TimeSpan.Zero, failing);
-        for (var until = TimeSpan.FromSeconds(16); until - passes > Shortest;)
+        for (var until = TimeSpan.FromSeconds(16); until - passes > TimeResolution;)
         {
             var tried = failing with { Until = until };
             if (fails(tried))

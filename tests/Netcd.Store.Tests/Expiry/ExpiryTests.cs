@@ -8,17 +8,17 @@ public class ExpiryTests
 
     [Theory]
     [InlineData(10_000_000_000, 0, 10)]
-    [InlineData(10_000_000_001, 0, 11)]       // Rounded up while there is time left,
+    [InlineData(10_000_000_001, 0, 11)]       // Rounded up while time remains.
     [InlineData(1, 0, 1)]
     [InlineData(0, 0, 0)]
-    [InlineData(0, 999_999_999, 0)]           // toward zero once there is none.
+    [InlineData(0, 999_999_999, 0)]           // Rounded toward zero after the expiry time.
     [InlineData(0, 1_000_000_000, -1)]
     [InlineData(0, 41_500_000_000, -41)]
-    public void The_time_left_is_shown_in_seconds(long livesNs, long laterNs, long ttl)
+    public void The_remaining_TTL_is_shown_in_seconds(long ttlNs, long elapsedNs, long ttl)
     {
         _store.Store.Set(
-            StoreDriver.Key("/k"), directory: false, [], Expiration.At(StoreDriver.StartNs + livesNs), _store.NowNs);
-        _store.NowNs += laterNs;
+            StoreDriver.Key("/k"), directory: false, [], Expiration.At(StoreDriver.StartNs + ttlNs), _store.NowNs);
+        _store.NowNs += elapsedNs;
 
         var shown = _store.Get("/k");
         if (ttl == 0)
@@ -37,29 +37,29 @@ public class ExpiryTests
         const long Year2000Ns = 946_684_800L * StoreDriver.Second;
         var before = Expiration.At(Year2000Ns - 1);
 
-        Assert.DoesNotContain("expiration", StoreDriver.Show(
+        Assert.DoesNotContain("expiration", StoreDriver.ToJson(
             _store.Store.Set(StoreDriver.Key("/a"), directory: false, [], before, _store.NowNs)));
-        Assert.DoesNotContain("expiration", StoreDriver.Show(
+        Assert.DoesNotContain("expiration", StoreDriver.ToJson(
             _store.Store.Create(StoreDriver.Key("/b"), directory: false, [], inOrder: false, before, _store.NowNs)));
-        Assert.DoesNotContain("expiration", StoreDriver.Show(
+        Assert.DoesNotContain("expiration", StoreDriver.ToJson(
             _store.Store.Create(StoreDriver.Key("/c"), directory: false, [], inOrder: true, before, _store.NowNs)));
-        Assert.Contains("\"expiration\":\"2000-01-01T00:00:00Z\"", StoreDriver.Show(
+        Assert.Contains("\"expiration\":\"2000-01-01T00:00:00Z\"", StoreDriver.ToJson(
             _store.Store.Set(StoreDriver.Key("/d"), directory: false, [], Expiration.At(Year2000Ns), _store.NowNs)));
     }
 
     [Theory]
     [InlineData("update")]
     [InlineData("swap")]
-    public void A_time_that_wrapped_around_expires_a_changed_key_at_the_next_sweep(string operation)
+    public void An_overflowed_expiry_time_expires_an_updated_key_at_the_next_sweep(string operation)
     {
         _store.Set("/k", "1");
         var wrapped = Expiration.At(long.MinValue + 5);
-        var answer = StoreDriver.Show(operation == "update"
+        var response = StoreDriver.ToJson(operation == "update"
             ? _store.Store.Update(StoreDriver.Key("/k"), [], wrapped, _store.NowNs)
             : _store.Store.CompareAndSwap(
                 StoreDriver.Key("/k"), prevValue: null, prevIndex: 1, [], wrapped, _store.NowNs));
 
-        Assert.Contains("\"expiration\":\"1677-09-21T00:12:43.145224197Z\",\"ttl\":-9223372036,", answer);
+        Assert.Contains("\"expiration\":\"1677-09-21T00:12:43.145224197Z\",\"ttl\":-9223372036,", response);
         Assert.Equal(1, _store.Expire());
         Assert.Contains("\"errorCode\":100", _store.Get("/k"));
     }
@@ -82,7 +82,7 @@ public class ExpiryTests
         _store.Set("/a", "1", ttlSeconds: 2);
         _store.SetDirectory("/b", ttlSeconds: 1);
         _store.Set("/later", "1", ttlSeconds: 60);
-        _store.NowNs += 3 * StoreDriver.Second; // The limit itself has expired.
+        _store.NowNs += 3 * StoreDriver.Second; // A key due exactly now expires too.
 
         Assert.Equal(3, _store.Expire());
         Assert.Equal(["5 expire /1/b", "6 expire /1/a", "7 expire /1/c"], StoreDriver.Drain(watcher));
@@ -90,7 +90,7 @@ public class ExpiryTests
     }
 
     [Fact]
-    public void Keys_with_one_time_expire_in_byte_order()
+    public void Keys_with_the_same_expiry_time_expire_in_byte_order()
     {
         using var watcher = _store.Watch("/", recursive: true, stream: true, sinceIndex: 4);
         foreach (var key in new[] { "/b", "/c", "/a" })
@@ -126,7 +126,7 @@ public class ExpiryTests
     }
 
     [Fact]
-    public void What_lies_below_an_expired_directory_goes_with_it_and_its_own_times_too()
+    public void An_expired_directory_removes_its_descendants_and_their_expiry_times()
     {
         _store.SetDirectory("/d", ttlSeconds: 1);
         _store.Set("/d/a/k", "v", ttlSeconds: 2);
@@ -139,7 +139,7 @@ public class ExpiryTests
     }
 
     [Fact]
-    public void Every_end_of_an_expiring_key_takes_its_time_out_of_the_index()
+    public void Deleting_or_overwriting_a_key_removes_it_from_the_expiry_index()
     {
         _store.Set("/a", "1", ttlSeconds: 1);
         _store.Set("/a", "1");
@@ -175,7 +175,7 @@ public class ExpiryTests
     }
 
     [Fact]
-    public void A_flood_of_expirations_can_be_taken_in_slices()
+    public void Many_expirations_can_be_processed_in_batches()
     {
         for (var i = 0; i < 100; i++)
         {
@@ -184,18 +184,18 @@ public class ExpiryTests
         }
 
         var now = StoreDriver.StartNs + 60 * StoreDriver.Second;
-        List<int> slices = [];
+        List<int> batches = [];
         while (_store.Store.NextExpirationNs <= now)
         {
-            slices.Add(_store.Store.DeleteExpired(_store.Store.DueUntil(now, keysMax: 30), now));
+            batches.Add(_store.Store.DeleteExpired(_store.Store.GetExpiryCutoff(now, keysMax: 30), now));
         }
 
-        Assert.Equal([30, 30, 30, 10], slices);
-        Assert.Equal(now, _store.Store.DueUntil(now, keysMax: 30));
+        Assert.Equal([30, 30, 30, 10], batches);
+        Assert.Equal(now, _store.Store.GetExpiryCutoff(now, keysMax: 30));
     }
 
     [Fact]
-    public void A_slice_does_not_divide_one_nanosecond()
+    public void A_batch_never_splits_keys_with_the_same_expiry_time()
     {
         foreach (var key in new[] { "/a", "/b", "/c" })
         {
@@ -203,7 +203,7 @@ public class ExpiryTests
         }
 
         var now = StoreDriver.StartNs + 5 * StoreDriver.Second;
-        Assert.Equal(3, _store.Store.DeleteExpired(_store.Store.DueUntil(now, keysMax: 2), now));
+        Assert.Equal(3, _store.Store.DeleteExpired(_store.Store.GetExpiryCutoff(now, keysMax: 2), now));
     }
 
     private async Task<string> ExpiredAfterAsync(int seconds)
@@ -212,7 +212,7 @@ public class ExpiryTests
         using var watcher = _store.Watch("/", recursive: true, stream: false, index);
         _store.NowNs += seconds * StoreDriver.Second;
         Assert.Equal(1, _store.Expire());
-        var told = await watcher.NextAsync(CancellationToken.None);
-        return StoreDriver.Show(new StoreResult.Done(Assert.IsType<StoreEvent>(told)));
+        var received = await watcher.NextAsync(CancellationToken.None);
+        return StoreDriver.ToJson(new V2WriteResult.Done(Assert.IsType<StoreEvent>(received)));
     }
 }

@@ -11,7 +11,7 @@ public class NodeMapTests
     [InlineData(2, 500)]
     [InlineData(3, 20_000)]
     [InlineData(4, 20_000)]
-    public void A_map_holds_what_a_plain_sorted_map_holds(ulong seed, int namesCount)
+    public void A_map_matches_a_SortedDictionary(ulong seed, int namesCount)
     {
         var random = new SeededRandom(seed);
         var expected = new SortedDictionary<string, Node>(StringComparer.Ordinal);
@@ -45,7 +45,7 @@ public class NodeMapTests
     }
 
     [Fact]
-    public void An_older_map_stays_as_it_was()
+    public void Older_versions_of_a_map_are_unchanged()
     {
         var maps = new List<NodeMap> { NodeMap.Empty };
         for (var i = 0; i < 200; i++)
@@ -66,7 +66,7 @@ public class NodeMapTests
     [InlineData(16)]
     [InlineData(17)]
     [InlineData(5_000)]
-    public void A_map_built_at_once_is_the_map_built_one_by_one(int count)
+    public void A_bulk_loaded_map_equals_one_built_incrementally(int count)
     {
         var nodes = Enumerable.Range(0, count).Select(i => (Node)File($"{i:d5}")).ToList();
 
@@ -78,7 +78,7 @@ public class NodeMapTests
     }
 
     [Fact]
-    public void Of_unsorted_nodes_with_one_name_the_last_counts()
+    public void The_last_of_unsorted_nodes_with_the_same_name_wins()
     {
         Node[] nodes = [File("b"), File("a"), File("b")];
 

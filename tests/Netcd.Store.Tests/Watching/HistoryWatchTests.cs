@@ -2,7 +2,7 @@ using Netcd.Store.Watching;
 
 namespace Netcd.Store.Tests.Watching;
 
-/// <summary>Watches from an index in the past.</summary>
+/// <summary>Tests watches that start from a past index.</summary>
 public class HistoryWatchTests
 {
     private readonly StoreDriver _store = new();
@@ -32,7 +32,7 @@ public class HistoryWatchTests
     }
 
     [Fact]
-    public void A_stream_gets_all_that_was_and_then_all_that_comes()
+    public void A_stream_gets_past_events_and_then_live_events()
     {
         Write(count: 5);
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 3);
@@ -46,16 +46,16 @@ public class HistoryWatchTests
     }
 
     [Fact]
-    public void A_backlog_longer_than_the_queue_is_delivered_whole()
+    public void A_backlog_longer_than_the_queue_is_delivered_completely()
     {
         Write(count: 1000);
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 1);
-        Write(count: Watcher.QueueEventsMax);
+        Write(count: V2Watcher.QueueEventsMax);
 
-        var told = StoreDriver.Drain(watcher);
+        var received = StoreDriver.Drain(watcher);
 
         Assert.False(watcher.Overflowed);
-        Assert.Equal(Enumerable.Range(1, 1000 + Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), told);
+        Assert.Equal(Enumerable.Range(1, 1000 + V2Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), received);
     }
 
     [Fact]
@@ -64,20 +64,20 @@ public class HistoryWatchTests
         Write(count: 1500);
 
         Assert.Equal("501 set /1/k", StoreDriver.Drain(_store.Watch("/k", recursive: false, stream: false, 501))[0]);
-        var refused = Assert.IsType<WatchResult.Refused>(
+        var refused = Assert.IsType<V2WatchResult.Refused>(
             _store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: false, sinceIndex: 500));
         Assert.Equal(
             """{"errorCode":401,"message":"The event in requested index is outdated and cleared","cause":"the requested history has been cleared [501/500]","index":1500}""",
-            StoreDriver.Show(new StoreResult.Refused(refused.Error)));
+            StoreDriver.ToJson(new V2WriteResult.Refused(refused.Error)));
     }
 
-    /// <summary>Each event has two values of 1 MB, that before it and that after it, and 128 MB are kept for 1000 events.</summary>
+    /// <summary>Each event has two values of 1 MB, the previous and the new one. The history keeps 128 MB per 1000 events.</summary>
     [Theory]
     [InlineData(1000, 138)]
     [InlineData(1500, 107)]
     public void Large_values_that_were_overwritten_do_not_fill_the_memory(int countMin, int first)
     {
-        _store.Store.RememberEvents(countMin);
+        _store.Store.SetHistorySize(countMin);
         var value = new byte[1_000_000];
         for (var i = 0; i < 200; i++)
         {
@@ -85,17 +85,17 @@ public class HistoryWatchTests
         }
 
         Assert.Equal(201 - first, StoreDriver.Drain(_store.Watch("/k", recursive: false, stream: true, (ulong)first)).Count);
-        Assert.IsType<WatchResult.Refused>(
+        Assert.IsType<V2WatchResult.Refused>(
             _store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: false, (ulong)first - 1));
     }
 
     [Fact]
     [Trait("Takes", "Long")]
-    public void An_event_larger_than_all_that_is_remembered_is_remembered_alone()
+    public void An_event_larger_than_the_history_limit_is_kept_alone()
     {
         Write(count: 3);
         var value = new byte[130_000_000];
-        value.AsSpan().Fill((byte)'x'); // Zeros would be six times as long as JSON.
+        value.AsSpan().Fill((byte)'x'); // Zero bytes would take six times the space in JSON.
         _store.Store.Set(StoreDriver.Key("/k"), directory: false, value, Expiration.None, _store.NowNs);
 
         Assert.Equal(["4 set /1/k", null], StoreDriver.Drain(_store.Watch("/k", recursive: false, stream: false, sinceIndex: 4)));
@@ -104,21 +104,21 @@ public class HistoryWatchTests
     }
 
     [Fact]
-    public void More_events_are_remembered_if_they_are_asked_for()
+    public void The_history_can_be_configured_to_keep_more_events()
     {
-        _store.Store.RememberEvents(countMin: 1200);
+        _store.Store.SetHistorySize(eventCount: 1200);
         Write(count: 1500);
 
         var all = StoreDriver.Drain(_store.Watch("/k", recursive: false, stream: true, sinceIndex: 301));
 
         Assert.Equal(Enumerable.Range(301, 1200).Select(index => $"{index} set /1/k"), all.Take(1200));
-        var refused = Assert.IsType<WatchResult.Refused>(
+        var refused = Assert.IsType<V2WatchResult.Refused>(
             _store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: false, sinceIndex: 300));
         Assert.Equal(301UL, refused.FirstIndex);
     }
 
     [Fact]
-    public void Events_of_all_key_spaces_and_refreshes_take_a_place_in_the_history()
+    public void Events_of_all_key_spaces_and_refreshes_count_toward_the_history_limit()
     {
         for (var i = 0; i < 500; i++)
         {
@@ -129,8 +129,8 @@ public class HistoryWatchTests
         _store.Store.Set(KeyPath.Parse("/0/x"), directory: false, [], Expiration.None, _store.NowNs);
 
         var key = StoreDriver.Key("/k");
-        Assert.IsType<WatchResult.Refused>(_store.Store.Watch(key, recursive: false, stream: false, sinceIndex: 1));
-        Assert.IsType<WatchResult.Watching>(_store.Store.Watch(key, recursive: false, stream: false, sinceIndex: 2));
+        Assert.IsType<V2WatchResult.Refused>(_store.Store.Watch(key, recursive: false, stream: false, sinceIndex: 1));
+        Assert.IsType<V2WatchResult.Watching>(_store.Store.Watch(key, recursive: false, stream: false, sinceIndex: 2));
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public class HistoryWatchTests
     {
         // watched, recursive, finds the set of /d/_h/k
         { "/d/_h/k", false, true },
-        { "/d", true, true },      // Unlike a live watcher, who would not see a hidden key.
+        { "/d", true, true },      // Unlike a live watcher, which would not see a hidden key.
         { "/", true, true },
         { "/d", false, false },
         { "/d/_", true, false },
@@ -165,14 +165,14 @@ public class HistoryWatchTests
     {
         // watched, finds the removal of the directory /pfd
         { "/pfd", true },
-        { "/pfd/a/b/c", true }, // Though nothing ever was there.
-        { "/pfdzzz", true },    // etcd compares plain text.
+        { "/pfd/a/b/c", true }, // Although that key never existed.
+        { "/pfdzzz", true },    // etcd compares plain string prefixes.
         { "/pf", false },
         { "/x", false },
     };
 
     [Theory, MemberData(nameof(Prefixes))]
-    public void The_history_shows_the_removal_of_a_directory_to_all_that_begin_like_it(string watched, bool found)
+    public void The_history_shows_the_removal_of_a_directory_to_watches_with_that_prefix(string watched, bool found)
     {
         _store.CreateDirectory("/pfd", ttlSeconds: 1);
         _store.NowNs += StoreDriver.Second;
@@ -181,9 +181,9 @@ public class HistoryWatchTests
         _store.DeleteRecursively("/pfd");
         using var watcher = _store.Watch(watched, recursive: false, stream: true, sinceIndex: 2);
 
-        var told = StoreDriver.Drain(watcher);
-        told.Remove("3 create /1/pfd");
-        Assert.Equal(found ? ["2 expire /1/pfd", "4 delete /1/pfd"] : [], told);
+        var received = StoreDriver.Drain(watcher);
+        received.Remove("3 create /1/pfd");
+        Assert.Equal(found ? ["2 expire /1/pfd", "4 delete /1/pfd"] : [], received);
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public class HistoryWatchTests
 
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 211);
         Assert.Equal(Enumerable.Range(211, 1000).Select(i => $"{i} set /1/k"), StoreDriver.Drain(watcher));
-        Assert.IsType<WatchResult.Refused>(
+        Assert.IsType<V2WatchResult.Refused>(
             _store.Store.Watch(StoreDriver.Key("/k"), recursive: false, stream: false, sinceIndex: 210));
     }
 

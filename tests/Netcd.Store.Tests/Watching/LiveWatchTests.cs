@@ -4,66 +4,66 @@ using Netcd.Store.Events;
 
 namespace Netcd.Store.Tests.Watching;
 
-/// <summary>Which events reach a watcher that was there when they happened.</summary>
+/// <summary>Tests which events reach a watcher that was registered before they happened.</summary>
 public class LiveWatchTests
 {
     private readonly StoreDriver _store = new();
 
     public static TheoryData<string, bool, string, bool> Deliveries => new()
     {
-        // watched, recursive, set key, told
+        // watched key, recursive, key that is set, whether notified
         { "/a", false, "/a", true },
         { "/a", true, "/a", true },
         { "/a", true, "/a/b", true },
         { "/a", true, "/a/b/c/d", true },
-        { "/a", false, "/a/b", false },      // A child does not concern the parent.
+        { "/a", false, "/a/b", false },      // A non-recursive watch does not see children.
         { "/a", true, "/ab", false },
         { "/a/b", true, "/a", false },
         { "/", true, "/x", true },
         { "/", false, "/x", false },
-        { "/_h", false, "/_h", true },       // Hidden keys are seen by who names them,
-        { "/", true, "/_h", false },         // and not from above.
+        { "/_h", false, "/_h", true },       // A hidden key is visible to a watch that names it,
+        { "/", true, "/_h", false },         // but not to a watch of an ancestor.
         { "/", true, "/_h/x", false },
         { "/a", true, "/a/_h/x", false },
         { "/a", true, "/a/x/_h", false },
-        { "/a/_h", true, "/a/_h/x", true },  // Hidden means hidden from there.
+        { "/a/_h", true, "/a/_h/x", true },  // Only segments below the watched key count as hidden.
         { "/a/_h", true, "/a/_h/_x", false },
         { "/a/_h", true, "/a/_h", true },
         { "/a", true, "/a/b_", true },
     };
 
     [Theory, MemberData(nameof(Deliveries))]
-    public void A_write_is_told_to_its_key_and_to_recursive_watchers_above(
-        string watched, bool recursive, string key, bool told)
+    public void A_write_notifies_watchers_of_its_key_and_recursive_watchers_of_ancestors(
+        string watched, bool recursive, string key, bool notified)
     {
         using var watcher = _store.Watch(watched, recursive, stream: true, sinceIndex: 0);
 
         _store.Set(key, "1");
 
-        Assert.Equal(told ? [$"1 set /1{key}"] : [], StoreDriver.Drain(watcher));
+        Assert.Equal(notified ? [$"1 set /1{key}"] : [], StoreDriver.Drain(watcher));
     }
 
     public static TheoryData<string, bool, bool> Removals => new()
     {
-        // watched, recursive, told that /d is gone; /d holds /d/a, /d/_h/x and the empty /d/e
+        // watched key, recursive, whether notified of the removal of /d; /d contains /d/a, /d/_h/x and the empty /d/e
         { "/d", false, true },
         { "/d", true, true },
         { "/", true, true },
         { "/", false, false },
         { "/d/a", false, true },
         { "/d/a", true, true },
-        { "/d/_h", false, true },       // Hidden nodes were there too.
+        { "/d/_h", false, true },       // Hidden nodes are removed too.
         { "/d/_h/x", false, true },
         { "/d/e", true, true },
-        { "/d/none", false, false },    // Nothing was there.
+        { "/d/none", false, false },    // This key did not exist.
         { "/d/none", true, false },
         { "/d/a/none", true, false },
         { "/da", true, false },
     };
 
     [Theory, MemberData(nameof(Removals))]
-    public void The_removal_of_a_directory_is_told_once_to_all_whose_node_went_with_it(
-        string watched, bool recursive, bool told)
+    public void Removing_a_directory_notifies_the_watchers_of_each_removed_node_once(
+        string watched, bool recursive, bool notified)
     {
         _store.Set("/d/a", "1");
         _store.Set("/d/_h/x", "1");
@@ -72,14 +72,14 @@ public class LiveWatchTests
 
         _store.DeleteRecursively("/d");
 
-        Assert.Equal(told ? ["4 delete /1/d"] : [], StoreDriver.Drain(watcher));
+        Assert.Equal(notified ? ["4 delete /1/d"] : [], StoreDriver.Drain(watcher));
     }
 
     [Theory]
     [InlineData("delete")]
     [InlineData("compareAndDelete")]
     [InlineData("expire")]
-    public void A_stream_is_told_once_that_its_key_is_gone(string action)
+    public void A_stream_is_notified_once_of_the_removal_of_its_key(string action)
     {
         _store.Set("/k", "1", ttlSeconds: 1);
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
@@ -98,7 +98,7 @@ public class LiveWatchTests
     }
 
     [Fact]
-    public void An_expired_directory_is_told_to_watchers_below()
+    public void An_expired_directory_notifies_watchers_of_its_descendants()
     {
         _store.SetDirectory("/d", ttlSeconds: 1);
         _store.Set("/d/k", "1");
@@ -110,7 +110,7 @@ public class LiveWatchTests
     }
 
     [Fact]
-    public void The_parents_that_a_write_creates_are_not_told_of()
+    public void Implicitly_created_parents_produce_no_event()
     {
         using var watcher = _store.Watch("/a", recursive: false, stream: true, sinceIndex: 0);
         _store.Set("/a/b", "1");
@@ -131,7 +131,7 @@ public class LiveWatchTests
     }
 
     [Fact]
-    public void A_watch_for_a_later_index_passes_over_what_comes_before()
+    public void A_watch_for_a_future_index_skips_earlier_events()
     {
         using var poll = _store.Watch("/k", recursive: false, stream: false, sinceIndex: 3);
         using var stream = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 3);
@@ -145,34 +145,34 @@ public class LiveWatchTests
     }
 
     [Fact]
-    public async Task All_watchers_of_an_event_share_its_text()
+    public async Task All_watchers_of_an_event_share_its_JSON()
     {
         using var first = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
         using var second = _store.Watch("/", recursive: true, stream: true, sinceIndex: 0);
         _store.Set("/k", "1");
 
-        var told = await first.NextAsync(CancellationToken.None);
-        var toldToSecond = await second.NextAsync(CancellationToken.None);
-        Assert.NotNull(told);
+        var received = await first.NextAsync(CancellationToken.None);
+        var receivedBySecond = await second.NextAsync(CancellationToken.None);
+        Assert.NotNull(received);
         Assert.Equal(
             "{\"action\":\"set\",\"node\":{\"key\":\"/k\",\"value\":\"1\",\"modifiedIndex\":1,\"createdIndex\":1}}\n"u8,
-            told.SharedClientJson.Span);
-        Assert.True(told.SharedClientJson.Equals(toldToSecond?.SharedClientJson));
+            received.SharedClientJson.Span);
+        Assert.True(received.SharedClientJson.Equals(receivedBySecond?.SharedClientJson));
     }
 
     [Fact]
-    public async Task The_text_of_a_long_event_does_not_stay_in_memory_with_the_event()
+    public async Task A_large_event_does_not_keep_its_JSON_alive()
     {
         using var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
         _store.Set("/k", new string('z', 5000));
-        var told = await watcher.NextAsync(CancellationToken.None);
-        Assert.NotNull(told);
+        var received = await watcher.NextAsync(CancellationToken.None);
+        Assert.NotNull(received);
 
-        var text = TextOf(told);
+        var text = WeakReferenceToJson(received);
         GC.Collect();
 
         Assert.False(text.IsAlive);
-        Assert.Equal(5000, told.SharedClientJson.Span.Count((byte)'z'));
+        Assert.Equal(5000, received.SharedClientJson.Span.Count((byte)'z'));
     }
 
     [Fact]
@@ -185,7 +185,9 @@ public class LiveWatchTests
         Assert.Empty(StoreDriver.Drain(watcher));
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)] // Or the caller could hold it for longer.
-    private static WeakReference TextOf(StoreEvent told) =>
-        MemoryMarshal.TryGetArray(told.SharedClientJson, out var text) ? new WeakReference(text.Array) : new WeakReference(told);
+    [MethodImpl(MethodImplOptions.NoInlining)] // If inlined, the caller could keep the array alive.
+    private static WeakReference WeakReferenceToJson(StoreEvent storeEvent) =>
+        MemoryMarshal.TryGetArray(storeEvent.SharedClientJson, out var text)
+            ? new WeakReference(text.Array)
+            : new WeakReference(storeEvent);
 }

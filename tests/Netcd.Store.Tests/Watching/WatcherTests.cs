@@ -2,7 +2,7 @@ using Netcd.Store.Watching;
 
 namespace Netcd.Store.Tests.Watching;
 
-/// <summary>The hand-over from the store to one reader.</summary>
+/// <summary>Tests the queue between the store and a watcher's reader.</summary>
 public class WatcherTests
 {
     private readonly StoreDriver _store = new();
@@ -21,10 +21,10 @@ public class WatcherTests
     }
 
     [Fact]
-    public void A_queue_that_overflows_ends_the_watch_after_what_it_holds()
+    public void An_overflow_closes_the_watch_after_the_queued_events()
     {
         using var watcher = Stream();
-        for (var i = 0; i < Watcher.QueueEventsMax; i++)
+        for (var i = 0; i < V2Watcher.QueueEventsMax; i++)
         {
             _store.Set("/k", "1");
         }
@@ -37,17 +37,17 @@ public class WatcherTests
         Assert.True(watcher.Overflowed);
         Assert.Equal(0, _store.Store.Statistics.Watchers);
         Assert.Equal(
-            [.. Enumerable.Range(1, Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), null], StoreDriver.Drain(watcher));
+            [.. Enumerable.Range(1, V2Watcher.QueueEventsMax).Select(i => $"{i} set /1/k"), null], StoreDriver.Drain(watcher));
     }
 
     [Fact]
     public void A_queue_holds_no_more_than_32_MiB_but_always_one_event()
     {
         using var watcher = Stream();
-        var value = new string('v', Watcher.QueueBytesMax / 4);
+        var value = new string('v', V2Watcher.QueueBytesMax / 4);
         for (var i = 0; i < 2; i++)
         {
-            _store.Set("/k", value); // An event has the value before it, too.
+            _store.Set("/k", value); // An event also holds the previous value.
         }
 
         Assert.False(watcher.Overflowed);
@@ -57,11 +57,11 @@ public class WatcherTests
         _store.Set("/k", "1");
 
         Assert.True(watcher.Overflowed);
-        Assert.Equal(2, StoreDriver.Drain(watcher).Count); // The large one, and the end.
+        Assert.Equal(2, StoreDriver.Drain(watcher).Count); // The large event and the end marker.
     }
 
     [Fact]
-    public async Task Disposing_drops_what_waits_for_a_reader_that_is_gone()
+    public async Task Disposing_drops_the_queued_events()
     {
         _store.Set("/k", "1");
         var watcher = _store.Watch("/k", recursive: false, stream: true, sinceIndex: 1);
@@ -72,20 +72,20 @@ public class WatcherTests
     }
 
     [Fact]
-    public void One_slow_reader_does_not_cost_another_its_events()
+    public void A_slow_reader_does_not_affect_other_readers()
     {
         using var slow = Stream();
         using var quick = Stream();
-        List<string?> told = [];
-        for (var i = 0; i < 3 * Watcher.QueueEventsMax; i++)
+        List<string?> received = [];
+        for (var i = 0; i < 3 * V2Watcher.QueueEventsMax; i++)
         {
             _store.Set("/k", "1");
-            told.AddRange(StoreDriver.Drain(quick));
+            received.AddRange(StoreDriver.Drain(quick));
         }
 
         Assert.True(slow.Overflowed);
         Assert.False(quick.Overflowed);
-        Assert.Equal(3 * Watcher.QueueEventsMax, told.Count);
+        Assert.Equal(3 * V2Watcher.QueueEventsMax, received.Count);
     }
 
     [Fact]
@@ -94,19 +94,19 @@ public class WatcherTests
         using var watcher = Stream();
         for (var round = 0; round < 5; round++)
         {
-            for (var i = 0; i < Watcher.QueueEventsMax; i++)
+            for (var i = 0; i < V2Watcher.QueueEventsMax; i++)
             {
                 _store.Set("/k", "1");
             }
 
-            Assert.Equal(Watcher.QueueEventsMax, StoreDriver.Drain(watcher).Count);
+            Assert.Equal(V2Watcher.QueueEventsMax, StoreDriver.Drain(watcher).Count);
         }
 
         Assert.False(watcher.Overflowed);
     }
 
     [Fact]
-    public async Task Disposing_ends_a_wait()
+    public async Task Disposing_completes_a_pending_read()
     {
         var watcher = Stream();
         var next = watcher.NextAsync(CancellationToken.None);
@@ -120,7 +120,7 @@ public class WatcherTests
     }
 
     [Fact]
-    public async Task Cancelling_ends_a_wait_but_not_the_watch()
+    public async Task Canceling_a_read_does_not_close_the_watch()
     {
         using var watcher = Stream();
         using var cancellation = new CancellationTokenSource();
@@ -139,7 +139,7 @@ public class WatcherTests
     {
         const ulong Last = 20_000;
         using var watcher = Stream();
-        using var mayWrite = new SemaphoreSlim(Watcher.QueueEventsMax); // So that the queue never overflows.
+        using var mayWrite = new SemaphoreSlim(V2Watcher.QueueEventsMax); // So that the queue never overflows.
         List<ulong> seen = [];
         var reader = new Thread(() => ReadAsync().GetAwaiter().GetResult());
         reader.Start();
@@ -189,5 +189,5 @@ public class WatcherTests
         Assert.Equal(0, _store.Store.Statistics.Watchers);
     }
 
-    private Watcher Stream() => _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
+    private V2Watcher Stream() => _store.Watch("/k", recursive: false, stream: true, sinceIndex: 0);
 }

@@ -3,7 +3,9 @@ using Netcd.TestKit.Histories;
 
 namespace Netcd.TestKit.Tests.Histories;
 
-/// <summary>A store that takes one operation after the other, under clients whose requests overlap as chance has it.</summary>
+/// <summary>
+/// Generates linearizable histories: executes operations sequentially, and gives the requests randomly overlapping time intervals.
+/// </summary>
 internal sealed class CorrectStore
 {
     private const int Keys = 3;
@@ -18,7 +20,7 @@ internal sealed class CorrectStore
 
     public IReadOnlyList<Operation> Operations => _operations;
 
-    /// <summary>What is stored in the end.</summary>
+    /// <summary>The final content of the store.</summary>
     public IReadOnlyDictionary<string, KeyState> Stored => _keys;
 
     public static CorrectStore Run(int seed, int operations)
@@ -32,7 +34,7 @@ internal sealed class CorrectStore
         return store;
     }
 
-    // It takes effect at a moment of its own; the request began before, the answer comes after.
+    // The operation takes effect at its linearization point, between its request and its response.
     private void DoNext(int number)
     {
         var moment = number * 10;
@@ -58,11 +60,11 @@ internal sealed class CorrectStore
         var isLost = _random.Next(8) == 0;
         if (isLost && _random.Next(2) == 0)
         {
-            _operations.Add(operation); // Never arrives.
+            _operations.Add(operation); // The request never arrives.
             return;
         }
 
-        var outcome = Tell(Apply(operation));
+        var outcome = OmitDetails(Apply(operation));
         _operations.Add(operation with { Outcome = isLost ? Outcome.Unknown : outcome });
     }
 
@@ -71,11 +73,12 @@ internal sealed class CorrectStore
             ? operation
             : operation with { PreviousIndex = _keys.GetValueOrDefault(operation.Key).ModifiedIndex is > 0 and var index ? index : 1 };
 
-    // An answer may say less than it could.
-    private Outcome Tell(Outcome outcome) => (_random.Next(4), outcome.Before) switch
+    // A response may omit some information.
+    private Outcome OmitDetails(Outcome outcome) => (_random.Next(4), outcome.Before) switch
     {
         (0, { IsPresent: true } before) => outcome with { Before = before with { ModifiedIndex = 0 } },
-        (1, { IsPresent: true } before) when outcome.Kind == OutcomeKind.CompareFailed => outcome with { Before = before with { Value = null } },
+        (1, { IsPresent: true } before)
+            when outcome.Kind == OutcomeKind.CompareFailed => outcome with { Before = before with { Value = null } },
         (2, _) => outcome with { StoreIndex = 0 },
         _ => outcome,
     };
@@ -83,26 +86,26 @@ internal sealed class CorrectStore
     private Outcome Apply(Operation operation)
     {
         var before = _keys.GetValueOrDefault(operation.Key, KeyState.Absent);
-        var told = new Outcome { Kind = OutcomeKind.Done, Before = before, StoreIndex = _index };
+        var outcome = new Outcome { Kind = OutcomeKind.Done, Before = before, StoreIndex = _index };
         if (operation.Kind == OperationKind.Get)
         {
-            return before.IsPresent ? told : told with { Kind = OutcomeKind.NotFound };
+            return before.IsPresent ? outcome : outcome with { Kind = OutcomeKind.NotFound };
         }
 
         if (operation.Kind == OperationKind.Create && before.IsPresent)
         {
-            return told with { Kind = OutcomeKind.AlreadyExists };
+            return outcome with { Kind = OutcomeKind.AlreadyExists };
         }
 
         if (operation.Kind is not (OperationKind.Set or OperationKind.Create) && !before.IsPresent)
         {
-            return told with { Kind = OutcomeKind.NotFound };
+            return outcome with { Kind = OutcomeKind.NotFound };
         }
 
         if ((operation.PreviousValue is { } value && value != before.Value)
             || (operation.PreviousIndex != 0 && operation.PreviousIndex != before.ModifiedIndex))
         {
-            return told with { Kind = OutcomeKind.CompareFailed };
+            return outcome with { Kind = OutcomeKind.CompareFailed };
         }
 
         _index++;
@@ -112,10 +115,11 @@ internal sealed class CorrectStore
         }
         else
         {
-            _keys[operation.Key] = new KeyState(IsPresent: true, operation.Kind == OperationKind.Refresh ? before.Value : operation.Value, _index);
+            _keys[operation.Key] = new KeyState(
+                IsPresent: true, operation.Kind == OperationKind.Refresh ? before.Value : operation.Value, _index);
         }
 
-        return told with { Index = _index, StoreIndex = _index };
+        return outcome with { Index = _index, StoreIndex = _index };
     }
 
     private string Value() => string.Create(CultureInfo.InvariantCulture, $"v{_random.Next(Values)}");

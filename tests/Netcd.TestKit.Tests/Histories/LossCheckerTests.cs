@@ -1,5 +1,5 @@
 using Netcd.TestKit.Histories;
-using static Netcd.TestKit.Tests.Histories.Told;
+using static Netcd.TestKit.Tests.Histories.OperationBuilder;
 
 namespace Netcd.TestKit.Tests.Histories;
 
@@ -9,11 +9,12 @@ public sealed class LossCheckerTests
     {
         { "it is there", [Set("a", 1, 2, "x", 5)], At("x", 5) },
         { "it was overwritten", [Set("a", 1, 2, "x", 5), Set("b", 3, 4, "y", 6)], At("y", 6) },
-        { "it was overwritten by a write without an answer", [Set("a", 1, 2, "x", 5), Unanswered(Set("b", 3, 4, "y", 0))], At("y", 7) },
+        { "it was overwritten by a write without an answer", [Set("a", 1, 2, "x", 5), Indeterminate(Set("b", 3, 4, "y", 0))], At("y", 7) },
         { "it was deleted", [Set("a", 1, 2, "x", 5), Delete("b", 3, 4, Outcome.Written(6))], KeyState.Absent },
-        { "it was deleted without an answer", [Set("a", 1, 2, "x", 5), Unanswered(Delete("b", 3, 4, Outcome.Unknown))], KeyState.Absent },
+        { "it was deleted without an answer", [Set("a", 1, 2, "x", 5), Indeterminate(Delete("b", 3, 4, Outcome.Unknown))],
+            KeyState.Absent },
         { "it had a TTL", [Set("a", 1, 2, "x", 5) with { Ttl = TimeSpan.FromSeconds(1) }], KeyState.Absent },
-        { "a write without an answer did not happen", [Unanswered(Set("a", 1, 2, "x", 0))], KeyState.Absent },
+        { "a write without an answer did not happen", [Indeterminate(Set("a", 1, 2, "x", 0))], KeyState.Absent },
         { "a refused write left no trace", [Set("a", 1, 2, "x", 5), Create("b", 3, 4, "y", Exists())], At("x", 5) },
     };
 
@@ -29,12 +30,12 @@ public sealed class LossCheckerTests
 
     [Theory]
     [MemberData(nameof(Kept))]
-    public void What_is_explained_passes(string what, Operation[] history, KeyState stored) =>
+    public void A_consistent_final_state_passes(string what, Operation[] history, KeyState stored) =>
         Assert.True(Check(history, stored).Violation is null, $"{what}: {Check(history, stored).Violation}");
 
     [Theory]
     [MemberData(nameof(Lost))]
-    public void What_is_lost_is_found(string what, Operation[] history, KeyState stored) =>
+    public void A_lost_write_is_detected(string what, Operation[] history, KeyState stored) =>
         Assert.True(Check(history, stored).Violation is not null, what);
 
     private static Verdict Check(Operation[] history, KeyState stored) =>

@@ -2,13 +2,13 @@ using Netcd.TestKit.Histories;
 
 namespace Netcd.TestKit.Tests.Histories;
 
-/// <summary>Histories that a correct store gives under overlapping clients always pass; one wrong answer in them is found.</summary>
+/// <summary>Random histories of a correct store with concurrent clients always pass. A single wrong response in them is detected.</summary>
 public sealed class RandomHistoryTests
 {
     private static readonly int Seeds = LongRun.Choose(inCi: 500, inLongRun: 50_000);
 
     [Fact]
-    public void What_a_correct_store_answers_passes()
+    public void A_history_of_a_correct_store_passes()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -22,7 +22,7 @@ public sealed class RandomHistoryTests
     }
 
     [Fact]
-    public void A_read_that_goes_back_is_found()
+    public void A_stale_read_is_detected()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -36,45 +36,46 @@ public sealed class RandomHistoryTests
             }
 
             var end = history.Max(operation => operation.ReturnedAt) + 1;
-            var stale = Told.Get("stale", end, end + 1, write.Value ?? "", write.Outcome.Index) with { Key = write.Key };
+            var stale = OperationBuilder.Get("stale", end, end + 1, write.Value ?? "", write.Outcome.Index) with { Key = write.Key };
 
             Assert.True(LinearizabilityChecker.Check([.. history, stale]).Violation is not null, $"seed {seed}");
         }
     }
 
     [Fact]
-    public void A_write_that_is_gone_is_found()
+    public void A_lost_write_is_detected()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
             var history = CorrectStore.Run(seed, operations: 60).Operations;
-            var lost = Told.Set("lost", -3, -2, "gone", 1) with { Key = "/lost" };
-            var read = Told.GetNothing("reader", seed, seed + 1) with { Key = "/lost" };
+            var lost = OperationBuilder.Set("lost", -3, -2, "gone", 1) with { Key = "/lost" };
+            var read = OperationBuilder.GetMissing("reader", seed, seed + 1) with { Key = "/lost" };
 
             Assert.True(LinearizabilityChecker.Check([.. history, lost, read]).Violation is not null, $"seed {seed}");
         }
     }
 
     [Fact]
-    public void The_outcome_of_a_condition_turned_round_is_found()
+    public void An_inverted_comparison_outcome_is_detected()
     {
-        var turned = 0;
+        var inverted = 0;
         for (var seed = 0; seed < Seeds; seed++)
         {
             var history = CorrectStore.Run(seed, operations: 60).Operations;
-            var refused = history.FirstOrDefault(operation =>
-                operation.Kind is OperationKind.CompareAndSwap && operation.PreviousValue is not null && operation.Outcome is { Kind: OutcomeKind.CompareFailed, Before.Value: not null });
-            if (refused is null)
+            var failed = history.FirstOrDefault(operation =>
+                operation.Kind is OperationKind.CompareAndSwap && operation.PreviousValue is not null
+                && operation.Outcome is { Kind: OutcomeKind.CompareFailed, Before.Value: not null });
+            if (failed is null)
             {
                 continue;
             }
 
-            turned++;
-            var done = refused with { Outcome = refused.Outcome with { Kind = OutcomeKind.Done } };
-            Operation[] wrong = [.. history.Select(operation => operation == refused ? done : operation)];
+            inverted++;
+            var done = failed with { Outcome = failed.Outcome with { Kind = OutcomeKind.Done } };
+            Operation[] wrong = [.. history.Select(operation => operation == failed ? done : operation)];
             Assert.True(LinearizabilityChecker.Check(wrong).Violation is not null, $"seed {seed}");
         }
 
-        Assert.True(turned > Seeds / 10, $"only {turned} histories had such a condition");
+        Assert.True(inverted > Seeds / 10, $"only {inverted} histories had such a condition");
     }
 }

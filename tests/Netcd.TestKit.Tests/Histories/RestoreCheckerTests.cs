@@ -1,5 +1,5 @@
 using Netcd.TestKit.Histories;
-using static Netcd.TestKit.Tests.Histories.Told;
+using static Netcd.TestKit.Tests.Histories.OperationBuilder;
 
 namespace Netcd.TestKit.Tests.Histories;
 
@@ -19,8 +19,8 @@ public sealed class RestoreCheckerTests
         new(Index: 15, Key, "delete", Value: null),
     ];
 
-    // What the member had told of, and what the copy holds: key by key.
-    public static TheoryData<string, ulong, KeyState, KeyState> Whole => new()
+    // The highest index that the member had returned, then the state of each key in the copy.
+    public static TheoryData<string, ulong, KeyState, KeyState> Consistent => new()
     {
         { "all that was told of", 8, At("y", 8), At("a", 6) },
         { "more than was told of", 5, At("y", 8), At("a", 6) },
@@ -32,7 +32,7 @@ public sealed class RestoreCheckerTests
         { "other indexes, for etcdctl leaves out what the cluster wrote of itself", 8, At("y", 0), At("a", 0) },
     };
 
-    public static TheoryData<string, ulong, KeyState, KeyState> Broken => new()
+    public static TheoryData<string, ulong, KeyState, KeyState> Inconsistent => new()
     {
         { "the last write that was told of is missing", 8, At("x", 5), At("a", 6) },
         { "the same without indexes", 8, At("x", 0), At("a", 0) },
@@ -47,39 +47,40 @@ public sealed class RestoreCheckerTests
     };
 
     [Theory]
-    [MemberData(nameof(Whole))]
-    public void What_the_cluster_held_at_one_index_passes(string what, ulong told, KeyState key, KeyState other) =>
-        Assert.True(Check(told, key, other).Violation is null, $"{what}: {Check(told, key, other).Violation}");
+    [MemberData(nameof(Consistent))]
+    public void The_state_of_the_cluster_at_one_index_passes(string what, ulong observed, KeyState key, KeyState other) =>
+        Assert.True(Check(observed, key, other).Violation is null, $"{what}: {Check(observed, key, other).Violation}");
 
     [Theory]
-    [MemberData(nameof(Broken))]
-    public void Anything_else_is_found(string what, ulong told, KeyState key, KeyState other) =>
-        Assert.True(Check(told, key, other).Violation is not null, what);
+    [MemberData(nameof(Inconsistent))]
+    public void Any_other_state_is_detected(string what, ulong observed, KeyState key, KeyState other) =>
+        Assert.True(Check(observed, key, other).Violation is not null, what);
 
     [Fact]
-    public void What_had_a_TTL_may_be_gone()
+    public void A_key_with_a_TTL_may_be_missing()
     {
         Operation[] history = [Set("a", 1, 2, "y", 8) with { Ttl = TimeSpan.FromSeconds(1) }];
 
-        Assert.Null(Check(told: 8, KeyState.Absent, At("a", 6), history).Violation);
-        Assert.NotNull(Check(told: 12, KeyState.Absent, KeyState.Absent, history).Violation); // That is another value.
+        Assert.Null(Check(observed: 8, KeyState.Absent, At("a", 6), history).Violation);
+        // That is a different value, without a TTL.
+        Assert.NotNull(Check(observed: 12, KeyState.Absent, KeyState.Absent, history).Violation);
     }
 
     [Fact]
-    public void Where_indexes_are_others_a_key_at_which_they_were_compared_is_not_judged()
+    public void Keys_with_index_comparisons_are_skipped_if_the_copy_has_different_indexes()
     {
         Operation[] history = [Set("a", 1, 2, "y", 8) with { Kind = OperationKind.CompareAndSwap, PreviousIndex = 5 }];
 
-        Assert.Null(Check(told: 8, At("x", 0), At("a", 0), history).Violation);
-        Assert.NotNull(Check(told: 8, At("x", 0), At("q", 0), history).Violation); // The other key is.
-        Assert.NotNull(Check(told: 8, At("x", 5), At("a", 6), history).Violation);
+        Assert.Null(Check(observed: 8, At("x", 0), At("a", 0), history).Violation);
+        Assert.NotNull(Check(observed: 8, At("x", 0), At("q", 0), history).Violation); // The other key is still checked.
+        Assert.NotNull(Check(observed: 8, At("x", 5), At("a", 6), history).Violation);
     }
 
-    private static Verdict Check(ulong told, KeyState key, KeyState other, params Operation[] history)
+    private static Verdict Check(ulong observed, KeyState key, KeyState other, params Operation[] history)
     {
         var keys = new Dictionary<string, KeyState> { [Key] = key, [Other] = other }.Where(pair => pair.Value.IsPresent).ToDictionary();
         var keepsIndexes = keys.Values.All(state => state.ModifiedIndex > 0);
-        return RestoreChecker.Check(new RestoredCopy("the copy", told, keepsIndexes, keys), [.. Events, Events[0]], history);
+        return RestoreChecker.Check(new RestoredCopy("the copy", observed, keepsIndexes, keys), [.. Events, Events[0]], history);
     }
 
     private static KeyState At(string value, ulong index) => new(IsPresent: true, value, index);

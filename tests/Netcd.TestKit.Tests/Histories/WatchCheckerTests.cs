@@ -5,9 +5,10 @@ namespace Netcd.TestKit.Tests.Histories;
 public sealed class WatchCheckerTests
 {
     private static readonly WatchedEvent[] Log =
-        [new(4, "/d/a", "set", "1"), new(5, "/d/b", "create", "2"), new(7, "/other", "set", "3"), new(8, "/d/a", "delete", null), new(9, "/d/b", "update", "4")];
+        [new(4, "/d/a", "set", "1"), new(5, "/d/b", "create", "2"), new(7, "/other", "set", "3"), new(8, "/d/a", "delete", null),
+            new(9, "/d/b", "update", "4")];
 
-    public static TheoryData<string, Watch> Good => new()
+    public static TheoryData<string, RecordedWatch> Good => new()
     {
         { "all of a directory", Of("/d", 1, 9, Log[0], Log[1], Log[3], Log[4]) },
         { "from an index on", Of("/d", 5, 9, Log[1], Log[3], Log[4]) },
@@ -18,7 +19,7 @@ public sealed class WatchCheckerTests
         { "an event that no write is known for", Of("/d", 8, 20, Log[3], Log[4], new WatchedEvent(12, "/d/c", "set", "unanswered")) },
     };
 
-    public static TheoryData<string, Watch> Bad => new()
+    public static TheoryData<string, RecordedWatch> Bad => new()
     {
         { "a gap", Of("/d", 1, 9, Log[0], Log[3], Log[4]) },
         { "the first is left out", Of("/d", 1, 9, Log[1], Log[3], Log[4]) },
@@ -33,7 +34,7 @@ public sealed class WatchCheckerTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void A_good_watch_passes(string what, Watch watch)
+    public void A_good_watch_passes(string what, RecordedWatch watch)
     {
         var verdict = WatchChecker.Check([watch], Log);
 
@@ -42,17 +43,18 @@ public sealed class WatchCheckerTests
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void A_bad_watch_is_found(string what, Watch watch) =>
+    public void A_bad_watch_is_detected(string what, RecordedWatch watch) =>
         Assert.True(WatchChecker.Check([watch], Log).Violation is not null, what);
 
     [Fact]
-    public void What_one_watch_showed_another_must_show_too()
+    public void An_event_seen_by_one_watch_must_be_seen_by_the_others()
     {
-        var unanswered = new WatchedEvent(6, "/d/c", "set", "5");
+        var indeterminate = new WatchedEvent(6, "/d/c", "set", "5");
 
-        Assert.NotNull(WatchChecker.Check([Of("/d", 5, 8, Log[1], unanswered, Log[3]), Of("/d", 5, 8, Log[1], Log[3])], known: []).Violation);
+        Assert.NotNull(
+            WatchChecker.Check([Of("/d", 5, 8, Log[1], indeterminate, Log[3]), Of("/d", 5, 8, Log[1], Log[3])], known: []).Violation);
     }
 
-    private static Watch Of(string path, ulong from, ulong completeTo, params WatchedEvent[] events) =>
+    private static RecordedWatch Of(string path, ulong from, ulong completeTo, params WatchedEvent[] events) =>
         new("a watch", path, from, completeTo, events);
 }

@@ -1,16 +1,16 @@
 using Netcd.TestKit.Histories;
-using static Netcd.TestKit.Tests.Histories.Told;
+using static Netcd.TestKit.Tests.Histories.OperationBuilder;
 
 namespace Netcd.TestKit.Tests.Histories;
 
 public sealed class WatchedOutcomesTests
 {
-    private static readonly Operation Open = Unanswered(Set("b", 3, 4, "y", 0));
+    private static readonly Operation PendingWrite = Indeterminate(Set("b", 3, 4, "y", 0));
 
     [Fact]
-    public void A_write_without_an_answer_happened_where_a_watch_showed_it()
+    public void An_indeterminate_write_gets_the_index_of_its_watch_event()
     {
-        var decided = Decide([Set("a", 1, 2, "x", 5), Open], Shown(from: 1, Put(5, "x"), Put(7, "y")));
+        var decided = Resolve([Set("a", 1, 2, "x", 5), PendingWrite], WatchOf(from: 1, Put(5, "x"), Put(7, "y")));
 
         Assert.Equal([5UL, 7UL], decided.Select(operation => operation.Outcome.Index));
         Assert.Equal(OutcomeKind.Done, decided[1].Outcome.Kind);
@@ -21,82 +21,85 @@ public sealed class WatchedOutcomesTests
     [Fact]
     public void A_write_that_no_watch_showed_never_happened()
     {
-        var decided = Decide([Set("a", 1, 2, "x", 5), Open], Shown(from: 1, Put(5, "x")));
+        var decided = Resolve([Set("a", 1, 2, "x", 5), PendingWrite], WatchOf(from: 1, Put(5, "x")));
 
         Assert.Equal(5UL, Assert.Single(decided).Outcome.Index);
         Assert.False(IsLinearizable([.. decided, Get("c", 5, 6, "y", 7)]));
     }
 
     [Fact]
-    public void Shown_deletions_are_given_to_those_without_an_answer()
+    public void Watched_deletions_are_matched_to_indeterminate_deletions()
     {
         Operation[] history =
         [
             Set("a", 1, 2, "x", 5),
             Delete("a", 3, 4, Outcome.Written(6)),
-            Unanswered(Delete("b", 5, 6, Outcome.Unknown)),
-            Unanswered(DeleteIf("c", 7, 8, "y", Outcome.Unknown)),
+            Indeterminate(Delete("b", 5, 6, Outcome.Unknown)),
+            Indeterminate(DeleteIf("c", 7, 8, "y", Outcome.Unknown)),
             Set("a", 9, 10, "y", 7),
         ];
 
-        var decided = Decide(history, Shown(from: 1, Put(5, "x"), new(6, Key, "delete", null), Put(7, "y"), new(8, Key, "compareAndDelete", null)));
+        var decided = Resolve(
+            history, WatchOf(from: 1, Put(5, "x"), new(6, Key, "delete", null), Put(7, "y"), new(8, Key, "compareAndDelete", null)));
 
-        var given = Assert.Single(decided, operation => operation.Outcome.Index == 8);
-        Assert.Equal((OperationKind.CompareAndDelete, 7L), (given.Kind, given.InvokedAt));
+        var matched = Assert.Single(decided, operation => operation.Outcome.Index == 8);
+        Assert.Equal((OperationKind.CompareAndDelete, 7L), (matched.Kind, matched.InvokedAt));
         Assert.Equal(4, decided.Length);
-        Assert.True(IsLinearizable([.. decided, GetNothing("d", 11, 12)]));
+        Assert.True(IsLinearizable([.. decided, GetMissing("d", 11, 12)]));
     }
 
     [Fact]
-    public void Without_a_complete_watch_everything_stays_open()
+    public void Without_a_complete_watch_no_outcome_is_resolved()
     {
-        Operation[] history = [Set("a", 1, 2, "x", 5), Open];
+        Operation[] history = [Set("a", 1, 2, "x", 5), PendingWrite];
 
-        Assert.Equal(history, Decide(history, Shown(from: 6, Put(7, "y"))));
+        Assert.Equal(history, Resolve(history, WatchOf(from: 6, Put(7, "y"))));
     }
 
     [Fact]
-    public void What_a_watch_showed_to_be_overwritten_must_have_been_there()
+    public void A_swap_that_ignores_a_watched_write_is_not_linearizable()
     {
-        var swap = After("x", 5, Swap("c", 5, 6, "x", "z", Outcome.Written(8))); // Over a write that it did not see.
+        var swap = WithPrevious("x", 5, Swap("c", 5, 6, "x", "z", Outcome.Written(8))); // Overwrites a write that it did not see.
 
-        var decided = Decide([Set("a", 1, 2, "x", 5), Open, swap], Shown(from: 1, Put(5, "x"), Put(7, "y"), new(8, Key, "compareAndSwap", "z")));
+        var decided = Resolve(
+            [Set("a", 1, 2, "x", 5), PendingWrite, swap], WatchOf(from: 1, Put(5, "x"), Put(7, "y"), new(8, Key, "compareAndSwap", "z")));
 
         Assert.False(IsLinearizable(decided));
     }
 
     [Fact]
-    public void A_watch_that_ends_too_early_decides_nothing()
+    public void A_watch_that_ends_too_early_resolves_nothing()
     {
-        Operation[] history = [Set("a", 1, 2, "x", 5), Open, Set("a", 7, 8, "w", 9)];
+        Operation[] history = [Set("a", 1, 2, "x", 5), PendingWrite, Set("a", 7, 8, "w", 9)];
 
-        Assert.Equal(history, Decide(history, Shown(from: 1, Put(5, "x"))));
+        Assert.Equal(history, Resolve(history, WatchOf(from: 1, Put(5, "x"))));
     }
 
-    public static TheoryData<string, Operation[], WatchedEvent> Strange => new()
+    public static TheoryData<string, Operation[], WatchedEvent> Unexplained => new()
     {
         { "a write that happened twice", [Set("a", 1, 2, "x", 5)], Put(6, "x") },
-        { "a write without an answer that happened twice", [Unanswered(Set("a", 1, 2, "x", 0)), Set("a", 1, 2, "w", 5)], Put(7, "x") },
-        { "a value that nobody wrote", [Set("a", 1, 2, "x", 5), Open], Put(6, "q") },
+        { "a write without an answer that happened twice", [Indeterminate(Set("a", 1, 2, "x", 0)), Set("a", 1, 2, "w", 5)], Put(7, "x") },
+        { "a value that nobody wrote", [Set("a", 1, 2, "x", 5), PendingWrite], Put(6, "q") },
         { "a deletion that nobody asked for", [Set("a", 1, 2, "x", 5)], new(6, Key, "delete", null) },
-        { "a deletion of another kind", [Set("a", 1, 2, "x", 5), Unanswered(Delete("b", 3, 4, Outcome.Unknown))], new(6, Key, "compareAndDelete", null) },
+        { "a deletion of another kind", [Set("a", 1, 2, "x", 5), Indeterminate(Delete("b", 3, 4, Outcome.Unknown))],
+            new(6, Key, "compareAndDelete", null) },
     };
 
     [Theory]
-    [MemberData(nameof(Strange))]
-    public void What_nobody_asked_for_is_found(string what, Operation[] history, WatchedEvent shown)
+    [MemberData(nameof(Unexplained))]
+    public void An_event_without_a_matching_operation_is_detected(string what, Operation[] history, WatchedEvent shown)
     {
         WatchedEvent[] before = what.Contains("without an answer", StringComparison.Ordinal) ? [Put(5, "w"), Put(6, "x")] : [Put(5, "x")];
 
-        Assert.Null(WatchedOutcomes.Check(history, [Shown(from: 1, before)]).Violation);
-        Assert.True(WatchedOutcomes.Check(history, [Shown(from: 1, [.. before, shown])]).Violation is not null, what);
+        Assert.Null(WatchedOutcomes.Check(history, [WatchOf(from: 1, before)]).Violation);
+        Assert.True(WatchedOutcomes.Check(history, [WatchOf(from: 1, [.. before, shown])]).Violation is not null, what);
     }
 
     private static WatchedEvent Put(ulong index, string value) => new(index, Key, "set", value);
 
-    private static Watch Shown(ulong from, params WatchedEvent[] events) => new("the watch", Key, from, events[^1].Index, events);
+    private static RecordedWatch WatchOf(ulong from, params WatchedEvent[] events) => new("the watch", Key, from, events[^1].Index, events);
 
-    private static Operation[] Decide(Operation[] history, Watch watch) => [.. WatchedOutcomes.Decide(history, [watch])];
+    private static Operation[] Resolve(Operation[] history, RecordedWatch watch) => [.. WatchedOutcomes.Resolve(history, [watch])];
 
     private static bool IsLinearizable(IReadOnlyCollection<Operation> history) =>
         LinearizabilityChecker.Check(history) is { Violation: null, UndecidedKeys.Count: 0 };

@@ -2,31 +2,31 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.TestKit.Certificates;
 
-/// <summary>The certificates of a test and the authorities that issue them, made when they are asked for; all go with the test.</summary>
+/// <summary>The certificates and CAs of a test, created on demand and deleted with the test.</summary>
 public sealed class CertificateFolder : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly List<TestAuthority> _authorities = [];
     private TestAuthority? _authority;
-    private TestAuthority? _stranger;
+    private TestAuthority? _untrustedAuthority;
     private IssuedCertificate? _good;
 
     public string Path => _directory.Path;
 
-    /// <summary>The one that the test trusts.</summary>
+    /// <summary>The CA that the test trusts.</summary>
     public TestAuthority Authority => _authority ??= NewAuthority("ca");
 
-    /// <summary>One that it does not.</summary>
-    public TestAuthority Stranger => _stranger ??= NewAuthority("stranger");
+    /// <summary>A CA that the test does not trust.</summary>
+    public TestAuthority UntrustedAuthority => _untrustedAuthority ??= NewAuthority("stranger");
 
-    /// <summary>A certificate of <see cref="Authority"/> with which everything is right.</summary>
+    /// <summary>A fully valid certificate issued by <see cref="Authority"/>.</summary>
     public IssuedCertificate Good => _good ??= Authority.Issue("good");
 
     public string Child(string name) => _directory.Child(name);
 
-    /// <summary>A new authority that signs itself.</summary>
-    /// <param name="name">Its common name, and that of its file.</param>
-    /// <param name="rsaBits">The size of an RSA key; null: an ECDSA key.</param>
+    /// <summary>Creates a self-signed CA.</summary>
+    /// <param name="name">Its common name and file name.</param>
+    /// <param name="rsaBits">The RSA key size, or null for an ECDSA key.</param>
     public TestAuthority NewAuthority(string name, int? rsaBits = null)
     {
         var authority = new TestAuthority(name, Path, rsaBits: rsaBits);

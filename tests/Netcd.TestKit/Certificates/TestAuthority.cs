@@ -5,29 +5,31 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.TestKit.Certificates;
 
-/// <summary>A certificate authority that lives as long as a test, and writes what it issues as PEM files.</summary>
+/// <summary>A CA for the duration of a test. Writes the certificates that it issues as PEM files.</summary>
 public sealed class TestAuthority : IDisposable
 {
     private readonly string _directory;
     private readonly X509Certificate2 _certificate;
     private readonly AsymmetricAlgorithm _key;
 
-    /// <param name="name">Its common name, and that of its file.</param>
-    /// <param name="directory">Where all files go.</param>
-    /// <param name="parent">Who signs it; null: it signs itself.</param>
-    /// <param name="rsaBits">The size of an RSA key; null: an ECDSA key.</param>
-    /// <param name="mayIssue">Whether its certificate says that it is an authority.</param>
-    /// <param name="authoritiesBelowMax">How many authorities may lie between it and what is issued; null: any number.</param>
+    /// <param name="name">Its common name and file name.</param>
+    /// <param name="directory">The directory for all files.</param>
+    /// <param name="parent">The issuing CA, or null for self-signed.</param>
+    /// <param name="rsaBits">The RSA key size, or null for an ECDSA key.</param>
+    /// <param name="isCa">Whether its basic constraints mark it as a CA.</param>
+    /// <param name="pathLengthMax">
+    /// The path length constraint: the maximum number of intermediate CAs below it, or null for no limit.
+    /// </param>
     public TestAuthority(
-        string name, string directory, TestAuthority? parent = null, int? rsaBits = null, bool mayIssue = true,
-        int? authoritiesBelowMax = null)
+        string name, string directory, TestAuthority? parent = null, int? rsaBits = null, bool isCa = true,
+        int? pathLengthMax = null)
     {
         _directory = directory;
         _key = NewKey(rsaBits);
         var subject = new X500DistinguishedName($"CN={name}");
         var request = RequestFor(subject, _key);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(
-            mayIssue, authoritiesBelowMax is not null, authoritiesBelowMax ?? 0, critical: true));
+            isCa, pathLengthMax is not null, pathLengthMax ?? 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         var (from, to) = (DateTimeOffset.UtcNow.AddDays(-100), DateTimeOffset.UtcNow.AddDays(1000));
@@ -39,7 +41,7 @@ public sealed class TestAuthority : IDisposable
         System.IO.File.WriteAllText(File, Pem);
     }
 
-    /// <summary>The file of its own certificate.</summary>
+    /// <summary>The file of the CA certificate.</summary>
     public string File { get; }
 
     public string Pem { get; }
@@ -47,25 +49,25 @@ public sealed class TestAuthority : IDisposable
     private X509SignatureGenerator Generator => GeneratorFor(_key);
 
     /// <summary>Issues a certificate and writes it and its key.</summary>
-    public IssuedCertificate Issue(string name, CertificateWishes? wishes = null)
+    public IssuedCertificate Issue(string name, CertificateSpec? spec = null)
     {
-        wishes ??= new CertificateWishes();
-        using var key = NewKey(wishes.RsaBits);
-        var request = RequestFor(new X500DistinguishedName($"CN={wishes.CommonName ?? name}"), key);
-        request.CertificateExtensions.Add(NamesOf(wishes));
+        spec ??= new CertificateSpec();
+        using var key = NewKey(spec.RsaBits);
+        var request = RequestFor(new X500DistinguishedName($"CN={spec.CommonName ?? name}"), key);
+        request.CertificateExtensions.Add(NamesOf(spec));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
-            [.. wishes.Uses.Select(use => new Oid(use))], critical: false));
-        if (wishes.HasUnknownExtension)
+            [.. spec.ExtendedKeyUsages.Select(use => new Oid(use))], critical: false));
+        if (spec.HasUnknownExtension)
         {
             request.CertificateExtensions.Add(new X509Extension("1.3.6.1.4.1.32473.1", [5, 0], critical: true));
         }
 
         using var certificate = request.Create(
             _certificate.SubjectName,
-            wishes.Digest == HashAlgorithmName.SHA256 ? Generator : new WeakSignatureGenerator(Generator, _key, wishes.Digest),
-            wishes.NotBefore, wishes.NotAfter, NewSerial());
+            spec.Digest == HashAlgorithmName.SHA256 ? Generator : new WeakSignatureGenerator(Generator, _key, spec.Digest),
+            spec.NotBefore, spec.NotAfter, NewSerial());
         var issued = new IssuedCertificate(
             Path.Combine(_directory, $"{name}.pem"), Path.Combine(_directory, $"{name}-key.pem"),
             certificate.SerialNumber);
@@ -74,7 +76,7 @@ public sealed class TestAuthority : IDisposable
         return issued;
     }
 
-    /// <summary>What a client of HTTP/1.1 connects with that trusts this authority, and has a certificate or none.</summary>
+    /// <summary>Creates TLS options for an HTTP/1.1 client that trusts this CA, with an optional client certificate.</summary>
     public SslClientAuthenticationOptions ClientOptions(IssuedCertificate? client)
     {
         var trust = new X509ChainPolicy
@@ -92,7 +94,7 @@ public sealed class TestAuthority : IDisposable
         };
     }
 
-    /// <summary>Writes a list that revokes certificates; gives its file.</summary>
+    /// <summary>Writes a CRL that revokes the certificates, and returns its path.</summary>
     public string Revoke(params IssuedCertificate[] issued)
     {
         var list = new CertificateRevocationListBuilder();
@@ -125,10 +127,10 @@ public sealed class TestAuthority : IDisposable
         ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
         : X509SignatureGenerator.CreateForECDsa((ECDsa)key);
 
-    private static X509Extension NamesOf(CertificateWishes wishes)
+    private static X509Extension NamesOf(CertificateSpec spec)
     {
         var names = new SubjectAlternativeNameBuilder();
-        foreach (var host in wishes.Hosts)
+        foreach (var host in spec.Hosts)
         {
             if (IPAddress.TryParse(host, out var address))
             {
@@ -146,7 +148,7 @@ public sealed class TestAuthority : IDisposable
     private static byte[] NewSerial()
     {
         var serial = RandomNumberGenerator.GetBytes(12);
-        serial[0] = (byte)((serial[0] & 0x7F) | 1); // Positive, and no byte too many.
+        serial[0] = (byte)((serial[0] & 0x7F) | 1); // Positive, and without a leading zero byte.
         return serial;
     }
 }

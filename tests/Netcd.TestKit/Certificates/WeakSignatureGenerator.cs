@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.TestKit.Certificates;
 
-/// <summary>Signs certificates with digests that .NET signs none with any more.</summary>
-internal sealed class WeakSignatureGenerator(X509SignatureGenerator good, AsymmetricAlgorithm key, HashAlgorithmName digest)
+/// <summary>Signs certificates with weak hash algorithms that .NET no longer supports for that.</summary>
+internal sealed class WeakSignatureGenerator(X509SignatureGenerator inner, AsymmetricAlgorithm key, HashAlgorithmName digest)
     : X509SignatureGenerator
 {
     public override byte[] GetSignatureAlgorithmIdentifier(HashAlgorithmName hashAlgorithm)
@@ -33,5 +33,5 @@ internal sealed class WeakSignatureGenerator(X509SignatureGenerator good, Asymme
         ? rsa.SignData(data, digest, RSASignaturePadding.Pkcs1)
         : ((ECDsa)key).SignData(data, digest, DSASignatureFormat.Rfc3279DerSequence);
 
-    protected override PublicKey BuildPublicKey() => good.PublicKey;
+    protected override PublicKey BuildPublicKey() => inner.PublicKey;
 }

@@ -1,14 +1,14 @@
 namespace Netcd.TestKit.Files;
 
-/// <summary>What a simulated crash does to bytes and names that were not synced.</summary>
+/// <summary>How a simulated crash affects file data and directory entries that were not synced.</summary>
 public enum CrashKind
 {
-    /// <summary>The process died, the system lives: everything written is there.</summary>
+    /// <summary>The process dies but the OS keeps running, so all writes survive.</summary>
     KillProcess,
 
-    /// <summary>Power failed and nothing unsynced reached the disk.</summary>
+    /// <summary>A power failure that loses all unsynced writes.</summary>
     LoseUnsynced,
 
-    /// <summary>Power failed and any part of what was unsynced, by whole sectors, reached the disk.</summary>
+    /// <summary>A power failure with torn writes: a random subset of the unsynced sectors reaches the disk.</summary>
     TearSectors,
 }

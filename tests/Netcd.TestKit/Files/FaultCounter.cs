@@ -3,35 +3,35 @@ using Netcd.Disk.Files;
 
 namespace Netcd.TestKit.Files;
 
-/// <summary>Counts operations of one kind and lets the one fail that it was told to.</summary>
+/// <summary>Counts operations of one kind and fails a chosen one.</summary>
 internal sealed class FaultCounter
 {
     private int _failAt;
     private DiskError _error;
     private bool _keepsFailing;
 
-    /// <summary>How many were tried so far.</summary>
+    /// <summary>The number of operations attempted so far.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The operation that failed on command; null while none did.</summary>
+    /// <summary>Describes the first injected failure, or null if there was none.</summary>
     public string? Failed { get; private set; }
 
-    /// <param name="number">Which one fails, counted from 1 from now on; 0 for none.</param>
-    /// <param name="error">As what.</param>
-    /// <param name="keepFailing">Whether all later ones fail as well, but for the listing of directories.</param>
+    /// <param name="number">The operation to fail, counted from 1 starting now; 0 for none.</param>
+    /// <param name="error">The error to report.</param>
+    /// <param name="keepFailing">Whether all later operations also fail, except directory listings.</param>
     public void FailAt(int number, DiskError error, bool keepFailing) =>
         (_failAt, _error, _keepsFailing) = (number == 0 ? 0 : Count + number, error, keepFailing);
 
-    public void Try(string operation, string path, long? offset)
+    public void CountOrThrow(string operation, string path, long? offset)
     {
         Count++;
         if (_failAt != 0 && (Count == _failAt || (_keepsFailing && Count > _failAt && operation != "list")))
         {
             Failed ??= $"{operation} {path} (number {Count} of its kind)";
-            throw Refuse(operation, path, offset, _error);
+            throw CreateError(operation, path, offset, _error);
         }
     }
 
-    public static DiskFailedException Refuse(string operation, string path, long? offset, DiskError error) =>
+    public static DiskFailedException CreateError(string operation, string path, long? offset, DiskError error) =>
         new(path, operation, offset, error, $"simulated {error}");
 }

@@ -7,12 +7,12 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
 {
     public string Path { get; set; } = path;
 
-    public long Length => fileSystem.Ask("measure", Path, offset: null, () => (long)node.Content.Length);
+    public long Length => fileSystem.Query("measure", Path, offset: null, () => (long)node.Content.Length);
 
     public int Read(long offset, Span<byte> buffer)
     {
         fileSystem.Reading?.Invoke();
-        fileSystem.Ask("read", Path, offset, () => offset);
+        fileSystem.Query("read", Path, offset, () => offset);
         var content = node.Content;
         if (offset >= content.Length)
         {
@@ -27,7 +27,7 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         var copy = data.ToArray();
-        fileSystem.Do("write", Path, offset,
+        fileSystem.Mutate("write", Path, offset,
             () =>
             {
                 if (offset + copy.Length > node.Content.Length)
@@ -37,19 +37,19 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
 
                 node.Write(offset, copy);
             },
-            partly: () => node.Write(offset, copy.AsSpan(0, HalfDone(offset, copy.Length))));
+            onFailure: () => node.Write(offset, copy.AsSpan(0, PartialWriteLength(offset, copy.Length))));
     }
 
     public void SetLength(long length) =>
-        fileSystem.Do("resize", Path, offset: null, () => node.SetLength(length), partly: () => { });
+        fileSystem.Mutate("resize", Path, offset: null, () => node.SetLength(length), onFailure: () => { });
 
     public void Sync()
     {
         fileSystem.CountSync();
-        fileSystem.Do("sync", Path, offset: null, node.Sync, partly: node.GiveUp);
+        fileSystem.Mutate("sync", Path, offset: null, node.Sync, onFailure: node.FailSync);
     }
 
-    public bool TryLock() => fileSystem.Ask("lock", Path, offset: null, () => (node.LockedBy ??= this) == this);
+    public bool TryLock() => fileSystem.Query("lock", Path, offset: null, () => (node.LockedBy ??= this) == this);
 
     public void Dispose()
     {
@@ -59,8 +59,8 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
         }
     }
 
-    /// <summary>A write that fails half-way ends with a sector.</summary>
-    private static int HalfDone(long offset, int bytes)
+    /// <summary>Returns how many bytes a failing write stores: about half, up to a sector boundary.</summary>
+    private static int PartialWriteLength(long offset, int bytes)
     {
         var end = (offset + (bytes / 2)) / MemoryNode.SectorBytes * MemoryNode.SectorBytes;
         return (int)Math.Max(0, end - offset);

@@ -3,7 +3,7 @@ using Netcd.Disk.Files;
 
 namespace Netcd.TestKit.Files;
 
-/// <summary>A disk in memory that fails where it is told to and forgets in a crash what was not synced.</summary>
+/// <summary>An in-memory file system with fault injection. A simulated crash loses unsynced data.</summary>
 /// <remarks>Thread-safe. Paths are absolute with forward slashes.</remarks>
 public sealed class MemoryFileSystem : IFileSystem
 {
@@ -20,22 +20,22 @@ public sealed class MemoryFileSystem : IFileSystem
         _names["/"] = _durableNames["/"] = new MemoryNode(isDirectory: true);
     }
 
-    /// <summary>How many operations were tried so far, but for <see cref="Reads"/>.</summary>
+    /// <summary>The number of operations attempted so far, excluding <see cref="Reads"/>.</summary>
     public int Operations => _operations.Count;
 
-    /// <summary>How many syncs of files were tried so far.</summary>
+    /// <summary>The number of file syncs attempted so far.</summary>
     public int Syncs => Volatile.Read(ref _syncs);
 
-    /// <summary>Called at each sync of a file, by the thread that waits for it.</summary>
+    /// <summary>Called at each file sync, on the syncing thread.</summary>
     public Action? Syncing { get; set; }
 
-    /// <summary>Called before each read of a file, by the thread that reads.</summary>
+    /// <summary>Called before each file read, on the reading thread.</summary>
     public Action? Reading { get; set; }
 
-    /// <summary>How often something was read, measured, looked for or locked so far.</summary>
+    /// <summary>The number of reads, length queries, existence checks and lock attempts so far.</summary>
     public int Reads => _reads.Count;
 
-    /// <summary>The operation that failed on command; null while none did.</summary>
+    /// <summary>Describes the injected failure, or null if there was none.</summary>
     public string? FailedOperation => _operations.Failed ?? _reads.Failed;
 
     /// <summary>While true, no file can grow: such a write fails with <see cref="DiskError.Full"/>.</summary>
@@ -58,10 +58,10 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>Lets one operation fail, counted from 1 from now on; a write is then done by half.</summary>
-    /// <param name="operation">Which one.</param>
-    /// <param name="error">As what.</param>
-    /// <param name="keepFailing">Whether all later ones of its kind fail as well.</param>
+    /// <summary>Fails one operation, counted from 1 starting now. A failing write stores half its data.</summary>
+    /// <param name="operation">The number of the operation.</param>
+    /// <param name="error">The error to report.</param>
+    /// <param name="keepFailing">Whether all later operations of its kind also fail.</param>
     public void FailAt(int operation, DiskError error, bool keepFailing)
     {
         lock (_gate)
@@ -70,7 +70,7 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>Lets one of the <see cref="Reads"/> fail, counted from 1 from now on; 0 for none.</summary>
+    /// <summary>Fails one of the <see cref="Reads"/>, counted from 1 starting now; 0 for none.</summary>
     public void FailReadAt(int read, DiskError error, bool keepFailing)
     {
         lock (_gate)
@@ -79,7 +79,9 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>The disk as the next start finds it; this object and its open files are left behind.</summary>
+    /// <summary>
+    /// Returns the file system as the next start would find it after a crash. This instance and its open files are abandoned.
+    /// </summary>
     public MemoryFileSystem Crash(CrashKind kind, ulong seed)
     {
         lock (_gate)
@@ -87,23 +89,23 @@ public sealed class MemoryFileSystem : IFileSystem
             var random = new Random((int)seed);
             var next = new MemoryFileSystem();
             var keepsNames = kind == CrashKind.KillProcess || (kind == CrashKind.TearSectors && random.Next(2) == 0);
-            var left = new Dictionary<MemoryNode, MemoryNode>();
+            var survivors = new Dictionary<MemoryNode, MemoryNode>();
             foreach (var (path, node) in (keepsNames ? _names : _durableNames).OrderBy(pair => pair.Key, StringComparer.Ordinal))
             {
-                next._names[path] = next._durableNames[path] = left[node] = node.AfterCrash(kind, random);
+                next._names[path] = next._durableNames[path] = survivors[node] = node.AfterCrash(kind, random);
             }
 
             if (kind == CrashKind.KillProcess)
             {
                 next.SetDurableNames(_durableNames.Select(pair => (pair.Key, Node:
-                    left.TryGetValue(pair.Value, out var node) ? node : pair.Value.AfterCrash(kind, random))));
+                    survivors.TryGetValue(pair.Value, out var node) ? node : pair.Value.AfterCrash(kind, random))));
             }
 
             return next;
         }
     }
 
-    /// <summary>The bytes of a file, to look at or, in a copy, to damage.</summary>
+    /// <summary>Returns a copy of a file's content, to inspect or corrupt.</summary>
     public byte[] ReadAll(string path)
     {
         lock (_gate)
@@ -112,7 +114,7 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>Puts a durable file with these bytes, as damage or an operator would.</summary>
+    /// <summary>Writes a durable file directly, to simulate corruption or an operator's action.</summary>
     public void WriteAll(string path, ReadOnlySpan<byte> content)
     {
         lock (_gate)
@@ -127,17 +129,17 @@ public sealed class MemoryFileSystem : IFileSystem
         Syncing?.Invoke();
     }
 
-    public IFile Open(string path, FileUse use)
+    public IFile Open(string path, FileOpenMode use)
     {
         lock (_gate)
         {
-            _operations.Try("open", path, offset: null);
-            var create = use is FileUse.CreatePrivate or FileUse.CreateShared;
+            _operations.CountOrThrow("open", path, offset: null);
+            var create = use is FileOpenMode.CreatePrivate or FileOpenMode.CreateShared;
             if (!_names.TryGetValue(path, out var node))
             {
                 if (!create || !_names.ContainsKey(Parent(path)))
                 {
-                    throw FaultCounter.Refuse("open", path, offset: null, DiskError.NotFound);
+                    throw FaultCounter.CreateError("open", path, offset: null, DiskError.NotFound);
                 }
 
                 _names[path] = node = new MemoryNode(isDirectory: false);
@@ -165,7 +167,7 @@ public sealed class MemoryFileSystem : IFileSystem
             }
 
             CreateDirectory(Parent(path));
-            _operations.Try("create", path, offset: null);
+            _operations.CountOrThrow("create", path, offset: null);
             _names[path] = new MemoryNode(isDirectory: true);
         }
     }
@@ -174,7 +176,7 @@ public sealed class MemoryFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            _operations.Try("list", path, offset: null);
+            _operations.CountOrThrow("list", path, offset: null);
             return [.. _names.Keys.Where(name => name != "/" && Parent(name) == path)
                 .Select(name => name[(name.LastIndexOf('/') + 1)..]).Order(StringComparer.Ordinal)];
         }
@@ -184,7 +186,7 @@ public sealed class MemoryFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            _operations.Try("rename", from, offset: null);
+            _operations.CountOrThrow("rename", from, offset: null);
             foreach (var name in _names.Keys.Where(name => name == from || name.StartsWith(from + "/", StringComparison.Ordinal)).ToList())
             {
                 _names.Remove(name, out var node);
@@ -197,7 +199,7 @@ public sealed class MemoryFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            _operations.Try("delete", path, offset: null);
+            _operations.CountOrThrow("delete", path, offset: null);
             _names.Remove(path);
         }
     }
@@ -212,8 +214,9 @@ public sealed class MemoryFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            _operations.Try("sync", path, offset: null);
-            foreach (var name in _durableNames.Keys.Where(name => name != "/" && Parent(name) == path && !_names.ContainsKey(name)).ToList())
+            _operations.CountOrThrow("sync", path, offset: null);
+            foreach (var name in
+                _durableNames.Keys.Where(name => name != "/" && Parent(name) == path && !_names.ContainsKey(name)).ToList())
             {
                 _durableNames.Remove(name);
             }
@@ -229,21 +232,21 @@ public sealed class MemoryFileSystem : IFileSystem
     {
         if (_isFull)
         {
-            throw FaultCounter.Refuse("write", path, offset, DiskError.Full);
+            throw FaultCounter.CreateError("write", path, offset, DiskError.Full);
         }
     }
 
-    internal void Do(string operation, string path, long? offset, Action action, Action partly)
+    internal void Mutate(string operation, string path, long? offset, Action action, Action onFailure)
     {
         lock (_gate)
         {
             try
             {
-                _operations.Try(operation, path, offset);
+                _operations.CountOrThrow(operation, path, offset);
             }
             catch (DiskFailedException)
             {
-                partly();
+                onFailure();
                 throw;
             }
 
@@ -251,12 +254,12 @@ public sealed class MemoryFileSystem : IFileSystem
         }
     }
 
-    internal T Ask<T>(string operation, string path, long? offset, Func<T> answer)
+    internal T Query<T>(string operation, string path, long? offset, Func<T> read)
     {
         lock (_gate)
         {
-            _reads.Try(operation, path, offset);
-            return answer();
+            _reads.CountOrThrow(operation, path, offset);
+            return read();
         }
     }
 
@@ -271,6 +274,6 @@ public sealed class MemoryFileSystem : IFileSystem
 
     private static string Parent(string path) => path.LastIndexOf('/') is > 0 and var end ? path[..end] : "/";
 
-    private bool Exists(string path, bool isDirectory) => Ask(
+    private bool Exists(string path, bool isDirectory) => Query(
         "find", path, offset: null, () => _names.TryGetValue(path, out var node) && node.IsDirectory == isDirectory);
 }

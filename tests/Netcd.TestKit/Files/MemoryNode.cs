@@ -1,14 +1,14 @@
 namespace Netcd.TestKit.Files;
 
-/// <summary>One simulated file or directory: what programs see, what the disk holds and what is between the two.</summary>
+/// <summary>One simulated file or directory: its visible content, its durable content, and the unsynced changes between the two.</summary>
 internal sealed class MemoryNode(bool isDirectory)
 {
     public const int SectorBytes = 512;
 
     private readonly List<Change> _unsynced = [];
-    private readonly List<Change> _givenUp = []; // By a sync that failed.
-    private readonly Bytes _content = new();
-    private readonly Bytes _durable = new();
+    private readonly List<Change> _dropped = []; // Changes dropped by a failed sync.
+    private readonly GrowableBuffer _content = new();
+    private readonly GrowableBuffer _durable = new();
 
     public MemoryNode(bool isDirectory, ReadOnlySpan<byte> content)
         : this(isDirectory)
@@ -44,13 +44,13 @@ internal sealed class MemoryNode(bool isDirectory)
         }
 
         _unsynced.Clear();
-        _givenUp.Clear();
+        _dropped.Clear();
     }
 
-    /// <summary>A sync that fails. Linux takes what it could not write for written: no later sync tries it again.</summary>
-    public void GiveUp()
+    /// <summary>Simulates a failed fsync. Linux marks the unwritten pages clean, so no later sync retries them.</summary>
+    public void FailSync()
     {
-        _givenUp.AddRange(_unsynced);
+        _dropped.AddRange(_unsynced);
         _unsynced.Clear();
     }
 
@@ -61,18 +61,18 @@ internal sealed class MemoryNode(bool isDirectory)
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     });
 
-    /// <summary>The system lives on, and with it all that it still has to write.</summary>
+    /// <summary>Copies the node with its unsynced changes, which the OS keeps when only the process dies.</summary>
     private MemoryNode Copy()
     {
         var copy = new MemoryNode(IsDirectory);
         copy._content.Write(0, _content.Span);
         copy._durable.Write(0, _durable.Span);
         copy._unsynced.AddRange(_unsynced);
-        copy._givenUp.AddRange(_givenUp);
+        copy._dropped.AddRange(_dropped);
         return copy;
     }
 
-    /// <summary>Each sector, and the length, is as after any of the changes or before all of them.</summary>
+    /// <summary>Gives each sector, and the length, a random version: the durable one, or the one after any unsynced change.</summary>
     private byte[] Tear(Random random)
     {
         var versions = Versions();
@@ -93,10 +93,10 @@ internal sealed class MemoryNode(bool isDirectory)
     /// <summary>The content after the last sync, and after each change since.</summary>
     private List<byte[]> Versions()
     {
-        var changing = new Bytes();
+        var changing = new GrowableBuffer();
         changing.Write(0, _durable.Span);
         List<byte[]> versions = [changing.Span.ToArray()];
-        foreach (var change in _givenUp.Concat(_unsynced))
+        foreach (var change in _dropped.Concat(_unsynced))
         {
             change.ApplyTo(changing);
             versions.Add(changing.Span.ToArray());
@@ -105,12 +105,12 @@ internal sealed class MemoryNode(bool isDirectory)
         return versions;
     }
 
-    /// <param name="Offset">Where something was written.</param>
-    /// <param name="Data">What was written; null if the length was set.</param>
-    /// <param name="Length">The length that was set.</param>
+    /// <param name="Offset">The offset of a write.</param>
+    /// <param name="Data">The written data, or null for a length change.</param>
+    /// <param name="Length">The new length.</param>
     private readonly record struct Change(int Offset, byte[]? Data, int Length)
     {
-        public void ApplyTo(Bytes bytes)
+        public void ApplyTo(GrowableBuffer bytes)
         {
             if (Data is null)
             {
@@ -123,8 +123,8 @@ internal sealed class MemoryNode(bool isDirectory)
         }
     }
 
-    /// <summary>Bytes that grow without being copied each time.</summary>
-    private sealed class Bytes
+    /// <summary>A byte buffer with amortized growth.</summary>
+    private sealed class GrowableBuffer
     {
         private byte[] _buffer = [];
         private int _length;

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Netcd.TestKit.Fixtures;
 
-/// <summary>Data directories that a real etcd or an earlier netcd wrote, unpacked into a temporary directory until disposed.</summary>
+/// <summary>Data directories written by a real etcd or an earlier netcd, unpacked into a temporary directory until disposed.</summary>
 public sealed class EtcdFixture : IDisposable
 {
     private readonly JsonDocument _facts;
@@ -15,7 +15,7 @@ public sealed class EtcdFixture : IDisposable
         _facts = facts;
     }
 
-    /// <summary>The archives whose facts tell all of the server and its disk; each may hold several data directories.</summary>
+    /// <summary>The archives whose facts fully describe the server and its disk. Each may contain several data directories.</summary>
     public static IReadOnlyList<string> Names { get; } =
         ["etcd-2.3.8-single", "etcd-2.3.8-kill9", "etcd-2.3.8-auth", "etcd-2.3.8-cluster3", "etcd-3.4.23-v2"];
 
@@ -23,8 +23,8 @@ public sealed class EtcdFixture : IDisposable
     public string Root { get; }
 
     /// <summary>
-    /// What the real server showed and what an independent reader found on its disk; for archives that are not among
-    /// <see cref="Names"/> only the listing of all keys.
+    /// The responses of the real server, and what an independent reader found on its disk. For archives not in <see cref="Names"/>,
+    /// only the listing of all keys.
     /// </summary>
     public JsonElement Facts => _facts.RootElement;
 

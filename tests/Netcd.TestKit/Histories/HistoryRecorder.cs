@@ -6,7 +6,7 @@ public sealed class HistoryRecorder
     private readonly Lock _gate = new();
     private readonly List<Operation> _operations = [];
 
-    /// <summary>Adds an operation once its outcome is known, or the client has given up.</summary>
+    /// <summary>Adds an operation once its outcome is known or the client has timed out.</summary>
     public void Add(Operation operation)
     {
         lock (_gate)
@@ -15,7 +15,7 @@ public sealed class HistoryRecorder
         }
     }
 
-    /// <summary>What was added so far, in the order of the returns.</summary>
+    /// <summary>Returns the operations added so far, in order of return.</summary>
     public IReadOnlyList<Operation> ToHistory()
     {
         lock (_gate)

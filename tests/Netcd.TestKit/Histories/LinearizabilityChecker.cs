@@ -1,27 +1,27 @@
 namespace Netcd.TestKit.Histories;
 
 /// <summary>
-/// Checks that a history could have come from one copy of the data, each operation at one moment between its invocation
-/// and its return. Every key begins absent.
+/// Checks that a history is linearizable: it could come from a single copy of the data, with each operation taking effect at one
+/// instant between its invocation and its return. Every key starts absent.
 /// </summary>
 /// <remarks>
-/// Keys are looked at one by one, which is enough for operations of one key each; the indexes that the store gave are of
-/// one sequence for all keys, and must follow real time too.
+/// Keys are checked separately, which is sufficient for single-key operations. The store's indexes form one sequence across all keys,
+/// and must also respect real time.
 /// </remarks>
 public static class LinearizabilityChecker
 {
-    /// <summary>What the search for one key may cost; a history with little overlap takes one step per operation.</summary>
+    /// <summary>The search budget for one key. A history with little concurrency takes one step per operation.</summary>
     public const long StepsMaxPerKey = 2_000_000;
 
     public static Verdict Check(IReadOnlyCollection<Operation> history) => Check(history, StepsMaxPerKey);
 
-    /// <summary>Gives up on a key after so many steps; each takes some hundred bytes.</summary>
+    /// <summary>Reports a key as undecided after the given number of steps. Each step takes a few hundred bytes.</summary>
     public static Verdict Check(IReadOnlyCollection<Operation> history, long stepsMaxPerKey)
     {
         ArgumentNullException.ThrowIfNull(history);
-        if (IndexOrder.FindViolation(history) is { } disorder)
+        if (IndexOrder.FindViolation(history) is { } violation)
         {
-            return new Verdict { Violation = disorder };
+            return new Verdict { Violation = violation };
         }
 
         List<string> undecided = [];
@@ -29,7 +29,7 @@ public static class LinearizabilityChecker
         {
             Operation[] operations = [.. key];
             var stepsLeft = stepsMaxPerKey;
-            switch (KeySearch.Run(FailingWindow.StepsOf(operations), Register.Empty, ref stepsLeft))
+            switch (LinearizationSearch.Run(FailingWindow.StepsOf(operations), Register.Empty, ref stepsLeft))
             {
                 case SearchResult.Linearizable:
                     break;

@@ -2,45 +2,45 @@ namespace Netcd.TestKit.Histories;
 
 public enum OutcomeKind
 {
-    /// <summary>No answer, or one that leaves it open: it happened, will happen, or never does.</summary>
+    /// <summary>No response, or an inconclusive one. The operation has taken effect, will take effect, or never will.</summary>
     Unknown,
 
     Done,
 
-    /// <summary>Refused since the key was not there (100).</summary>
+    /// <summary>Rejected because the key did not exist (100).</summary>
     NotFound,
 
-    /// <summary>Refused since the key was there (105).</summary>
+    /// <summary>Rejected because the key existed (105).</summary>
     AlreadyExists,
 
-    /// <summary>Refused since the key had another value or index (101).</summary>
+    /// <summary>Rejected because the key had a different value or index (101).</summary>
     CompareFailed,
 }
 
-/// <summary>What a client was told about its operation.</summary>
+/// <summary>The outcome of an operation as the client observed it.</summary>
 public sealed record Outcome
 {
     public static readonly Outcome Unknown = new() { Kind = OutcomeKind.Unknown };
 
     public required OutcomeKind Kind { get; init; }
 
-    /// <summary>The modifiedIndex that a write made; 0: not told.</summary>
+    /// <summary>The modifiedIndex of a write, or 0 if not reported.</summary>
     public ulong Index { get; init; }
 
-    /// <summary>What the answer says about the key just before the operation, which for a read is its result; null: nothing.</summary>
+    /// <summary>The state of the key just before the operation, or null if not reported. For a read, this is its result.</summary>
     public KeyState? Before { get; init; }
 
-    /// <summary>The index of the store when the operation took effect (<c>X-Etcd-Index</c>); 0: not told.</summary>
+    /// <summary>The store index when the operation took effect (<c>X-Etcd-Index</c>), or 0 if not reported.</summary>
     public ulong StoreIndex { get; init; }
 
-    /// <summary>A read that found something.</summary>
+    /// <summary>A read that found a value.</summary>
     public static Outcome Found(string value, ulong modifiedIndex) =>
         new() { Kind = OutcomeKind.Done, Before = new KeyState(IsPresent: true, value, modifiedIndex) };
 
-    /// <summary>A read, or a write with a condition, that found nothing.</summary>
+    /// <summary>A read or conditional write that did not find the key.</summary>
     public static Outcome Missing() => new() { Kind = OutcomeKind.NotFound, Before = KeyState.Absent };
 
-    /// <summary>A write that happened at an index (0: not told).</summary>
+    /// <summary>A successful write at an index (0 if not reported).</summary>
     public static Outcome Written(ulong index) => new() { Kind = OutcomeKind.Done, Index = index };
 
     public override string ToString()
@@ -51,10 +51,10 @@ public sealed record Outcome
     }
 }
 
-/// <summary>What is known of a key at a moment.</summary>
-/// <param name="IsPresent">Whether it is there.</param>
-/// <param name="Value">Its value; null: not told, or not there.</param>
-/// <param name="ModifiedIndex">The index of the write that made it; 0: not told, or not there.</param>
+/// <summary>The known state of a key at one instant.</summary>
+/// <param name="IsPresent">Whether the key exists.</param>
+/// <param name="Value">Its value, or null if not reported or absent.</param>
+/// <param name="ModifiedIndex">The index of its last write, or 0 if not reported or absent.</param>
 public readonly record struct KeyState(bool IsPresent, string? Value, ulong ModifiedIndex)
 {
     public static readonly KeyState Absent = new(IsPresent: false, Value: null, ModifiedIndex: 0);

@@ -5,56 +5,56 @@ internal enum Presence
     Absent,
     Present,
 
-    /// <summary>Nothing is known yet: the window that is looked at begins amid a history.</summary>
-    Anything,
+    /// <summary>Not known yet, because the examined window starts in the middle of a history.</summary>
+    Unknown,
 }
 
-/// <summary>The model of one key: what it may hold after some operations in some order.</summary>
-/// <param name="Presence">Whether it is there.</param>
-/// <param name="Value">The value, as a number of its own (see <see cref="Step"/>).</param>
-/// <param name="Index">The index of the write that made it; 0: that write had no answer, and nobody has seen it yet.</param>
-/// <param name="After">Where <see cref="Index"/> is not known: it is higher than this.</param>
+/// <summary>The sequential model of one key: its state after a sequence of operations.</summary>
+/// <param name="Presence">Whether the key exists.</param>
+/// <param name="Value">The value, interned as a number (see <see cref="SearchStep"/>).</param>
+/// <param name="Index">The index of its last write, or 0 if that write had no response and has not been observed yet.</param>
+/// <param name="After">An exclusive lower bound of <see cref="Index"/> while that is unknown.</param>
 /// <param name="Floor">Every later write has a higher index than this.</param>
-/// <param name="MayExpire">Whether it may be gone without an operation of a client.</param>
+/// <param name="MayExpire">Whether the key may disappear without a client operation.</param>
 internal readonly record struct Register(Presence Presence, int Value, ulong Index, ulong After, ulong Floor, bool MayExpire)
 {
     public const int UnknownValue = 0;
 
     public static readonly Register Empty = new(Presence.Absent, UnknownValue, Index: 0, After: 0, Floor: 0, MayExpire: false);
-    public static readonly Register Open = Empty with { Presence = Presence.Anything };
+    public static readonly Register Unconstrained = Empty with { Presence = Presence.Unknown };
 
-    /// <summary>The state after an operation took effect, or null if its outcome cannot be that from here.</summary>
-    public Register? Do(in Step step)
+    /// <summary>Returns the state after an operation, or null if its outcome is impossible in this state.</summary>
+    public Register? Apply(in SearchStep step)
     {
-        if (step.Sees is { } seen)
+        if (step.SeenPresence is { } seen)
         {
-            return See(step, seen) is { } state ? state.Follow(step) : null;
+            return Observe(step, seen) is { } state ? state.ApplyOutcome(step) : null;
         }
 
-        // Nothing is said about presence: what may have expired may be there or not, and the first is tried first.
-        return Follow(step) ?? (MayExpire && Presence == Presence.Present ? Vanish().Follow(step) : null);
+        // The response says nothing about presence. A key with a TTL may or may not have expired; try the unexpired case first.
+        return ApplyOutcome(step) ?? (MayExpire && Presence == Presence.Present ? Expire().ApplyOutcome(step) : null);
     }
 
-    private Register Vanish() => Empty with { Floor = Floor };
+    private Register Expire() => Empty with { Floor = Floor };
 
-    // What the answer says about the key must be so, and is known from now on.
-    private Register? See(in Step step, Presence seen)
+    // Checks the key state in the response against the model, and adds it to what is known.
+    private Register? Observe(in SearchStep step, Presence seen)
     {
         if (seen == Presence.Absent)
         {
             return Presence switch
             {
                 Presence.Absent => this,
-                Presence.Present => MayExpire ? Vanish() : null,
-                _ => Vanish(),
+                Presence.Present => MayExpire ? Expire() : null,
+                _ => Expire(),
             };
         }
 
-        return Presence == Presence.Absent ? null : Know(step.SeenValue, step.SeenIndex);
+        return Presence == Presence.Absent ? null : Refine(step.SeenValue, step.SeenIndex);
     }
 
-    // It is there, with this value and index as far as they are told.
-    private Register? Know(int value, ulong index)
+    // Requires the key to exist with this value and index, where they are reported.
+    private Register? Refine(int value, ulong index)
     {
         if (!Agree(Value, value) || !Agree(Index, index) || (Index == 0 && index != 0 && index <= After))
         {
@@ -71,7 +71,7 @@ internal readonly record struct Register(Presence Presence, int Value, ulong Ind
         };
     }
 
-    private Register? Follow(in Step step)
+    private Register? ApplyOutcome(in SearchStep step)
     {
         var state = this;
         if (step.StoreIndex != 0)
@@ -81,34 +81,35 @@ internal readonly record struct Register(Presence Presence, int Value, ulong Ind
                 return null;
             }
 
-            // A write's own index is the store's; a read's is the last that it could see.
-            state = step.IsDoneWrite ? state : state with { Floor = step.StoreIndex };
+            // For a write, the store index is its own index. For a read, it is the last index that the read could see.
+            state = step.IsSuccessfulWrite ? state : state with { Floor = step.StoreIndex };
         }
 
         return step.Outcome switch
         {
-            OutcomeKind.Done => state.Satisfies(step) is { } fit ? fit.Take(step) : null,
+            OutcomeKind.Done => state.AssumeCondition(step) is { } fit ? fit.ApplyWrite(step) : null,
             OutcomeKind.NotFound => Presence == Presence.Present ? null : state with { Presence = Presence.Absent },
             OutcomeKind.AlreadyExists => Presence == Presence.Absent ? null : state with { Presence = Presence.Present },
-            OutcomeKind.CompareFailed => Presence == Presence.Absent || SurelyEquals(step) ? null : state with { Presence = Presence.Present },
+            OutcomeKind.CompareFailed =>
+                Presence == Presence.Absent || CertainlyMatches(step) ? null : state with { Presence = Presence.Present },
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }
 
-    // The state in which a condition holds, with what that tells.
-    private Register? Satisfies(in Step step) => step.Kind switch
+    // Returns the state refined by the operation's condition, or null if the condition cannot hold.
+    private Register? AssumeCondition(in SearchStep step) => step.Kind switch
     {
         OperationKind.Get or OperationKind.Set => this,
         OperationKind.Create => Presence == Presence.Present ? null : this,
         OperationKind.Update or OperationKind.Refresh or OperationKind.Delete => Presence == Presence.Absent ? null : this,
         OperationKind.CompareAndSwap or OperationKind.CompareAndDelete =>
-            Presence == Presence.Absent ? null : Know(step.WantedValue, step.WantedIndex),
+            Presence == Presence.Absent ? null : Refine(step.ExpectedValue, step.ExpectedIndex),
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 
-    private Register? Take(in Step step)
+    private Register? ApplyWrite(in SearchStep step)
     {
-        if (!step.IsDoneWrite)
+        if (!step.IsSuccessfulWrite)
         {
             return this;
         }
@@ -127,12 +128,12 @@ internal readonly record struct Register(Presence Presence, int Value, ulong Ind
             step.Expires);
     }
 
-    private bool SurelyEquals(in Step step) =>
+    private bool CertainlyMatches(in SearchStep step) =>
         Presence == Presence.Present
-        && (step.WantedValue == UnknownValue || Value == step.WantedValue)
-        && (step.WantedIndex == 0 || Index == step.WantedIndex);
+        && (step.ExpectedValue == UnknownValue || Value == step.ExpectedValue)
+        && (step.ExpectedIndex == 0 || Index == step.ExpectedIndex);
 
-    private static bool Agree(int known, int told) => known == UnknownValue || told == UnknownValue || known == told;
+    private static bool Agree(int known, int reported) => known == UnknownValue || reported == UnknownValue || known == reported;
 
-    private static bool Agree(ulong known, ulong told) => known == 0 || told == 0 || known == told;
+    private static bool Agree(ulong known, ulong reported) => known == 0 || reported == 0 || known == reported;
 }

@@ -1,13 +1,13 @@
 namespace Netcd.TestKit.Histories;
 
-/// <summary>What a checker found.</summary>
+/// <summary>The result of a checker.</summary>
 public sealed record Verdict
 {
     public static readonly Verdict Good = new();
 
-    /// <summary>What is wrong, in lines to read; null: nothing was found.</summary>
+    /// <summary>A readable description of the violation, or null if none was found.</summary>
     public string? Violation { get; init; }
 
-    /// <summary>Keys whose histories were too tangled to decide within the limit.</summary>
+    /// <summary>The keys whose histories could not be decided within the step limit.</summary>
     public IReadOnlyList<string> UndecidedKeys { get; init; } = [];
 }

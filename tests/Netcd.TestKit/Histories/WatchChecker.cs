@@ -1,15 +1,15 @@
 namespace Netcd.TestKit.Histories;
 
 /// <summary>
-/// Checks that watches showed each event once, in order, without a gap, and all the same. Directories are not deleted with
-/// what is below them in such histories, nor are there hidden keys.
+/// Checks that all watches received the same events, exactly once, in order and without gaps. Assumes histories without recursive
+/// deletions and hidden keys.
 /// </summary>
 public static class WatchChecker
 {
-    /// <summary>Checks watches against each other and against events that surely happened.</summary>
-    /// <param name="watches">What was shown.</param>
-    /// <param name="known">Events that are known otherwise, all or some, in any order: those of acknowledged writes.</param>
-    public static Verdict Check(IReadOnlyCollection<Watch> watches, IEnumerable<WatchedEvent> known)
+    /// <summary>Checks watches against each other and against events known to have happened.</summary>
+    /// <param name="watches">The events that the watches received.</param>
+    /// <param name="known">The events of acknowledged writes: all or some, in any order.</param>
+    public static Verdict Check(IReadOnlyCollection<RecordedWatch> watches, IEnumerable<WatchedEvent> known)
     {
         ArgumentNullException.ThrowIfNull(watches);
         ArgumentNullException.ThrowIfNull(known);
@@ -20,7 +20,9 @@ public static class WatchChecker
         {
             if (!log.TryAdd(happened.Index, (happened, source)) && log[happened.Index].Event != happened)
             {
-                return Bad($"Two different events at one index: {log[happened.Index].Event} ({log[happened.Index].Source}) and {happened} ({source})");
+                return Bad(
+                    $"Two different events at one index: {log[happened.Index].Event} ({log[happened.Index].Source}) and {happened} ("
+                        + $"{source})");
             }
         }
 
@@ -30,7 +32,7 @@ public static class WatchChecker
             : Verdict.Good;
     }
 
-    private static string? FindViolation(Watch watch, WatchedEvent[] all)
+    private static string? FindViolation(RecordedWatch watch, WatchedEvent[] all)
     {
         var last = watch.From - 1;
         foreach (var shown in watch.Events)
@@ -53,7 +55,8 @@ public static class WatchChecker
         var expected = all.Where(watch.Covers).ToArray();
         return expected.Length == watch.Events.Count
             ? null
-            : $"{watch.Name} left out {expected.First(happened => !watch.Events.Contains(happened))} (from {watch.From} to {watch.CompleteTo})";
+            : $"{watch.Name} left out {expected.First(happened => !watch.Events.Contains(happened))} (from {watch.From} to "
+                + $"{watch.CompleteTo})";
     }
 
     private static Verdict Bad(string violation) => new() { Violation = violation };

@@ -1,10 +1,10 @@
 namespace Netcd.TestKit.Histories;
 
 /// <summary>One change of one key.</summary>
-/// <param name="Index">Its place in the store's one sequence (modifiedIndex).</param>
+/// <param name="Index">Its position in the store's sequence (modifiedIndex).</param>
 /// <param name="Key">The key that changed.</param>
-/// <param name="Action">As the event says it: set, create, update, compareAndSwap, delete, compareAndDelete, expire.</param>
-/// <param name="Value">What it holds since; null after a deletion.</param>
+/// <param name="Action">The event's action: set, create, update, compareAndSwap, delete, compareAndDelete or expire.</param>
+/// <param name="Value">The new value, or null after a deletion.</param>
 public sealed record WatchedEvent(ulong Index, string Key, string Action, string? Value)
 {
     /// <summary>The event that an acknowledged write must have caused.</summary>
@@ -26,15 +26,15 @@ public sealed record WatchedEvent(ulong Index, string Key, string Action, string
     };
 }
 
-/// <summary>What one watch showed, from the index that it asked for on.</summary>
-/// <param name="Name">Who watched what where, for reports.</param>
+/// <summary>The events that one watch received, from its start index on.</summary>
+/// <param name="Name">Describes the watch, for reports.</param>
 /// <param name="Path">A key, or a directory that was watched recursively.</param>
-/// <param name="From">The first index that it was to show.</param>
-/// <param name="CompleteTo">The last index up to which it must have shown everything, at least that of its last event.</param>
-/// <param name="Events">In the order of their arrival.</param>
-public sealed record Watch(string Name, string Path, ulong From, ulong CompleteTo, IReadOnlyList<WatchedEvent> Events)
+/// <param name="From">The start index.</param>
+/// <param name="CompleteTo">The last index up to which it must have received every event; at least that of its last event.</param>
+/// <param name="Events">The events in order of arrival.</param>
+public sealed record RecordedWatch(string Name, string Path, ulong From, ulong CompleteTo, IReadOnlyList<WatchedEvent> Events)
 {
-    /// <summary>Whether an event belongs to what it was to show.</summary>
+    /// <summary>Whether an event is within the watch's path and index range.</summary>
     public bool Covers(WatchedEvent shown)
     {
         ArgumentNullException.ThrowIfNull(shown);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.TestKit.Logging;
 
-/// <summary>Keeps what was logged, as the operator would read it. One thread.</summary>
+/// <summary>Records log messages as the operator would read them. Not thread-safe.</summary>
 public sealed class LineLogger : ILogger
 {
     public List<string> Lines { get; } = [];

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Netcd.TestKit.Logging;
 
-/// <summary>Keeps what was logged. Thread-safe.</summary>
+/// <summary>Records log messages. Thread-safe.</summary>
 public sealed class RecordingLog : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<string> _lines = new();

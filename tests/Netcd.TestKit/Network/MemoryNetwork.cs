@@ -5,64 +5,64 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.TestKit.Network;
 
-/// <summary>The network between the members of one test: everything arrives at once, unless a test cuts links.</summary>
-/// <remarks>Thread-safe. Members are found by their peer URLs, as in reality.</remarks>
+/// <summary>An in-memory network between the members of one test. Messages arrive immediately unless the test cuts links.</summary>
+/// <remarks>Thread-safe. Members are found by their peer URLs, as in production.</remarks>
 public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, MemoryTransport> _listening = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (Func<RemoteCluster> Members, Func<RemoteVersion> Version)> _answers =
+    private readonly Dictionary<string, (Func<RemoteCluster> Members, Func<RemoteVersion> Version)> _responders =
         new(StringComparer.Ordinal);
     private int _statusRequests;
 
     private readonly HashSet<MemberId> _isolated = [];
     private long _messageCount;
     private int _snapshotCount;
-    private int _snapshotsUnderWay;
+    private int _snapshotsInFlight;
     private int _snapshotBytesMax = int.MaxValue;
-    private Func<Message, bool> _loses = static _ => false;
-    private Func<Message, Message> _changes = static message => message;
+    private Func<Message, bool> _shouldDrop = static _ => false;
+    private Func<Message, Message> _transform = static message => message;
 
-    /// <summary>How many messages were sent so far, lost ones included.</summary>
+    /// <summary>The number of messages sent so far, including lost ones.</summary>
     public long MessageCount => Volatile.Read(ref _messageCount);
 
-    /// <summary>How many snapshots were sent so far, those included that did not arrive.</summary>
+    /// <summary>The number of snapshots sent so far, including those that did not arrive.</summary>
     public int SnapshotCount => Volatile.Read(ref _snapshotCount);
 
-    /// <summary>Whether a snapshot is on its way now; what became of it is not reported yet.</summary>
-    public bool IsCarryingSnapshot => Volatile.Read(ref _snapshotsUnderWay) > 0;
+    /// <summary>Whether a snapshot is in flight and its result is not reported yet.</summary>
+    public bool IsSnapshotInFlight => Volatile.Read(ref _snapshotsInFlight) > 0;
 
-    /// <summary>After how many bytes of its data a snapshot breaks off. Default: none does.</summary>
+    /// <summary>The number of data bytes after which a snapshot transfer is aborted. Default: no limit.</summary>
     public int SnapshotBytesMax
     {
         get => Volatile.Read(ref _snapshotBytesMax);
         set => Volatile.Write(ref _snapshotBytesMax, value);
     }
 
-    /// <summary>Which messages get lost without anybody noticing. Default: none.</summary>
-    public Func<Message, bool> Loses
+    /// <summary>Selects the messages to drop silently. Default: none.</summary>
+    public Func<Message, bool> ShouldDrop
     {
-        get => Volatile.Read(ref _loses);
-        set => Volatile.Write(ref _loses, value);
+        get => Volatile.Read(ref _shouldDrop);
+        set => Volatile.Write(ref _shouldDrop, value);
     }
 
-    /// <summary>What becomes of messages on their way, so that a member speaks like another program. Default: nothing.</summary>
-    public Func<Message, Message> Changes
+    /// <summary>Transforms messages in transit, so that a member can imitate another implementation. Default: no change.</summary>
+    public Func<Message, Message> Transform
     {
-        get => Volatile.Read(ref _changes);
-        set => Volatile.Write(ref _changes, value);
+        get => Volatile.Read(ref _transform);
+        set => Volatile.Write(ref _transform, value);
     }
 
-    /// <summary>What everybody tells of v3 keys. Default: nothing, as netcds do.</summary>
+    /// <summary>The v3 state that every peer reports. Default: none, as with netcd members.</summary>
     public RemoteV3State? V3State { get; set; }
 
-    /// <summary>What everybody tells of the cluster, as JSON. Default: nothing.</summary>
+    /// <summary>The cluster status that every peer reports, as JSON. Default: none.</summary>
     public byte[]? Status { get; set; }
 
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);
 
-    /// <summary>Makes the transport of a member, which can be reached from now on.</summary>
+    /// <summary>Creates a member's transport and makes the member reachable.</summary>
     public IPeerTransport Connect(TransportOptions options, IPeerReceiver receiver)
     {
         var transport = new MemoryTransport(this, options, receiver, time);
@@ -77,21 +77,21 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         return transport;
     }
 
-    /// <summary>Says what is answered to those who ask at a peer URL.</summary>
-    public void Answer(string peerUrl, Func<RemoteCluster> members, Func<RemoteVersion> version)
+    /// <summary>Sets the responses to membership and version queries at a peer URL.</summary>
+    public void SetResponses(string peerUrl, Func<RemoteCluster> members, Func<RemoteVersion> version)
     {
         lock (_gate)
         {
-            _answers[peerUrl] = (members, version);
+            _responders[peerUrl] = (members, version);
         }
     }
 
-    /// <summary>Nobody answers there any more.</summary>
-    public void Silence(string peerUrl)
+    /// <summary>Stops responding to queries at a peer URL.</summary>
+    public void ClearResponses(string peerUrl)
     {
         lock (_gate)
         {
-            _answers.Remove(peerUrl);
+            _responders.Remove(peerUrl);
         }
     }
 
@@ -104,8 +104,8 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         }
     }
 
-    /// <summary>Mends what <see cref="Isolate"/> cut.</summary>
-    public void Rejoin(MemberId member)
+    /// <summary>Restores the links that <see cref="Isolate"/> cut.</summary>
+    public void Reconnect(MemberId member)
     {
         lock (_gate)
         {
@@ -114,10 +114,10 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     }
 
     public Task<RemoteCluster?> GetMembersAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(AnswerOf(peerUrl)?.Members());
+        Task.FromResult(ResponderAt(peerUrl)?.Members());
 
     public Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(AnswerOf(peerUrl)?.Version());
+        Task.FromResult(ResponderAt(peerUrl)?.Version());
 
     public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(V3State);
@@ -126,24 +126,24 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _statusRequests);
-        return Task.FromResult(AnswerOf(peerUrl) is null ? null : Status); // Only the API writes it.
+        return Task.FromResult(ResponderAt(peerUrl) is null ? null : Status); // Only the API layer produces a real status.
     }
 
-    public Task<byte[]?> AskAboutLeaseAsync(
-        string peerUrl, string path, ReadOnlyMemory<byte> question, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<byte[]?>(null); // Only the API tells.
+    public Task<byte[]?> SendLeaseRequestAsync(
+        string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult<byte[]?>(null); // Only the API layer serves lease requests.
 
-    /// <summary>A netcd that leads does it unasked.</summary>
+    /// <summary>A netcd leader promotes learners automatically.</summary>
     public Task<bool> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(false);
 
-    /// <summary>All names but those below <c>invalid</c> (RFC 2606); <c>other-name-of-b</c> is that of <c>b</c>.</summary>
+    /// <summary>Resolves all names except those under <c>invalid</c> (RFC 2606). <c>other-name-of-b</c> is an alias of <c>b</c>.</summary>
     public Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>(new Uri(peerUrl).Host.EndsWith(".invalid", StringComparison.Ordinal)
             ? []
             : [new Uri(peerUrl).Authority.Replace("other-name-of-", "", StringComparison.Ordinal)]);
 
-    /// <summary>The transport at one of the URLs, if a message from one member to the other gets through.</summary>
+    /// <summary>Returns the transport at one of the URLs, if the link between the two members is up.</summary>
     internal MemoryTransport? Find(MemberId from, MemberId to, IReadOnlyList<string> peerUrls)
     {
         lock (_gate)
@@ -170,12 +170,12 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     internal void BeginSnapshot()
     {
         Interlocked.Increment(ref _snapshotCount);
-        Interlocked.Increment(ref _snapshotsUnderWay);
+        Interlocked.Increment(ref _snapshotsInFlight);
     }
 
-    internal void EndSnapshot() => Interlocked.Decrement(ref _snapshotsUnderWay);
+    internal void EndSnapshot() => Interlocked.Decrement(ref _snapshotsInFlight);
 
-    internal void Leave(MemoryTransport transport)
+    internal void Unregister(MemoryTransport transport)
     {
         lock (_gate)
         {
@@ -189,11 +189,11 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         }
     }
 
-    private (Func<RemoteCluster> Members, Func<RemoteVersion> Version)? AnswerOf(string peerUrl)
+    private (Func<RemoteCluster> Members, Func<RemoteVersion> Version)? ResponderAt(string peerUrl)
     {
         lock (_gate)
         {
-            return _answers.TryGetValue(peerUrl, out var answer) ? answer : null;
+            return _responders.TryGetValue(peerUrl, out var responder) ? responder : null;
         }
     }
 }

@@ -7,7 +7,7 @@ using Netcd.Transport.Statistics;
 
 namespace Netcd.TestKit.Network;
 
-/// <summary>One member's way to the others within a <see cref="MemoryNetwork"/>.</summary>
+/// <summary>One member's transport in a <see cref="MemoryNetwork"/>.</summary>
 internal sealed class MemoryTransport(
     MemoryNetwork network, TransportOptions options, IPeerReceiver receiver, TimeProvider time) : IPeerTransport
 {
@@ -37,12 +37,12 @@ internal sealed class MemoryTransport(
         network.Count(messages.Count);
         foreach (var message in messages)
         {
-            if (!_peers.TryGetValue(message.To, out var peer) || network.Loses(message))
+            if (!_peers.TryGetValue(message.To, out var peer) || network.ShouldDrop(message))
             {
                 continue;
             }
 
-            if (Reach(message.To, peer.Urls) is not { } other || !other.Take(network.Changes(message)))
+            if (FindReachable(message.To, peer.Urls) is not { } other || !other.TryDeliver(network.Transform(message)))
             {
                 receiver.ReportUnreachable(message.To);
             }
@@ -54,27 +54,27 @@ internal sealed class MemoryTransport(
         network.BeginSnapshot();
         _ = Task.Run(async () =>
         {
-            await CarrySnapshotAsync(message, content);
+            await TransferSnapshotAsync(message, content);
             network.EndSnapshot();
         });
     }
 
     public DateTimeOffset? ActiveSince(MemberId member) =>
-        _peers.TryGetValue(member, out var peer) && Reach(member, peer.Urls) is { } other
+        _peers.TryGetValue(member, out var peer) && FindReachable(member, peer.Urls) is { } other
             ? (other._startedAt > peer.Since ? other._startedAt : peer.Since)
             : null;
 
     public ValueTask DisposeAsync()
     {
         _isClosed = true;
-        network.Leave(this);
+        network.Unregister(this);
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>False if the message is lost.</summary>
-    private bool Take(Message message) => !_isClosed && receiver.TryReceive(message);
+    /// <summary>Returns false if the message is dropped.</summary>
+    private bool TryDeliver(Message message) => !_isClosed && receiver.TryReceive(message);
 
-    private MemoryTransport? Reach(MemberId member, IReadOnlyList<string> urls)
+    private MemoryTransport? FindReachable(MemberId member, IReadOnlyList<string> urls)
     {
         var other = _isClosed ? null : network.Find(options.Id, member, urls);
         if (other is null || other._isClosed || other.Options.ClusterId != options.ClusterId)
@@ -82,7 +82,7 @@ internal sealed class MemoryTransport(
             return null;
         }
 
-        if (other.IsRemovedThere(options.Id))
+        if (other.ConsidersRemoved(options.Id))
         {
             receiver.ReportOwnRemoval();
             return null;
@@ -91,20 +91,20 @@ internal sealed class MemoryTransport(
         return other;
     }
 
-    private bool IsRemovedThere(MemberId member) => receiver.IsRemoved(member);
+    private bool ConsidersRemoved(MemberId member) => receiver.IsRemoved(member);
 
-    private async Task CarrySnapshotAsync(Message message, ISnapshotContent content)
+    private async Task TransferSnapshotAsync(Message message, ISnapshotContent content)
     {
         var isReceived = false;
-        if (_peers.TryGetValue(message.To, out var peer) && Reach(message.To, peer.Urls) is { } other)
+        if (_peers.TryGetValue(message.To, out var peer) && FindReachable(message.To, peer.Urls) is { } other)
         {
-            isReceived = await other.TakeSnapshotAsync(message, content);
+            isReceived = await other.ReceiveSnapshotAsync(message, content);
         }
 
         receiver.ReportSnapshot(message.To, isReceived);
     }
 
-    private async Task<bool> TakeSnapshotAsync(Message message, ISnapshotContent content)
+    private async Task<bool> ReceiveSnapshotAsync(Message message, ISnapshotContent content)
     {
         var data = new ArrayBufferWriter<byte>();
         content.Write(data);
@@ -113,8 +113,8 @@ internal sealed class MemoryTransport(
             throw new InvalidOperationException($"{data.WrittenCount} bytes of a snapshot instead of {content.LengthBytes}.");
         }
 
-        var isWhole = data.WrittenCount <= network.SnapshotBytesMax;
-        using var stream = new MemoryStream((isWhole ? data.WrittenSpan : data.WrittenSpan[..network.SnapshotBytesMax]).ToArray());
+        var isComplete = data.WrittenCount <= network.SnapshotBytesMax;
+        using var stream = new MemoryStream((isComplete ? data.WrittenSpan : data.WrittenSpan[..network.SnapshotBytesMax]).ToArray());
         var file = new ArrayBufferWriter<byte>();
         content.WriteBackend(file);
         using var backend = new MemoryStream(file.WrittenSpan.ToArray());
@@ -122,7 +122,7 @@ internal sealed class MemoryTransport(
         {
             await receiver.ReceiveSnapshotAsync(
                 stream,
-                () => !isWhole ? throw new IOException("the connection broke off")
+                () => !isComplete ? throw new IOException("the connection broke off")
                     : stream.Position == stream.Length ? message
                     : throw new InvalidOperationException("The snapshot's message was read before the end of its data."),
                 buffer => backend.ReadAsync(buffer),

@@ -1,9 +1,9 @@
 namespace Netcd.TestKit.Permissions;
 
-/// <summary>Who may ask for what: every kind of user, of key and of request.</summary>
+/// <summary>The v2 permission test matrix: every kind of user, key and request.</summary>
 public static class PermissionMatrix
 {
-    /// <summary>Everybody but root. What they may do lies below <c>/a</c>.</summary>
+    /// <summary>All users except root. Their permissions are below <c>/a</c>.</summary>
     public static IReadOnlyList<MatrixUser> Users { get; } =
     [
         new("reader", "pw", Read: ["/a/*"], Write: []),
@@ -16,14 +16,14 @@ public static class PermissionMatrix
         new("", "", Read: [], Write: []), // The role guest exists and allows nothing.
     ];
 
-    /// <summary>As they stand in a request.</summary>
+    /// <summary>The keys as written in a request path.</summary>
     public static IReadOnlyList<string> Keys { get; } =
     [
         "", "/", "/a", "/a/", "/a/x", "/a/x/", "/a/_hidden", "/a/_hidden/x", "/ab", "/b/x", "/_top/x", "/a%2fx",
         "/a/%2e%2e%2fb/x", "/b%2f..%2fa/x", "/%2e%2e%2f2%2fusers%2froot", "/A/x", "/a/*", "/a*",
     ];
 
-    /// <summary>Those that are there to begin with, with the value 1.</summary>
+    /// <summary>The keys that exist initially, with the value 1.</summary>
     public static IReadOnlyList<string> ExistingKeys { get; } = ["/a/x", "/a/_hidden/x", "/ab", "/b/x", "/_top/x"];
 
     public static IReadOnlyList<MatrixRequest> Requests { get; } =
@@ -55,7 +55,7 @@ public static class PermissionMatrix
         new("DELETE", "dir=true&recursive=true", ""),
     ];
 
-    /// <summary>Method and path of what only root may do.</summary>
+    /// <summary>The methods and paths that only root may use.</summary>
     public static IReadOnlyList<(string Method, string Path)> ForRoot { get; } =
     [
         ("GET", "/v2/auth/users"), ("GET", "/v2/auth/users/root"), ("PUT", "/v2/auth/users/x"), ("DELETE", "/v2/auth/users/x"),
@@ -64,14 +64,16 @@ public static class PermissionMatrix
         ("DELETE", "/v2/members/1"),
     ];
 
-    /// <summary>What everybody may read.</summary>
+    /// <summary>The paths that anyone may read.</summary>
     public static IReadOnlyList<string> ForAll { get; } =
     [
         "/v2/auth/enable", "/v2/members", "/v2/members/leader", "/v2/machines", "/v2/stats/self", "/v2/stats/leader",
         "/v2/stats/store", "/version", "/health",
     ];
 
-    /// <summary>The requests that set up users and roles: path and JSON. Root and the switch come last.</summary>
+    /// <summary>
+    /// Returns the requests that set up users and roles, as path and JSON. The last ones create root and enable authentication.
+    /// </summary>
     public static IEnumerable<(string Path, string Json)> SetUp()
     {
         foreach (var user in Users.Where(user => user.IsKnown))
@@ -94,16 +96,16 @@ public static class PermissionMatrix
     private static string List(IEnumerable<string> patterns) => string.Join(',', patterns.Select(pattern => $"\"{pattern}\""));
 }
 
-/// <summary>Somebody who asks, with the patterns that he may read and write. Without a name: nobody at all.</summary>
+/// <summary>A caller, with the key patterns that it may read and write. An empty name means an anonymous caller.</summary>
 public sealed record MatrixUser(string Name, string Password, IReadOnlyList<string> Read, IReadOnlyList<string> Write)
 {
-    /// <summary>Those of others; empty: one of his own, called like him.</summary>
+    /// <summary>The roles of other users that it has. If empty, it has its own role with the same name.</summary>
     public IReadOnlyList<string> Roles { get; init; } = [];
 
-    /// <summary>Name and password with a colon between; empty for nobody.</summary>
+    /// <summary>The credentials as <c>name:password</c>; empty for an anonymous caller.</summary>
     public string Login => Name.Length > 0 ? $"{Name}:{Password}" : "";
 
-    /// <summary>Whether there is such a user with this password.</summary>
+    /// <summary>Whether a user with this name and password exists.</summary>
     public bool IsKnown => Name.Length > 0 && Name != "unknown" && Password == "pw";
 }
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>A program under test: its output is kept, and it never outlives the test host.</summary>
+/// <summary>A program under test. Its output is captured, and it never outlives the test host.</summary>
 public sealed class ChildProcess : IDisposable
 {
     private readonly Process _process;
@@ -56,21 +56,21 @@ public sealed class ChildProcess : IDisposable
         return child;
     }
 
-    /// <summary>Runs a program to its end.</summary>
-    public static async Task<Finished> RunAsync(
+    /// <summary>Runs a program until it exits.</summary>
+    public static async Task<ExitResult> RunAsync(
         string program,
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string> environment)
     {
         using var child = Start(program, arguments, environment);
         var status = await child.WaitForExitAsync();
-        return new Finished(status, child.Output, child.Errors);
+        return new ExitResult(status, child.Output, child.Errors);
     }
 
     public void Signal(UnixSignal signal) => UnixSignals.Send(_process.Id, signal);
 
-    /// <summary>The exit status as a shell shows it: 128 + the signal's number when a signal ended the program.</summary>
-    /// <exception cref="TimeoutException">It runs longer than four times <see cref="Poll.Deadline"/>.</exception>
+    /// <summary>Returns the exit status as a shell shows it: 128 + the signal number if a signal ended the program.</summary>
+    /// <exception cref="TimeoutException">The program runs longer than four times <see cref="Poll.Deadline"/>.</exception>
     public async Task<int> WaitForExitAsync()
     {
         using var deadline = new CancellationTokenSource(4 * Poll.Deadline);
@@ -113,6 +113,6 @@ public sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>How a program ended.</summary>
-    public sealed record Finished(int Status, string Output, string Errors);
+    /// <summary>The exit status and output of a program.</summary>
+    public sealed record ExitResult(int Status, string Output, string Errors);
 }

@@ -3,23 +3,23 @@ using System.Net.Sockets;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>Hands out loopback ports that no other test host on this machine uses at the same time.</summary>
+/// <summary>Allocates loopback ports that no other test host on this machine uses at the same time.</summary>
 /// <remarks>
-/// The ports lie below the range from which the kernel takes the source ports of outgoing connections: a server that is
-/// killed and restarted must find its port free again. A locked file per port tells test hosts of each other.
+/// The ports are below the kernel's ephemeral range, because a server that is killed and restarted must find its port free again. A
+/// lock file per port coordinates the test hosts.
 /// </remarks>
 public static class FreePorts
 {
     private const int PortMin = 18_000;
     private const int PortMax = 31_999;
 
-    // Recorded data has its ports here; they are given to nobody else.
+    // Recorded data uses the ports in this range, so they are never allocated.
     private const int RecordedMin = 25_700;
     private const int RecordedMax = 25_799;
 
     private static readonly Lock Gate = new();
 
-    // Held, and so locked, until this process ends.
+    // Kept open, and therefore locked, until this process exits.
     private static readonly List<FileStream> Reservations = [];
     private static int _next = PortMin + (Environment.ProcessId * 64 % (PortMax - PortMin));
 
@@ -41,9 +41,9 @@ public static class FreePorts
         throw new InvalidOperationException($"No free port from {PortMin} to {PortMax}.");
     }
 
-    /// <summary>Reserves a certain port, which recorded data demands.</summary>
-    /// <exception cref="InvalidOperationException">Somebody uses it.</exception>
-    public static void Demand(int port)
+    /// <summary>Reserves a specific port that recorded data requires.</summary>
+    /// <exception cref="InvalidOperationException">The port is in use.</exception>
+    public static void Reserve(int port)
     {
         lock (Gate)
         {

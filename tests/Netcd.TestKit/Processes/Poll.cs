@@ -2,20 +2,22 @@ using System.Diagnostics;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>Waits for something observable, never for time alone.</summary>
+/// <summary>Waits for an observable condition instead of a fixed time.</summary>
 public static class Poll
 {
-    /// <summary>How long a condition may take before the test fails; generous, since machines can be slow.</summary>
+    /// <summary>How long a condition may take before the test fails. Generous, because machines can be slow.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Asks again and again until <paramref name="probe"/> gives something other than null.</summary>
-    /// <exception cref="TimeoutException">Names <paramref name="what"/> and what <paramref name="explain"/> adds.</exception>
+    /// <summary>Polls until <paramref name="probe"/> returns a non-null value.</summary>
+    /// <exception cref="TimeoutException">
+    /// The deadline passed. The message contains <paramref name="what"/> and the text from <paramref name="explain"/>.
+    /// </exception>
     public static Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe, Func<string> explain)
         where T : class => UntilAsync(what, probe, explain, Deadline);
 
-    /// <summary>The same with another deadline.</summary>
+    /// <summary>Polls with a custom deadline.</summary>
     public static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe, Func<string> explain, TimeSpan deadline)
         where T : class
     {
@@ -36,7 +38,7 @@ public static class Poll
         }
     }
 
-    /// <summary>Asks again and again until <paramref name="condition"/> holds.</summary>
+    /// <summary>Polls until <paramref name="condition"/> is true.</summary>
     public static Task UntilAsync(string what, Func<bool> condition) =>
         UntilAsync(what, () => Task.FromResult(condition() ? "yes" : null), explain: () => string.Empty);
 }

@@ -3,27 +3,27 @@ using System.Net.Security;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>How a server is started: alone, or as a member of a cluster.</summary>
+/// <summary>The options for starting a server, alone or as a member of a cluster.</summary>
 public sealed record ServerOptions
 {
     public string Name { get; init; } = "n1";
 
     public required string DataDir { get; init; }
 
-    /// <summary>Where it listens, for clients and members.</summary>
+    /// <summary>The listen address for clients and peers.</summary>
     public IPAddress Address { get; init; } = IPAddress.Loopback;
 
     public int ClientPort { get; init; } = FreePorts.Take();
 
     public int PeerPort { get; init; } = FreePorts.Take();
 
-    /// <summary>What other members would call; member and cluster ID are made from it. Null: where it listens.</summary>
+    /// <summary>The advertised peer URL, from which the member and cluster IDs are derived. Null: the listen URL.</summary>
     public string? AdvertisedPeerUrl { get; init; }
 
-    /// <summary>What clients are told to call. Null: where it listens.</summary>
+    /// <summary>The advertised client URL. Null: the listen URL.</summary>
     public string? AdvertisedClientUrl { get; init; }
 
-    /// <summary>All members as <c>name=url,name=url</c>. Null: this one alone.</summary>
+    /// <summary>All members as <c>name=url,name=url</c>. Null: only this member.</summary>
     public string? InitialCluster { get; init; }
 
     /// <summary>Whether it joins a running cluster (<c>--initial-cluster-state existing</c>).</summary>
@@ -31,25 +31,25 @@ public sealed record ServerOptions
 
     public int HeartbeatMs { get; init; } = 20;
 
-    /// <summary>A single member elects itself; the short default only spares the tests a wait of a second per start.</summary>
+    /// <summary>A single member elects itself. The short default only saves the tests a second per start.</summary>
     public int ElectionMs { get; init; } = 100;
 
     /// <summary>Entries between two snapshots; null: the server's default.</summary>
     public int? SnapshotCount { get; init; }
 
-    /// <summary>Further flags, appended as they are.</summary>
+    /// <summary>Additional flags, appended unchanged.</summary>
     public IReadOnlyList<string> Extra { get; init; } = [];
 
-    /// <summary>Variables that the server gets besides those of the test host.</summary>
+    /// <summary>Environment variables added to those of the test host.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Whether members speak TLS with each other; <see cref="Extra"/> then has the certificates.</summary>
+    /// <summary>Whether peers use TLS. <see cref="Extra"/> must then have the certificates.</summary>
     public bool HasPeerTls { get; init; }
 
-    /// <summary>Where it answers clients over TLS besides; <see cref="Extra"/> then has the certificates. Null: nowhere.</summary>
+    /// <summary>An additional client port with TLS, or null for none. <see cref="Extra"/> must then have the certificates.</summary>
     public int? SecureClientPort { get; init; }
 
-    /// <summary>How clients speak TLS with it, null if they do not; <see cref="Extra"/> then has the certificates.</summary>
+    /// <summary>The TLS options of clients, or null for plain HTTP. With TLS, <see cref="Extra"/> must have the certificates.</summary>
     public SslClientAuthenticationOptions? ClientTls { get; init; }
 
     public string ClientUrl => $"{(ClientTls is null ? "http" : "https")}://{Address}:{ClientPort}";

@@ -26,8 +26,8 @@ public sealed class ServerProcess : IDisposable
     /// <summary>Everything the server logged.</summary>
     public string Log => _process.Output + _process.Errors;
 
-    /// <summary>Starts a server and waits until it leads, knows the cluster version and answers clients.</summary>
-    /// <exception cref="ServerEndedException">The process ended instead.</exception>
+    /// <summary>Starts a server and waits until it has a leader, knows the cluster version and serves clients.</summary>
+    /// <exception cref="ServerExitedException">The process exited instead.</exception>
     public static async Task<ServerProcess> StartAsync(ServerProgram program, ServerOptions options)
     {
         var server = Launch(program, options);
@@ -50,16 +50,16 @@ public sealed class ServerProcess : IDisposable
         return new ServerProcess(program, options, process);
     }
 
-    /// <exception cref="IOException">It does not listen, or not to this client.</exception>
+    /// <exception cref="IOException">The server is not listening, or rejects this client.</exception>
     public Task<RawConnection> ConnectAsync() => ConnectAsync(Options.ClientTls);
 
-    /// <summary>Connects as another client than <see cref="ServerOptions.ClientTls"/> is.</summary>
-    /// <exception cref="IOException">It does not listen, or not to this client.</exception>
+    /// <summary>Connects with TLS options other than <see cref="ServerOptions.ClientTls"/>.</summary>
+    /// <exception cref="IOException">The server is not listening, or rejects this client.</exception>
     public Task<RawConnection> ConnectAsync(SslClientAuthenticationOptions? tls) => tls is null
         ? RawConnection.OpenAsync(Options.Address, Options.ClientPort)
         : RawConnection.OpenAsync(Options.Address, Options.ClientPort, tls);
 
-    /// <summary>Sends one request on a connection of its own.</summary>
+    /// <summary>Sends one request on a new connection.</summary>
     public async Task<RawResponse> SendAsync(RawRequest request)
     {
         using var connection = await ConnectAsync();
@@ -72,14 +72,14 @@ public sealed class ServerProcess : IDisposable
 
     public Task<int> WaitForExitAsync() => _process.WaitForExitAsync();
 
-    /// <summary>Ends the server as an operator does and gives its exit status.</summary>
+    /// <summary>Stops the server with SIGTERM and returns its exit status.</summary>
     public async Task<int> StopAsync()
     {
         Signal(UnixSignal.Terminate);
         return await WaitForExitAsync();
     }
 
-    /// <summary>Ends the server as a crash does.</summary>
+    /// <summary>Kills the server with SIGKILL to simulate a crash.</summary>
     public async Task KillAsync()
     {
         Signal(UnixSignal.Kill);
@@ -93,12 +93,12 @@ public sealed class ServerProcess : IDisposable
         if (HasExited)
         {
             var status = await WaitForExitAsync();
-            throw new ServerEndedException($"{Program.Name} ended with status {status}.\n{Log}");
+            throw new ServerExitedException($"{Program.Name} ended with status {status}.\n{Log}");
         }
 
         try
         {
-            // Not a key: reading one would be counted in the statistics.
+            // Does not read a key, because that would count in the statistics.
             var response = await GetAsync("/version");
             return response.Body.Contains("not_decided", StringComparison.Ordinal) ? null : response;
         }
@@ -109,5 +109,5 @@ public sealed class ServerProcess : IDisposable
     }
 }
 
-/// <summary>A server ended that should have come up; the message has its log.</summary>
-public sealed class ServerEndedException(string message) : IOException(message);
+/// <summary>A server exited during startup. The message contains its log.</summary>
+public sealed class ServerExitedException(string message) : IOException(message);

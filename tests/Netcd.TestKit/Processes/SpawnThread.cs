@@ -2,14 +2,14 @@ using System.Collections.Concurrent;
 
 namespace Netcd.TestKit.Processes;
 
-/// <summary>The one thread that starts child processes.</summary>
+/// <summary>The single thread that starts child processes.</summary>
 /// <remarks>
-/// A child asks to be killed when its parent dies, and Linux takes "parent" to be the thread that forked it
-/// (prctl(2), PR_SET_PDEATHSIG). Pool threads come and go; this one lives as long as the test host.
+/// A child asks to be killed when its parent dies, and on Linux the parent is the thread that forked it (prctl(2), PR_SET_PDEATHSIG).
+/// Pool threads may exit at any time; this thread lives as long as the test host.
 /// </remarks>
 internal static class SpawnThread
 {
-    private static readonly BlockingCollection<Action> Work = Begin();
+    private static readonly BlockingCollection<Action> Work = StartThread();
 
     public static T Run<T>(Func<T> start)
     {
@@ -28,7 +28,7 @@ internal static class SpawnThread
         return result.Task.GetAwaiter().GetResult();
     }
 
-    private static BlockingCollection<Action> Begin()
+    private static BlockingCollection<Action> StartThread()
     {
         var work = new BlockingCollection<Action>(boundedCapacity: 64);
         var thread = new Thread(() =>

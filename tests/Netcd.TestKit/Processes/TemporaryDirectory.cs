@@ -1,13 +1,13 @@
 namespace Netcd.TestKit.Processes;
 
-/// <summary>A new empty directory that disappears with its content when disposed.</summary>
+/// <summary>A new empty directory that is deleted with its content on dispose.</summary>
 public sealed class TemporaryDirectory : IDisposable
 {
     public TemporaryDirectory() => Path = Directory.CreateTempSubdirectory("netcd-test-").FullName;
 
     public string Path { get; }
 
-    /// <summary>The path of a file or directory in here; nothing is created.</summary>
+    /// <summary>Returns the path of an entry in this directory, without creating it.</summary>
     public string Child(string name) => System.IO.Path.Combine(Path, name);
 
     public void Dispose()

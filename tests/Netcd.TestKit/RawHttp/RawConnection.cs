@@ -7,12 +7,12 @@ using System.Text;
 
 namespace Netcd.TestKit.RawHttp;
 
-/// <summary>A small HTTP/1.1 client that shows what really came over the wire. Not thread-safe.</summary>
+/// <summary>A minimal HTTP/1.1 client that exposes the exact bytes received. Not thread-safe.</summary>
 public sealed class RawConnection : IDisposable
 {
     private const int PieceBytes = 64 * 1024;
 
-    private static readonly TimeSpan AnswerDeadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ResponseDeadline = TimeSpan.FromSeconds(20);
 
     private readonly Stream _stream;
     private readonly byte[] _buffer = new byte[64 * 1024];
@@ -24,16 +24,16 @@ public sealed class RawConnection : IDisposable
     /// <summary>False once the server closed the connection.</summary>
     public bool IsOpen { get; private set; } = true;
 
-    /// <summary>Connects to a port of the loopback address.</summary>
-    /// <exception cref="IOException">Nobody listens there.</exception>
+    /// <summary>Connects to a loopback port.</summary>
+    /// <exception cref="IOException">Nothing listens on the port.</exception>
     public static Task<RawConnection> OpenAsync(int port) => OpenAsync(IPAddress.Loopback, port);
 
-    /// <exception cref="IOException">Nobody listens there, or there is no way.</exception>
+    /// <exception cref="IOException">Nothing listens on the port, or the address is unreachable.</exception>
     public static async Task<RawConnection> OpenAsync(IPAddress address, int port) =>
         new(await ConnectAsync(address, port));
 
     /// <summary>Connects over TLS.</summary>
-    /// <exception cref="IOException">As without; or the server refuses TLS with this client.</exception>
+    /// <exception cref="IOException">The connection or the TLS handshake failed.</exception>
     public static async Task<RawConnection> OpenAsync(IPAddress address, int port, SslClientAuthenticationOptions tls)
     {
         var stream = new SslStream(await ConnectAsync(address, port), leaveInnerStreamOpen: false);
@@ -52,7 +52,7 @@ public sealed class RawConnection : IDisposable
     /// <summary>Sends a request and reads its whole response.</summary>
     public async Task<RawResponse> ExchangeAsync(RawRequest request)
     {
-        // A server may answer before it has read all, and then read no more.
+        // A server may respond before it has read the whole request, and then stop reading.
         var sending = SendAsync(request.Bytes);
         var response = await ReadResponseAsync(request.Method);
         if (!sending.IsCompleted)
@@ -65,21 +65,23 @@ public sealed class RawConnection : IDisposable
         return response with { Closed = !IsOpen };
     }
 
-    /// <summary>Sends what the server takes; only reading says whether it is over, since an answer may have come before.</summary>
+    /// <summary>
+    /// Sends as much as the server accepts. Only a read detects a closed connection, because a response may have arrived first.
+    /// </summary>
     public Task SendAsync(ReadOnlyMemory<byte> bytes) => TrySendAsync(bytes);
 
-    /// <summary>False if the server closed the connection.</summary>
+    /// <summary>Returns false if the server closed the connection.</summary>
     public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> bytes)
     {
         try
         {
-            using var deadline = new CancellationTokenSource(AnswerDeadline);
+            using var deadline = new CancellationTokenSource(ResponseDeadline);
             while (!bytes.IsEmpty)
             {
                 var piece = bytes[..Math.Min(bytes.Length, PieceBytes)];
                 await _stream.WriteAsync(piece, deadline.Token);
                 bytes = bytes[piece.Length..];
-                deadline.CancelAfter(AnswerDeadline);
+                deadline.CancelAfter(ResponseDeadline);
             }
 
             return true;
@@ -166,15 +168,17 @@ public sealed class RawConnection : IDisposable
         return text.ToString();
     }
 
-    /// <summary>Passes over what has come. False if the server has closed the connection after it; true if nothing comes for a while.</summary>
-    public async Task<bool> StaysOpenAsync(TimeSpan silence)
+    /// <summary>
+    /// Discards incoming data. Returns false if the server then closes the connection, or true if nothing arrives for the given time.
+    /// </summary>
+    public async Task<bool> StaysOpenAsync(TimeSpan idleTime)
     {
         (_start, _end) = (0, 0);
         try
         {
             do
             {
-                using var deadline = new CancellationTokenSource(silence);
+                using var deadline = new CancellationTokenSource(idleTime);
                 IsOpen = await _stream.ReadAsync(_buffer, deadline.Token) > 0;
             }
             while (IsOpen);
@@ -278,10 +282,10 @@ public sealed class RawConnection : IDisposable
         return text.ToString();
     }
 
-    // False at the end of the connection. TimeoutException: nothing comes.
+    // Returns false at the end of the connection. Throws TimeoutException if nothing arrives.
     private async Task<bool> FillAsync()
     {
-        using var deadline = new CancellationTokenSource(AnswerDeadline);
+        using var deadline = new CancellationTokenSource(ResponseDeadline);
         (_start, _end) = (0, 0);
         try
         {
@@ -293,7 +297,7 @@ public sealed class RawConnection : IDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"No answer within {AnswerDeadline.TotalSeconds} s.");
+            throw new TimeoutException($"No answer within {ResponseDeadline.TotalSeconds} s.");
         }
 
         IsOpen = _end > 0;

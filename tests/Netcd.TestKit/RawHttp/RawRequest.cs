@@ -2,9 +2,9 @@ using System.Text;
 
 namespace Netcd.TestKit.RawHttp;
 
-/// <summary>An HTTP request as the bytes that go out; nothing is checked or repaired.</summary>
-/// <param name="Method">The method, which also tells whether the response has a body.</param>
-/// <param name="Bytes">Head and body.</param>
+/// <summary>An HTTP request as raw bytes. Nothing is validated or normalized.</summary>
+/// <param name="Method">The method, which also determines whether the response has a body.</param>
+/// <param name="Bytes">The head and the body.</param>
 public sealed record RawRequest(string Method, byte[] Bytes)
 {
     public const string Form = "application/x-www-form-urlencoded";
@@ -26,7 +26,7 @@ public sealed record RawRequest(string Method, byte[] Bytes)
         string? body)
     {
         var head = new StringBuilder($"{method} {target} HTTP/1.1\r\n");
-        foreach (var (name, value) in Complete(headers, body))
+        foreach (var (name, value) in WithDefaultHeaders(headers, body))
         {
             head.Append(name).Append(": ").Append(value).Append("\r\n");
         }
@@ -34,7 +34,7 @@ public sealed record RawRequest(string Method, byte[] Bytes)
         return new RawRequest(method, Encoding.Latin1.GetBytes(head.Append("\r\n").Append(body).ToString()));
     }
 
-    private static IEnumerable<(string Name, string Value)> Complete(
+    private static IEnumerable<(string Name, string Value)> WithDefaultHeaders(
         IReadOnlyList<(string Name, string Value)> headers,
         string? body)
     {

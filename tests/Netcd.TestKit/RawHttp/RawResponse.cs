@@ -11,7 +11,7 @@ public enum BodyFraming
     Close,
 }
 
-/// <summary>The status line and headers of a response, in the order and casing in which they came.</summary>
+/// <summary>The status line and headers of a response, with their original order and casing.</summary>
 public sealed record RawHead(string StatusLine, IReadOnlyList<(string Name, string Value)> Headers)
 {
     /// <summary>The status code, 0 when the status line is not HTTP.</summary>
@@ -23,8 +23,8 @@ public sealed record RawHead(string StatusLine, IReadOnlyList<(string Name, stri
 }
 
 /// <summary>
-/// A whole response. <see cref="Body"/> holds one byte per character (Latin-1); <see cref="Closed"/> says that the server
-/// closed the connection after it.
+/// A complete response. <see cref="Body"/> holds one byte per character (Latin-1). <see cref="Closed"/> is true if the server closed
+/// the connection after it.
 /// </summary>
 public sealed record RawResponse(RawHead Head, BodyFraming Framing, string Body, bool Closed)
 {

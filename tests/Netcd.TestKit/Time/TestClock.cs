@@ -1,6 +1,6 @@
 namespace Netcd.TestKit.Time;
 
-/// <summary>A clock that stands still until a test moves it. Its timers fire on the thread that moves it.</summary>
+/// <summary>A clock that advances only when a test moves it. Its timers fire on the thread that moves it.</summary>
 public sealed class TestClock(DateTimeOffset start) : TimeProvider
 {
     private readonly Lock _gate = new();
@@ -26,7 +26,7 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
         }
     }
 
-    /// <summary>Lets time pass; every timer that falls due fires, in the order of its due times.</summary>
+    /// <summary>Advances the time and fires every timer that becomes due, in order of due time.</summary>
     public void Advance(TimeSpan time)
     {
         var until = GetTimestamp() + time.Ticks;
@@ -38,7 +38,7 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
         MoveTo(until);
     }
 
-    /// <summary>Sets the wall clock to another time, as an administrator might; timers do not notice.</summary>
+    /// <summary>Steps the wall clock, as an administrator might. Timers are not affected.</summary>
     public void StepWallClock(TimeSpan step)
     {
         lock (_gate)

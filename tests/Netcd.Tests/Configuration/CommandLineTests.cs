@@ -4,9 +4,9 @@ namespace Netcd.Tests.Configuration;
 
 public sealed class CommandLineTests
 {
-    public static TheoryData<string, int, string> Refused => new()
+    public static TheoryData<string, int, string> Rejected => new()
     {
-        // Flags that cannot be read.
+        // Flags that cannot be parsed.
         { "--bogus", 2, "flag provided but not defined: -bogus (see netcd --help)" },
         { "--name", 2, "flag needs an argument: -name (write -name value or -name=value)" },
         {
@@ -40,14 +40,14 @@ public sealed class CommandLineTests
             "(give URLs of the form http://host:port, separated by commas)"
         },
 
-        // Words that are no flags.
+        // Positional arguments.
         { "foo", 1, "'foo' is not a valid flag (remove it: only flags and their values are taken)" },
         {
             "--debug false", 1,
             "'false' is not a valid flag (a boolean flag takes its value after '=', as in --debug=false)"
         },
 
-        // Settings that do not fit together.
+        // Conflicting settings.
         {
             "--listen-client-urls http://127.0.0.1:1", 1,
             "--advertise-client-urls is required when --listen-client-urls is set explicitly " +
@@ -92,11 +92,11 @@ public sealed class CommandLineTests
 
         {
             "--force-new-cluster --rejoin http://localhost:2379", 1,
-            "--force-new-cluster and --rejoin exclude each other (force one member to go on alone, and have the others " +
+            "--force-new-cluster and --rejoin exclude each other (force one member to continue alone, and have the others " +
             "rejoin it)"
         },
-        { "--rejoin unix://a:1", 1, "--rejoin cannot ask by the socket file unix://a:1 (give an http or https URL)" },
-        { "--rejoin http://a:1,http://b:1", 1, "--rejoin takes one URL (of a member that runs)" },
+        { "--rejoin unix://a:1", 1, "--rejoin cannot use the socket file unix://a:1 (give an http or https URL)" },
+        { "--rejoin http://a:1,http://b:1", 1, "--rejoin takes one URL (of a running member)" },
         {
             "--rejoin https://a:1 --rejoin-login-file f --auto-tls", 1,
             "--rejoin-login-file cannot be set with --auto-tls: anybody could answer and get the password " +
@@ -124,7 +124,7 @@ public sealed class CommandLineTests
         },
         {
             "--discovery http://a:1", 1,
-            "--discovery: http://a:1 is no URL of a discovery service " +
+            "--discovery: http://a:1 is not a discovery service URL " +
                 "(it looks like http://10.0.0.1:2379/v2/keys/_etcd/registry/TOKEN)"
         },
         {
@@ -133,19 +133,19 @@ public sealed class CommandLineTests
         },
     };
 
-    [Theory, MemberData(nameof(Refused))]
-    public void A_mistake_has_its_line_and_its_exit_code(string arguments, int exitCode, string line)
+    [Theory, MemberData(nameof(Rejected))]
+    public void Each_error_has_its_message_and_exit_code(string arguments, int exitCode, string line)
     {
-        var refused = Assert.IsType<CommandLine.Refused>(Read(arguments, ""));
+        var refused = Assert.IsType<CommandLine.Invalid>(Read(arguments, ""));
 
         Assert.Equal([line], [.. refused.Syntax, .. refused.Problems]);
         Assert.Equal(exitCode, refused.ExitCode);
     }
 
     [Fact]
-    public void All_problems_are_told_at_once()
+    public void All_problems_are_reported_at_once()
     {
-        var refused = Assert.IsType<CommandLine.Refused>(
+        var refused = Assert.IsType<CommandLine.Invalid>(
             Read(
                 "--bogus 1 --cert-file a --heartbeat-interval 300 --initial-cluster b=http://b:1",
                 "ETCD_MAX_WALS=x ETCD_EXPERIMENTAL_ENABLE_V2V3=/x"));
@@ -176,9 +176,9 @@ public sealed class CommandLineTests
         "ETCD_INITIAL_CLUSTER_STATE=existing",
         "ETCD_INITIAL_CLUSTER_STATE=existing joins a running cluster, but --initial-cluster lists none of its members " +
         "(list all of them, this one included, as the answer to adding it says)")]
-    public void A_bad_variable_has_its_line_and_exit_code_1(string variables, string line)
+    public void A_bad_variable_has_its_message_and_exit_code_1(string variables, string line)
     {
-        var refused = Assert.IsType<CommandLine.Refused>(Read("", variables));
+        var refused = Assert.IsType<CommandLine.Invalid>(Read("", variables));
 
         Assert.Equal([line], refused.Problems);
         Assert.Equal(1, refused.ExitCode);
@@ -196,21 +196,21 @@ public sealed class CommandLineTests
     [InlineData("--bogus x --debug")]
     [InlineData("--nam b --initial-cluster b=http://localhost:2380")]
     [InlineData("--data-dirr b --initial-cluster-state existing")]
-    public void A_flag_that_cannot_be_read_causes_no_second_complaint(string arguments)
+    public void An_unparsable_flag_causes_no_follow_up_error(string arguments)
     {
-        var refused = Assert.IsType<CommandLine.Refused>(Read(arguments, ""));
+        var refused = Assert.IsType<CommandLine.Invalid>(Read(arguments, ""));
 
         Assert.Single(refused.Syntax);
         Assert.Empty(refused.Problems);
     }
 
     [Fact]
-    public void Nothing_is_missing_that_may_follow_a_stray_word() =>
-        Assert.Single(Assert.IsType<CommandLine.Refused>(
+    public void Flags_after_a_stray_argument_are_not_reported_as_missing() =>
+        Assert.Single(Assert.IsType<CommandLine.Invalid>(
             Read("--listen-client-urls http://a:1 foo --advertise-client-urls http://a:1", "")).Problems);
 
     [Fact]
-    public void A_member_that_exists_needs_no_cluster() =>
+    public void An_existing_member_needs_no_initial_cluster() =>
         Assert.IsType<CommandLine.RunServer>(CommandLine.Read(
             ["--initial-cluster-state", "existing"], new Dictionary<string, string>(), memberExists: _ => true));
 
@@ -240,7 +240,7 @@ public sealed class CommandLineTests
         "--auto-compaction-mode revision --auto-compaction-retention 1h",
         "--auto-compaction-retention is a time, which the mode revision takes for 3600000000000 revisions to keep, as in etcd; "
         + "to have old revisions compacted, give a number or the mode periodic")]
-    [InlineData("--watch-history 20", "--watch-history is too low to have an effect: 1000 events are always remembered")]
+    [InlineData("--watch-history 20", "--watch-history is too low to have an effect: 1000 events are always kept")]
     [InlineData("-snapshot", "flag \"-snapshot\" is no longer supported - ignoring.")]
     public void A_flag_without_effect_is_accepted_and_logged(string arguments, string line)
     {
@@ -262,7 +262,7 @@ public sealed class CommandLineTests
         "--initial-cluster default=http://localhost:2380,b=http://b:1,b=http://c:1",
         "--initial-cluster gives the name b to http://b:1 and to http://c:1: that is one member with several URLs " +
         "(if they are several members, give each a name of its own)")]
-    public void What_is_seldom_meant_is_accepted_with_a_warning(string arguments, string line)
+    public void A_suspicious_value_is_accepted_with_a_warning(string arguments, string line)
     {
         var note = Assert.Single(Assert.IsType<CommandLine.RunServer>(Read(arguments, "")).Notes);
 
@@ -275,16 +275,16 @@ public sealed class CommandLineTests
         Assert.IsType<CommandLine.RunServer>(Read("--cors http://a.example,https://b", "")).Settings.AllowedOrigins);
 
     [Fact]
-    public void Help_and_version_are_asked_for_by_flag()
+    public void The_help_and_version_flags_are_recognized()
     {
         Assert.IsType<CommandLine.ShowHelp>(Read("--help", ""));
         Assert.IsType<CommandLine.ShowVersion>(Read("--version", ""));
-        Assert.IsType<CommandLine.Refused>(Read("--version --bogus", ""));
+        Assert.IsType<CommandLine.Invalid>(Read("--version --bogus", ""));
         Assert.IsType<CommandLine.RunServer>(Read("--version=false", ""));
     }
 
     [Fact]
-    public void The_defaults_are_those_of_etcd_3_4_but_for_the_snapshots_kept()
+    public void The_defaults_match_etcd_3_4_except_for_max_snapshots()
     {
         var settings = Assert.IsType<CommandLine.RunServer>(Read("", "")).Settings;
 
@@ -310,7 +310,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void The_name_decides_the_default_directory_and_cluster()
+    public void The_name_determines_the_default_directory_and_cluster()
     {
         var settings = Assert.IsType<CommandLine.RunServer>(Read("--name n1 --snapshot-count 0", "")).Settings;
 

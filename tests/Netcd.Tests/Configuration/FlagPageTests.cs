@@ -13,8 +13,8 @@ public sealed class FlagPageTests
 
     private static readonly string PagePath = Path.Combine(SourceTree.Root, "docs", "configuration.md");
 
-    /// <summary>All that the source of etcd 2.3.8 defines.</summary>
-    private static readonly string[] Of23 =
+    /// <summary>All flags defined in the source of etcd 2.3.8.</summary>
+    private static readonly string[] Etcd23Flags =
     [
         .. Words("""
             addr advertise-client-urls bind-addr ca-file cert-file client-cert-auth cors data-dir debug discovery
@@ -29,8 +29,8 @@ public sealed class FlagPageTests
         .. IgnoredByBoth,
     ];
 
-    /// <summary>All that the source of etcd 3.4.23 defines.</summary>
-    private static readonly string[] Of34 =
+    /// <summary>All flags defined in the source of etcd 3.4.23.</summary>
+    private static readonly string[] Etcd34Flags =
     [
         .. Words("""
             advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention auto-tls
@@ -60,7 +60,7 @@ public sealed class FlagPageTests
 
     [Fact]
     public void Netcd_knows_every_flag_of_etcd() =>
-        Assert.Empty(Of23.Union(Of34).Except(EtcdFlags.All.Select(flag => flag.Name)));
+        Assert.Empty(Etcd23Flags.Union(Etcd34Flags).Except(EtcdFlags.All.Select(flag => flag.Name)));
 
     [Fact]
     public void The_page_lists_the_ignored_and_refused_flags()
@@ -81,21 +81,22 @@ public sealed class FlagPageTests
     {
         var page = File.ReadAllText(PagePath);
 
-        Assert.All(Of23.Union(Of34), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
+        Assert.All(Etcd23Flags.Union(Etcd34Flags), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
     }
 
     private static string Table() => Heading + string.Concat(
-        from name in Of23.Union(Of34).Order(StringComparer.Ordinal)
-        group $"`--{name}`" by Fate(EtcdFlags.All.Single(flag => flag.Name == name)) into flags
+        from name in Etcd23Flags.Union(Etcd34Flags).Order(StringComparer.Ordinal)
+        group $"`--{name}`" by DescribeSupport(EtcdFlags.All.Single(flag => flag.Name == name)) into flags
         where flags.Key != "served"
         orderby flags.Key.StartsWith("refused", StringComparison.Ordinal)
         select $"| {string.Join(", ", flags)} | {flags.Key} |\n");
 
-    private static string Fate(Flag flag) =>
-        OtherEtcdFlags.Refused.TryGetValue(flag, out var instead) ? $"refused: {instead}"
-        : OtherEtcdFlags.Missing.TryGetValue(flag, out var reason) || OtherEtcdFlags.WithoutEffect.TryGetValue(flag, out reason)
+    private static string DescribeSupport(Flag flag) =>
+        UnsupportedEtcdFlags.Rejected.TryGetValue(flag, out var instead) ? $"refused: {instead}"
+        : UnsupportedEtcdFlags.IgnoredWithWarning.TryGetValue(flag, out var reason)
+            || UnsupportedEtcdFlags.WithoutEffect.TryGetValue(flag, out reason)
             ? $"no effect: {reason}"
-        : OtherEtcdFlags.NoLongerSupported.Contains(flag) ? "no effect, as in etcd"
+        : UnsupportedEtcdFlags.NoLongerSupported.Contains(flag) ? "no effect, as in etcd"
         : "served";
 
     private static string[] Words(string text) => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);

@@ -42,7 +42,7 @@ public sealed class HostUrlTests
     [InlineData("http://127.0.0.1:1/", "URL must not contain a path: http://127.0.0.1:1/")]
     [InlineData("http://127.0.0.1:1/x", "URL must not contain a path: http://127.0.0.1:1/x")]
     [InlineData("http://127.0.0.1:1?x=1", "URL must not contain a query or a fragment: http://127.0.0.1:1?x=1")]
-    public void Anything_else_is_refused_with_the_URL_in_the_message(string text, string expected)
+    public void An_invalid_URL_is_rejected_and_quoted_in_the_message(string text, string expected)
     {
         Assert.False(HostUrl.TryParse(text, out _, out var problem));
         Assert.Equal(expected, problem);

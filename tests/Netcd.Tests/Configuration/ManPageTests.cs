@@ -6,8 +6,8 @@ using Netcd.Gateway;
 namespace Netcd.Tests.Configuration;
 
 /// <summary>
-/// The options in <c>packaging/netcd.1</c> are made from the flags themselves. With <c>NETCD_REWRITE=1</c> they are written anew: look at
-/// the difference before it is committed.
+/// The options in <c>packaging/netcd.1</c> are generated from the flag definitions. <c>NETCD_REWRITE=1</c> regenerates them; review the
+/// diff before committing.
 /// </summary>
 public sealed class ManPageTests
 {

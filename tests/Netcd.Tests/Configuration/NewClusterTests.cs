@@ -50,7 +50,7 @@ public sealed class NewClusterTests
         },
         {
             "--advertise-client-urls http://localhost:2380",
-            "--initial-cluster: http://localhost:2380 is where this member answers clients " +
+            "--initial-cluster: http://localhost:2380 is a client URL of this member " +
             "(give peer URLs, for this member those of --listen-peer-urls)"
         },
         {
@@ -66,8 +66,8 @@ public sealed class NewClusterTests
     };
 
     [Theory, MemberData(nameof(Problems))]
-    public void A_new_member_must_have_its_place_in_the_cluster(string arguments, string problem) =>
-        Assert.Equal([problem], SettingsCheck.NewClusterProblems(Settings(arguments)));
+    public void An_invalid_initial_cluster_is_reported(string arguments, string problem) =>
+        Assert.Equal([problem], SettingsValidator.NewClusterProblems(Settings(arguments)));
 
     [Theory]
     [InlineData("")]
@@ -75,13 +75,13 @@ public sealed class NewClusterTests
     [InlineData("--initial-advertise-peer-urls unix://localhost:2380")]
     [InlineData("--initial-cluster default=http://localhost:2380,b=unix://b:1,c=unix:///run/c.sock")]
     [InlineData("--name n1 --initial-cluster n1=http://a:1 --initial-advertise-peer-urls http://a:1")]
-    [InlineData("--name n1 --initial-advertise-peer-urls http://a:1")] // Without --initial-cluster it is alone.
+    [InlineData("--name n1 --initial-advertise-peer-urls http://a:1")] // Without --initial-cluster it is the only member.
     [InlineData("--initial-cluster default=http://localhost:2380,b=http://b:1,c=http://c:1")]
     [InlineData("--initial-cluster-state existing --initial-cluster default=http://d:1,b=http://b:1")]
     [InlineData("--initial-cluster default=http://b:2,default=http://a:1 " +
         "--initial-advertise-peer-urls http://a:1,http://b:2")]
-    public void A_member_with_its_place_in_the_cluster_may_start(string arguments) =>
-        Assert.Empty(SettingsCheck.NewClusterProblems(Settings(arguments)));
+    public void A_valid_initial_cluster_is_accepted(string arguments) =>
+        Assert.Empty(SettingsValidator.NewClusterProblems(Settings(arguments)));
 
     private static NetcdSettings Settings(string arguments) =>
         Assert.IsType<CommandLine.RunServer>(CommandLine.Read(

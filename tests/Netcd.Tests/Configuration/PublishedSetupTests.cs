@@ -4,7 +4,9 @@ using Netcd.TestKit.Certificates;
 
 namespace Netcd.Tests.Configuration;
 
-/// <summary>Command lines and variables of the kinds that operators copy from guides, units, charts and images of etcd.</summary>
+/// <summary>
+/// Tests the kinds of command lines and variables that operators copy from etcd guides, systemd units, charts and images.
+/// </summary>
 public sealed class PublishedSetupTests : IDisposable
 {
     private const string Certificates =
@@ -15,11 +17,11 @@ public sealed class PublishedSetupTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>The arguments, the variables, and the warnings that they get.</summary>
+    /// <summary>The arguments, the variables and the expected warnings.</summary>
     public static TheoryData<string, string, string[]> Setups => new()
     {
         {
-            // A static pod of Kubernetes, for etcd 3.4 and 3.5.
+            // A Kubernetes static pod, for etcd 3.4 and 3.5.
             Certificates + "--name=node --data-dir=/var/lib/etcd --snapshot-count=10000 "
             + "--advertise-client-urls=https://10.0.0.1:2379 --listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379 "
             + "--listen-peer-urls=https://10.0.0.1:2380 --initial-advertise-peer-urls=https://10.0.0.1:2380 "
@@ -35,7 +37,7 @@ public sealed class PublishedSetupTests : IDisposable
             "", []
         },
         {
-            // A container of etcd 2, with the ports of etcd 0.4.
+            // An etcd 2 container with the ports of etcd 0.4.
             "-name etcd0 -advertise-client-urls http://10.0.0.1:2379,http://10.0.0.1:4001 "
             + "-listen-client-urls http://0.0.0.0:2379,http://0.0.0.0:4001 -initial-advertise-peer-urls http://10.0.0.1:2380 "
             + "-listen-peer-urls http://0.0.0.0:2380 -initial-cluster-token etcd-cluster-1 "
@@ -43,7 +45,7 @@ public sealed class PublishedSetupTests : IDisposable
             "", []
         },
         {
-            // A container that advertises where it listens.
+            // A container that advertises its listen address.
             "--advertise-client-urls=http://0.0.0.0:2379 --listen-client-urls=http://0.0.0.0:2379 --data-dir /etcd",
             "",
             [
@@ -52,13 +54,13 @@ public sealed class PublishedSetupTests : IDisposable
             ]
         },
         {
-            // A container of etcd 3.5.
+            // An etcd 3.5 container.
             "--name s1 --data-dir /etcd-data --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379 "
             + "--logger zap --log-outputs stderr --backend-bbolt-freelist-type map --socket-reuse-address=false",
             "", []
         },
         {
-            // The file of variables of a distribution's package.
+            // The environment file of a distribution's package.
             "",
             "ETCD_NAME=n1 ETCD_DATA_DIR=/var/lib/etcd/default.etcd ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380 "
             + "ETCD_LISTEN_CLIENT_URLS=http://10.0.0.1:2379,http://localhost:2379 "
@@ -69,7 +71,7 @@ public sealed class PublishedSetupTests : IDisposable
             []
         },
         {
-            // A chart, whose scripts have variables of their own; Kubernetes adds those of the service "etcd".
+            // A chart whose scripts have their own variables. Kubernetes adds those of the service "etcd".
             "--listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd-0.etcd:2379",
             "ETCD_ROOT_PASSWORD=secret ETCD_PORT=tcp://10.96.0.1:2379 ETCD_ENABLE_V2=true",
             [
@@ -78,13 +80,13 @@ public sealed class PublishedSetupTests : IDisposable
             ]
         },
         {
-            // A test that wants speed.
+            // A test setup tuned for speed.
             "--unsafe-no-fsync --log-level info --auto-compaction-retention=1 --enable-pprof=false",
             "",
             ["flag \"--unsafe-no-fsync\" has no effect in netcd - ignoring (what was acknowledged is always on disk)."]
         },
         {
-            // Flags that say more about one that is off.
+            // Flags that configure a disabled feature.
             "--discovery-fallback exit --discovery-proxy= --proxy off --proxy-failure-wait 1000 --metrics extensive",
             "", []
         },
@@ -103,7 +105,7 @@ public sealed class PublishedSetupTests : IDisposable
                 .Select(variable => variable.Split('=', count: 2)).ToDictionary(parts => parts[0], parts => parts[1]),
             memberExists: _ => false);
 
-        Assert.Equal([], read is CommandLine.Refused refused ? refused.Syntax.Concat(refused.Problems) : []);
+        Assert.Equal([], read is CommandLine.Invalid refused ? refused.Syntax.Concat(refused.Problems) : []);
         Assert.Equal(
             warnings,
             Assert.IsType<CommandLine.RunServer>(read).Notes

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Tests.Configuration;
 
-/// <summary>What <c>netcd config</c> prints.</summary>
+/// <summary>Tests the output of <c>netcd config</c>.</summary>
 public sealed class SettingsTextTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -11,7 +11,7 @@ public sealed class SettingsTextTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void Each_setting_is_shown_with_where_it_comes_from()
+    public void Each_setting_is_shown_with_its_source()
     {
         var shown = Show(["--name", "n1"], new() { ["ETCD_SNAPSHOT_COUNT"] = "5", ["ETCD_LOG_OUTPUT"] = "stdout" });
 
@@ -24,7 +24,7 @@ public sealed class SettingsTextTests : IDisposable
     }
 
     [Fact]
-    public void It_is_a_configuration_file_that_says_the_same()
+    public void The_output_is_an_equivalent_configuration_file()
     {
         var first = Show([
             "--name=it's", "--cert-file=/c", "--peer-client-cert-auth", "--cipher-suites=A,B", "--initial-cluster-token=",
@@ -39,12 +39,12 @@ public sealed class SettingsTextTests : IDisposable
     }
 
     [Fact]
-    public void Mistakes_do_not_keep_it_from_showing_the_rest()
+    public void Valid_settings_are_shown_despite_errors()
     {
         var shown = Show(["--name", "n1", "--heartbeat-interval", "soon"]);
 
         Assert.Equal("name: 'n1' # flag", LineOf("name", shown));
-        Assert.Equal(2, Assert.IsType<CommandLine.Refused>(shown.Outcome).ExitCode);
+        Assert.Equal(2, Assert.IsType<CommandLine.Invalid>(shown.Outcome).ExitCode);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class SettingsTextTests : IDisposable
         var shown = Show(["--initial-cluster", $"default={Url}"], new() { ["ETCD_LISTEN_CLIENT_URLS"] = Url });
 
         Assert.DoesNotContain("secret", shown.Text);
-        Assert.DoesNotContain("secret", string.Join('\n', Assert.IsType<CommandLine.Refused>(shown.Outcome).Problems));
+        Assert.DoesNotContain("secret", string.Join('\n', Assert.IsType<CommandLine.Invalid>(shown.Outcome).Problems));
     }
 
     private static CommandLine.ShowSettings Show(string[] arguments, Dictionary<string, string>? variables = null) =>

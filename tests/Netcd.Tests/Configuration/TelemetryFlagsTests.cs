@@ -2,19 +2,19 @@ using Netcd.Configuration;
 
 namespace Netcd.Tests.Configuration;
 
-/// <summary>What is sent to an OpenTelemetry collector, by etcd's flags and netcd's own.</summary>
+/// <summary>Tests the flags of etcd and netcd that control the export to an OpenTelemetry collector.</summary>
 public sealed class TelemetryFlagsTests
 {
     [Fact]
     public void Nothing_is_sent_by_default() => Assert.Equal(
         new TelemetrySettings(
-            SendsMetrics: false, SendsTraces: false, SampledShare: 0, Collector: null, ServiceName: null, InstanceId: null),
+            SendsMetrics: false, SendsTraces: false, SamplingRatio: 0, Collector: null, ServiceName: null, InstanceId: null),
         Settings([]).Telemetry);
 
     [Theory]
     [InlineData("")] // Since etcd 3.6.
     [InlineData("experimental-")] // In etcd 3.5.
-    public void The_flags_of_etcd_have_both_of_their_names(string prefix)
+    public void The_etcd_flags_work_with_and_without_the_experimental_prefix(string prefix)
     {
         var telemetry = Settings([
             $"--{prefix}enable-distributed-tracing", $"--{prefix}distributed-tracing-address=10.0.0.9:4317",
@@ -23,12 +23,12 @@ public sealed class TelemetryFlagsTests
 
         Assert.Equal(
             new TelemetrySettings(
-                SendsMetrics: false, SendsTraces: true, SampledShare: 0.25, new Uri("http://10.0.0.9:4317"), "keys", "a"),
+                SendsMetrics: false, SendsTraces: true, SamplingRatio: 0.25, new Uri("http://10.0.0.9:4317"), "keys", "a"),
             telemetry);
     }
 
     [Fact]
-    public void The_settings_are_shown_under_the_later_names()
+    public void The_settings_are_shown_under_the_newer_names()
     {
         var shown = Assert.IsType<CommandLine.ShowSettings>(CommandLine.Read(
             ["config"], new Dictionary<string, string> { ["ETCD_EXPERIMENTAL_ENABLE_DISTRIBUTED_TRACING"] = "true" }, _ => false));
@@ -39,7 +39,7 @@ public sealed class TelemetryFlagsTests
     }
 
     [Fact]
-    public void A_default_that_is_spelled_out_leaves_the_rest_to_the_variables() =>
+    public void An_explicit_default_address_leaves_the_collector_to_the_environment() =>
         Assert.Null(Settings(["--distributed-tracing-address=localhost:4317"]).Telemetry.Collector);
 
     [Theory]
@@ -50,8 +50,8 @@ public sealed class TelemetryFlagsTests
     [InlineData(
         "--distributed-tracing-address=ftp://a",
         "invalid value \"ftp://a\" for flag -distributed-tracing-address: no address (give host:port, or a URL with https for TLS)")]
-    public void What_can_not_be_used_is_refused(string flag, string problem) => Assert.Equal(
-        [problem], Assert.IsType<CommandLine.Refused>(CommandLine.Read([flag], new Dictionary<string, string>(), _ => false)).Syntax);
+    public void An_invalid_value_is_rejected(string flag, string problem) => Assert.Equal(
+        [problem], Assert.IsType<CommandLine.Invalid>(CommandLine.Read([flag], new Dictionary<string, string>(), _ => false)).Syntax);
 
     private static NetcdSettings Settings(string[] arguments) => Assert.IsType<CommandLine.RunServer>(
         CommandLine.Read(arguments, new Dictionary<string, string>(), _ => false)).Settings;

@@ -3,15 +3,15 @@ using Netcd.Server.Compaction;
 
 namespace Netcd.Tests.Configuration;
 
-/// <summary>etcd's flags for its v3 API, which is on unless somebody says otherwise.</summary>
+/// <summary>Tests etcd's flags for the v3 API, which is enabled by default.</summary>
 public sealed class V3FlagsTests
 {
     [Theory]
     [InlineData("", true)]
     [InlineData("--enable-v3=false", false)]
-    [InlineData("--allow-v3-keys", false)] // They are to be left alone.
+    [InlineData("--allow-v3-keys", false)] // The v3 keys must be left untouched.
     [InlineData("--allow-v3-keys --enable-v3", true)]
-    public void It_is_on_unless_somebody_says_otherwise(string flags, bool isOn)
+    public void The_v3_API_is_enabled_by_default(string flags, bool isOn)
     {
         Assert.Equal(isOn, Settings(flags) is not null);
         var shown = Assert.IsType<CommandLine.ShowSettings>(Read($"config {flags}")).Text;
@@ -26,14 +26,14 @@ public sealed class V3FlagsTests
         Assert.Equal(TimeSpan.FromSeconds(seconds), Settings(flags)?.Options.TokenTtl);
 
     [Fact]
-    public void Without_it_they_may_say_anything() =>
+    public void The_flags_are_not_validated_when_v3_is_disabled() =>
         Assert.Null(Settings("--enable-v3=false --quota-backend-bytes=much --auto-compaction-mode=never"));
 
     [Theory]
     [InlineData("", true)]
     [InlineData("--enable-grpc-gateway", true)]
     [InlineData("--enable-grpc-gateway=false", false)]
-    public void It_is_there_as_JSON_unless_somebody_says_otherwise(string flags, bool hasGateway) =>
+    public void The_JSON_gateway_is_enabled_by_default(string flags, bool hasGateway) =>
         Assert.Equal(hasGateway, Settings(flags)?.HasGateway);
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class V3FlagsTests
     [InlineData("--quota-backend-bytes=8589934592", 8_589_934_592)]
     [InlineData("--quota-backend-bytes=8.589934592e+09", 8_589_934_592)] // As some tools write it.
     [InlineData("--quota-backend-bytes=-5", -1)]
-    public void The_quota_is_that_of_etcd(string flags, long bytes) =>
+    public void The_quota_is_parsed_as_in_etcd(string flags, long bytes) =>
         Assert.Equal(bytes, Settings(flags)?.QuotaBytes);
 
     [Theory]
@@ -50,10 +50,10 @@ public sealed class V3FlagsTests
     [InlineData("--auto-compaction-retention=30m", 30, 0)]
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=1000", 0, 1000)]
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=0", 0, 0)]
-    [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=1h", 0, 3_600_000_000_000)] // So it keeps all.
+    [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=1h", 0, 3_600_000_000_000)] // In effect, nothing is compacted.
     [InlineData("--auto-compaction-retention=", 0, 0)]
     [InlineData("--auto-compaction-retention=+8", 8 * 60, 0)]
-    public void Old_revisions_are_given_up_as_in_etcd(string flags, int minutes, long revisions) => Assert.Equal(
+    public void Auto_compaction_is_configured_as_in_etcd(string flags, int minutes, long revisions) => Assert.Equal(
         new CompactionRule(TimeSpan.FromMinutes(minutes), revisions), Settings(flags)?.CompactionRule);
 
     [Theory]
@@ -64,10 +64,10 @@ public sealed class V3FlagsTests
         7, 60, 1, 2, 3)]
     [InlineData("--grpc-keepalive-min-time=0 --grpc-keepalive-interval=0 --grpc-keepalive-timeout=0", int.MaxValue, 300, 7200, 20, 600)]
     [InlineData("--watch-progress-notify-interval=8760h", int.MaxValue, 5, 7200, 20, 49 * 24 * 3600)]
-    public void Connections_and_watches_keep_the_times_of_etcd(
+    public void Keep_alive_and_progress_intervals_match_etcd(
         string flags, int streams, int clientPingSeconds, int pingSeconds, int timeoutSeconds, int progressSeconds)
     {
-        var options = Settings(flags)!.Options; // It is on.
+        var options = Settings(flags)!.Options; // The v3 API is enabled.
         Assert.Equal(streams, options.StreamsPerConnectionMax);
         Assert.Equal(
             [clientPingSeconds, pingSeconds, timeoutSeconds, progressSeconds],
@@ -85,9 +85,9 @@ public sealed class V3FlagsTests
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=1.5", "a number of revisions")]
     [InlineData("--auto-compaction-retention=-1h", "give a time such as 8h")]
     [InlineData("--max-txn-ops=0", "give a whole number from 1")]
-    public void What_can_not_be_used_is_refused(string flags, string advice) => Assert.Contains(
+    public void An_invalid_value_is_rejected(string flags, string advice) => Assert.Contains(
         advice,
-        Assert.Single(Assert.IsType<CommandLine.Refused>(Read(flags)).Problems),
+        Assert.Single(Assert.IsType<CommandLine.Invalid>(Read(flags)).Problems),
         StringComparison.Ordinal);
 
     private static V3Settings? Settings(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.V3;

@@ -7,7 +7,7 @@ public sealed class EnvironmentReaderTests
     private static readonly Flag<string> Name = new("name", "default", FlagReaders.Text, help: "");
     private static readonly Flag<int> MaxWals = new("max-wals", "5", FlagReaders.Count, help: "");
 
-    /// <summary>Arguments, variables, the resulting name and max-wals, and the lines for the log.</summary>
+    /// <summary>Arguments, variables, the resulting name and max-wals, and the expected log lines.</summary>
     public static TheoryData<string, string, string, string> Cases => new()
     {
         { "", "", "default 5", "" },
@@ -30,7 +30,7 @@ public sealed class EnvironmentReaderTests
     };
 
     [Theory, MemberData(nameof(Cases))]
-    public void A_variable_counts_unless_the_flag_is_given(
+    public void A_variable_applies_unless_the_flag_is_given(
         string arguments, string variables, string expected, string expectedNotes)
     {
         var parsed = Parse(arguments);
@@ -46,8 +46,8 @@ public sealed class EnvironmentReaderTests
     [InlineData("ETCD_DATADIR=/data", "ETCD_DATADIR=/data (did you mean ETCD_DATA_DIR?)")]
     [InlineData("ETCD_DATA_DRI=/data", "ETCD_DATA_DRI=/data (did you mean ETCD_DATA_DIR?)")]
     [InlineData("ETCD_SERVICE_HOST=10.0.0.1", "ETCD_SERVICE_HOST=10.0.0.1")] // Kubernetes sets it.
-    [InlineData("ETCD_ROOT_PASSWORD=secret", "ETCD_ROOT_PASSWORD=***")] // An image of a container has it.
-    public void An_unknown_variable_gets_the_hint_that_a_flag_gets_and_shows_no_password(string variable, string shown)
+    [InlineData("ETCD_ROOT_PASSWORD=secret", "ETCD_ROOT_PASSWORD=***")] // A container image sets it.
+    public void An_unknown_variable_is_logged_with_a_suggestion_and_without_passwords(string variable, string shown)
     {
         Flag[] flags = [new Flag<string>("data-dir", "", FlagReaders.Text, help: "Where everything is kept.")];
 
@@ -62,12 +62,13 @@ public sealed class EnvironmentReaderTests
         var parsed = Parse("");
         var environment = EnvironmentReader.Read([Name, MaxWals], parsed, Variables("ETCD_MAX_WALS=many"));
 
-        Assert.Equal(["invalid value \"many\" for ETCD_MAX_WALS: parse error (give a whole number from 0 to 2147483647)"], environment.Problems);
-        Assert.False(new FlagValues(parsed, environment).IsReadable(MaxWals));
+        Assert.Equal(
+            ["invalid value \"many\" for ETCD_MAX_WALS: parse error (give a whole number from 0 to 2147483647)"], environment.Problems);
+        Assert.False(new FlagValues(parsed, environment).IsValid(MaxWals));
     }
 
     [Fact]
-    public void A_bad_value_is_no_matter_behind_a_flag() =>
+    public void A_bad_value_is_ignored_if_the_flag_is_given() =>
         Assert.Empty(EnvironmentReader.Read([MaxWals], Parse("--max-wals 1"), Variables("ETCD_MAX_WALS=many")).Problems);
 
     private static ParsedArguments Parse(string arguments) =>

@@ -48,18 +48,18 @@ public sealed class FlagSetTests
         Assert.Equal(expected, string.Join(' ', parsed.Values.Select(value => $"{value.Key.Name}={value.Value}").Order()));
     }
 
-    public static TheoryData<string, string> Words => new()
+    public static TheoryData<string, string> PositionalArguments => new()
     {
         { "foo", "foo" },
-        { "--debug false", "false" }, // The classic mistake: "false" is a word of its own.
-        { "--name x foo --debug", "foo --debug" }, // The first word ends the flags.
+        { "--debug false", "false" }, // The classic mistake: "false" is a positional argument.
+        { "--name x foo --debug", "foo --debug" }, // The first positional argument ends the flags.
         { "--name x -- --debug", "--debug" }, // "--" ends the flags and is dropped.
         { "-", "-" },
         { "--", "" },
     };
 
-    [Theory, MemberData(nameof(Words))]
-    public void The_first_plain_word_and_two_dashes_end_the_flags(string arguments, string expected)
+    [Theory, MemberData(nameof(PositionalArguments))]
+    public void A_positional_argument_or_two_dashes_end_the_flags(string arguments, string expected)
     {
         var parsed = Parse(arguments);
 
@@ -67,7 +67,7 @@ public sealed class FlagSetTests
         Assert.Equal(expected, string.Join(' ', parsed.Positional));
     }
 
-    public static TheoryData<string, string> Mistakes => new()
+    public static TheoryData<string, string> Errors => new()
     {
         { "--bogus", "flag provided but not defined: -bogus (see netcd --help)" },
         { "-bogus=1", "flag provided but not defined: -bogus (see netcd --help)" },
@@ -90,12 +90,12 @@ public sealed class FlagSetTests
         { "--state foo", "invalid value \"foo\" for flag -state: invalid value (give new or existing)" },
     };
 
-    [Theory, MemberData(nameof(Mistakes))]
-    public void A_mistake_is_told_in_the_words_of_Go(string arguments, string expected) =>
+    [Theory, MemberData(nameof(Errors))]
+    public void An_error_has_the_same_text_as_in_Go(string arguments, string expected) =>
         Assert.Equal([expected], Parse(arguments).Problems);
 
     [Fact]
-    public void All_mistakes_are_told_at_once()
+    public void All_errors_are_reported_at_once()
     {
         var parsed = Parse("--bogus value --max-wals x --name a --debug=maybe --state");
 
@@ -116,23 +116,23 @@ public sealed class FlagSetTests
     [InlineData("--nam x", "name")]
     [InlineData("--max-wals x", "max-wals")]
     [InlineData("--bogus x", "")]
-    public void What_was_meant_is_known_so_that_nobody_says_it_is_missing(string arguments, string unreadable)
+    public void The_intended_flag_is_marked_unreadable_so_it_is_not_reported_as_missing(string arguments, string unreadable)
     {
         var parsed = Parse(arguments);
 
-        Assert.Equal(unreadable, string.Join(' ', parsed.Unreadable.Select(flag => flag.Name)));
+        Assert.Equal(unreadable, string.Join(' ', parsed.InvalidFlags.Select(flag => flag.Name)));
         Assert.Empty(parsed.Positional);
     }
 
     [Theory]
     [InlineData("-h", true)]
     [InlineData("--help", true)]
-    [InlineData("--help=false", true)] // As in etcd, where help is no flag of its own.
+    [InlineData("--help=false", true)] // As in etcd, where help is not a defined flag.
     [InlineData("--name x -h --bogus", true)]
-    [InlineData("--bogus -h", false)] // The mistake came first.
+    [InlineData("--bogus -h", false)] // The error came first.
     [InlineData("foo --help", false)]
-    public void Help_is_wanted_if_it_comes_before_any_mistake(string arguments, bool expected) =>
-        Assert.Equal(expected, Parse(arguments).HelpIsWanted);
+    public void Help_is_shown_if_it_comes_before_any_error(string arguments, bool expected) =>
+        Assert.Equal(expected, Parse(arguments).HelpRequested);
 
     private static ParsedArguments Parse(string arguments) =>
         new FlagSet([Name, Debug, Count, State]).Parse(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));

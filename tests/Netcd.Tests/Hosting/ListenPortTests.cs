@@ -18,18 +18,18 @@ public sealed class ListenPortTests : IDisposable
 
     [Theory]
     [InlineData("http://127.0.0.1:0", "127.0.0.1")]
-    [InlineData("http://localhost:0", "127.0.0.1")] // As Go: IPv4 first.
+    [InlineData("http://localhost:0", "127.0.0.1")] // As in Go: IPv4 first.
     public void It_listens_on_the_address_of_the_URL(string url, string address)
     {
         var port = Assert.Single(Open(url));
 
         Assert.Equal(IPAddress.Parse(address), ((IPEndPoint)port.EndPoint).Address);
         using var client = Connect(port.EndPoint);
-        Assert.True(client.Connected); // It waits in the queue although nobody accepts yet.
+        Assert.True(client.Connected); // The connection waits in the backlog, although nothing accepts yet.
     }
 
     [Fact]
-    public void Every_address_is_reached_by_any()
+    public void The_wildcard_address_accepts_loopback_connections()
     {
         var port = Assert.Single(Open("http://0.0.0.0:0"));
 
@@ -38,7 +38,7 @@ public sealed class ListenPortTests : IDisposable
     }
 
     [Fact]
-    public void A_connection_is_kept_alive()
+    public void Accepted_connections_have_TCP_keep_alive()
     {
         var port = Assert.Single(Open("http://127.0.0.1:0"));
         using var client = Connect(port.EndPoint);
@@ -49,8 +49,8 @@ public sealed class ListenPortTests : IDisposable
         Assert.Equal(30, accepted.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval));
     }
 
-    /// <summary>URLs of one port, and the URLs that lead to each place.</summary>
-    public static TheoryData<string, string> Places => new()
+    /// <summary>URLs with the same port, and how they are grouped by socket.</summary>
+    public static TheoryData<string, string> SharedPorts => new()
     {
         { "http://127.0.0.1:{0},http://localhost:{0}", "http://127.0.0.1:{0} http://localhost:{0}" },
         { "http://127.0.0.1:{0},https://127.0.0.1:{0}", "http://127.0.0.1:{0} https://127.0.0.1:{0}" },
@@ -59,8 +59,8 @@ public sealed class ListenPortTests : IDisposable
         { "http://127.0.0.1:{0},http://127.0.0.2:{0}", "http://127.0.0.1:{0}|http://127.0.0.2:{0}" },
     };
 
-    [Theory, MemberData(nameof(Places))]
-    public void URLs_of_one_place_share_a_port(string urls, string expected)
+    [Theory, MemberData(nameof(SharedPorts))]
+    public void URLs_with_overlapping_addresses_share_a_socket(string urls, string expected)
     {
         var number = $"{FreePorts.Take()}";
 
@@ -71,7 +71,7 @@ public sealed class ListenPortTests : IDisposable
     }
 
     [Fact]
-    public void What_one_address_has_without_TLS_is_not_given_to_all()
+    public void Plain_HTTP_on_one_address_is_not_merged_into_a_TLS_wildcard()
     {
         var port = FreePorts.Take();
 
@@ -82,7 +82,7 @@ public sealed class ListenPortTests : IDisposable
     }
 
     [Fact]
-    public void A_port_in_use_is_told_in_the_words_of_Go_and_frees_the_others()
+    public void A_port_in_use_is_reported_as_in_Go_and_releases_the_others()
     {
         using var first = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         first.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
@@ -95,34 +95,34 @@ public sealed class ListenPortTests : IDisposable
     }
 
     [Fact]
-    public void An_address_of_another_machine_is_told_in_the_words_of_Go() =>
+    public void A_non_local_address_is_reported_as_in_Go() =>
         Assert.Equal(
             "listen tcp 192.0.2.77:2379: bind: cannot assign requested address " +
             "(give an address of this machine in --listen-client-urls)",
             Assert.Throws<ListenException>(() => Open("http://192.0.2.77:2379")).Message);
 
     [Fact]
-    public void A_name_that_does_not_resolve_is_told_in_the_words_of_Go() =>
+    public void An_unresolvable_name_is_reported_as_in_Go() =>
         Assert.Equal(
             "listen tcp: lookup no-such-host.invalid: no such host " +
             "(give a name that resolves or an address in --listen-client-urls)",
             Assert.Throws<ListenException>(() => Open("http://no-such-host.invalid:2379")).Message);
 
     [Fact]
-    public void A_socket_file_is_listened_on_even_if_a_killed_server_left_it()
+    public void A_stale_socket_file_is_replaced()
     {
         var name = $"netcd-test:{FreePorts.Take()}"; // In the working directory, as with etcd.
         using (var killed = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
         {
             killed.Bind(new UnixDomainSocketEndPoint(Path.GetFullPath(name)));
-            File.Move(name, name + ".kept", overwrite: true); // Closing it would take the file away.
+            File.Move(name, name + ".kept", overwrite: true); // Closing the socket would delete the file.
         }
 
         File.Move(name + ".kept", name, overwrite: true);
 
         var port = Assert.Single(Open($"unix://{name},unixs://{name}"));
 
-        Assert.True(port.SpeaksHttp && port.SpeaksHttps);
+        Assert.True(port.ServesHttp && port.ServesHttps);
         using (var client = Connect(port.EndPoint))
         {
             Assert.True(client.Connected);

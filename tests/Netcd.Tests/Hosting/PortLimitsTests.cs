@@ -8,7 +8,7 @@ public sealed class PortLimitsTests
     [InlineData(256)]
     [InlineData(1024)]
     [InlineData(1 << 20)]
-    public void All_ports_together_leave_files_for_the_data(int maxOpenFiles)
+    public void The_connection_limits_leave_file_descriptors_for_the_data(int maxOpenFiles)
     {
         var limits = PortLimits.ForOpenFiles(maxOpenFiles);
         var connections = limits.Clients.ConnectionsMax + limits.Peers.ConnectionsMax + limits.Metrics.ConnectionsMax;

@@ -31,7 +31,7 @@ public sealed class PortServerTests : IDisposable
         var port = FreePorts.Take();
         await using var listeners = await ServeAsync($"http://127.0.0.1:{port},https://127.0.0.1:{port}");
         using var silent = new TcpClient();
-        await silent.ConnectAsync(IPAddress.Loopback, port); // Says nothing, and keeps nobody else waiting.
+        await silent.ConnectAsync(IPAddress.Loopback, port); // Sends nothing, and must not block other clients.
 
         Assert.Equal("plain", await GetAsync($"http://127.0.0.1:{port}/", connect: null));
         Assert.Equal("secure", await GetAsync($"https://localhost:{port}/", connect: null));
@@ -60,8 +60,8 @@ public sealed class PortServerTests : IDisposable
     private async Task<HttpListeners> ServeAsync(string urls)
     {
         var server = _authority.Issue("server");
-        var settings = TlsSettingsOf.Flags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls;
-        ListenPortTests.Open(_ports, urls, new TlsFiles(settings, TimeProvider.System, NullLogger.Instance));
+        var settings = TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls;
+        ListenPortTests.Open(_ports, urls, new TlsFileReloader(settings, TimeProvider.System, NullLogger.Instance));
         Assert.Single(_ports[PortKind.Client]);
         var refusals = new RejectedConnectionLog(TimeProvider.System, NullLogger.Instance);
         return await new PortServer(_ports, PortLimits.Default, refusals, NullLoggerFactory.Instance)
@@ -77,7 +77,7 @@ public sealed class PortServerTests : IDisposable
         return await http.GetStringAsync(new Uri(url));
     }
 
-    /// <summary>Answers how it was asked.</summary>
+    /// <summary>Responds with whether the request used TLS.</summary>
     private sealed class TlsTeller : IHttpHandler
     {
         public ValueTask HandleAsync(HttpExchange exchange)

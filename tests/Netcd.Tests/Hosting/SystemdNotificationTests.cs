@@ -14,7 +14,7 @@ public sealed class SystemdNotificationTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task The_program_that_gives_a_socket_is_told()
+    public async Task Readiness_is_sent_to_the_notify_socket()
     {
         var path = _directory.Child("notify");
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
@@ -29,7 +29,7 @@ public sealed class SystemdNotificationTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData(null)]
-    public void Without_a_socket_nobody_is(string? path)
+    public void Without_a_socket_nothing_is_sent(string? path)
     {
         var logger = new LineLogger();
 
@@ -40,8 +40,9 @@ public sealed class SystemdNotificationTests : IDisposable
 
     [Theory]
     [InlineData("/no/such/socket")]
-    [InlineData("/a/name/that/is/longer/than/any/socket/can/have/012345678901234567890123456789012345678901234567890123456789012345678901234567890")]
-    public void A_wrong_socket_is_a_line_in_the_log(string path)
+    [InlineData("/a/name/that/is/longer/than/any/socket/can/have/01234567890123456789012345678901234567890123456789012345678901234567890"
+        + "1234567890")]
+    public void An_invalid_socket_is_logged(string path)
     {
         var logger = new LineLogger();
 

@@ -21,7 +21,7 @@ public sealed class TimerQueueTests
     }
 
     [Fact]
-    public void Entries_fire_in_the_order_of_their_times_whatever_the_order_in_which_they_were_set()
+    public void Entries_fire_in_order_of_due_time()
     {
         _queue.Set(New("late"), dueMs: 300, Never);
         _queue.Set(New("soon"), dueMs: 100, Never);
@@ -32,7 +32,7 @@ public sealed class TimerQueueTests
     }
 
     [Fact]
-    public void A_period_comes_again_and_again_and_what_was_missed_counts_as_one()
+    public void A_periodic_entry_repeats_and_missed_ticks_are_coalesced()
     {
         _queue.Set(New("a"), dueMs: 10, periodMs: 10);
 
@@ -46,7 +46,7 @@ public sealed class TimerQueueTests
     }
 
     [Fact]
-    public void An_entry_that_is_put_off_fires_at_its_last_time_only()
+    public void A_postponed_entry_fires_only_at_its_final_time()
     {
         var entry = New("a");
         for (var dueMs = 100; dueMs <= 1000; dueMs += 100)
@@ -59,7 +59,7 @@ public sealed class TimerQueueTests
     }
 
     [Fact]
-    public void An_entry_that_is_put_forward_fires_at_its_last_time_only()
+    public void An_entry_moved_earlier_fires_only_at_its_final_time()
     {
         var entry = New("a");
         for (var dueMs = 1000; dueMs >= 100; dueMs -= 100)
@@ -73,7 +73,7 @@ public sealed class TimerQueueTests
     }
 
     [Fact]
-    public void An_entry_that_is_put_forward_and_back_to_an_old_place_fires_once()
+    public void An_entry_moved_earlier_and_back_fires_once()
     {
         var entry = New("a");
         _queue.Set(entry, dueMs: 500, Never);

@@ -15,7 +15,7 @@ public sealed class AuditFileTests : IDisposable
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void Only_the_owner_may_read_it_and_what_it_held_stays()
+    public void The_file_is_appended_to_and_made_private_to_its_owner()
     {
         File.WriteAllText(Path, "before\n");
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
@@ -30,7 +30,7 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_emptied_under_it_goes_on_from_its_beginning()
+    public void After_an_external_truncation_writes_start_at_the_beginning()
     {
         using var file = Open(Path);
         file.Write("before\n");
@@ -49,7 +49,7 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
-    public void What_changes_how_a_terminal_shows_a_line_is_escaped()
+    public void Terminal_control_characters_are_escaped()
     {
         using (var file = Open(Path))
         {
@@ -61,7 +61,7 @@ public sealed class AuditFileTests : IDisposable
 
     [Fact]
     [SupportedOSPlatform("linux")]
-    public void The_mode_of_a_device_stays_under_whatever_name()
+    public void The_mode_of_a_device_is_unchanged_whatever_its_path()
     {
         var device = "/proc/self/root/dev/null";
         var mode = File.GetUnixFileMode(device);
@@ -75,7 +75,7 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_cannot_be_opened_is_named_with_its_flag()
+    public void An_open_error_names_the_file_and_its_flag()
     {
         var failure = Assert.Throws<IOException>(() => Open(_directory.Child("absent/audit")));
 

@@ -12,11 +12,11 @@ public sealed class EtcdLoggerTests
     [InlineData(nameof(EtcdLevel.Debug), "C E W N I D")]
     [InlineData(nameof(EtcdLevel.Trace), "C E W N I D T")]
     [InlineData(nameof(EtcdLevel.Critical), "C")]
-    public void Only_lines_of_the_level_or_worse_are_written(string level, string expected) =>
+    public void Only_lines_at_or_above_the_level_are_written(string level, string expected) =>
         Assert.Equal(expected, LettersOf(new LogLevels(Enum.Parse<EtcdLevel>(level)), "Netcd.Server"));
 
     [Fact]
-    public void A_package_can_have_a_level_of_its_own_until_all_are_set()
+    public void A_package_level_applies_until_the_global_level_is_set()
     {
         var levels = new LogLevels(EtcdLevel.Info);
 

@@ -23,7 +23,8 @@ public sealed class JournalStreamTests : IDisposable
         using (var stream = JournalStream.Open(path))
         {
             stream.Write(Encoding.UTF8.GetBytes(
-                JournalStream.Message(warning, "the\ntext") + JournalStream.Message(warning with { Level = EtcdLevel.Critical }, "end")));
+                JournalStream.FormatEntry(warning, "the\ntext")
+                    + JournalStream.FormatEntry(warning with { Level = EtcdLevel.Critical }, "end")));
         }
 
         Assert.Equal(["PRIORITY=4", "PACKAGE=rafthttp", "MESSAGE=the\\x0atext"], Receive(journal));
@@ -38,7 +39,7 @@ public sealed class JournalStreamTests : IDisposable
 
     [Theory]
     [InlineData("8:4711", "socket:[4711]", true)]
-    [InlineData("8:4711", "socket:[12]", false)] // The variable was inherited, and stderr leads elsewhere.
+    [InlineData("8:4711", "socket:[12]", false)] // The variable was inherited, and stderr was redirected.
     [InlineData("8:4711", null, false)]
     public void Only_a_stderr_that_systemd_connected_is_replaced(string variable, string? target, bool expected) =>
         Assert.Equal(expected, JournalStream.IsStderr(variable, target));

@@ -9,7 +9,7 @@ public sealed class LogFileTests
 {
     [Fact]
     [SupportedOSPlatform("linux")]
-    public void A_full_pipe_that_nobody_reads_keeps_nobody_from_reopening_or_closing_it()
+    public void A_write_blocked_on_a_full_pipe_does_not_block_reopening_or_closing()
     {
         const int MoreThanFits = 1 << 20;
         using var directory = new TemporaryDirectory();
@@ -23,7 +23,7 @@ public sealed class LogFileTests
         using var reader = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
         var writer = new Thread(() => file.Write(new byte[MoreThanFits])) { IsBackground = true };
         writer.Start();
-        reader.ReadExactly(new byte[1]); // Now it is writing, and cannot end.
+        reader.ReadExactly(new byte[1]); // The write has now started, and cannot complete.
 
         file.Reopen();
         file.Dispose();

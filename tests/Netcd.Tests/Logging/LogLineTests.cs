@@ -21,7 +21,7 @@ public sealed class LogLineTests
             LogLine.Format(Time, Enum.Parse<EtcdLevel>(level), "etcdserver", "name = default"));
 
     [Fact]
-    public void A_text_cannot_start_a_line_of_its_own() =>
+    public void A_message_cannot_inject_a_new_line() =>
         Assert.Equal(
             "2026-11-20 18:09:41.228466 I | etcdhttp: a\\x0ab\\x1b[0m\n",
             LogLine.Format(Time, EtcdLevel.Info, "etcdhttp", "a\nb\u001b[0m"));
@@ -30,10 +30,10 @@ public sealed class LogLineTests
     [InlineData("a\u202eb", "a\\u202eb")] // Text after it would be shown from right to left.
     [InlineData("a\u2066b\u009bc", "a\\u2066b\\u009bc")]
     [InlineData("Zoë \u05d0", "Zoë \u05d0")]
-    public void Characters_that_change_how_others_are_shown_are_escaped(string text, string expected)
+    public void Control_and_bidi_characters_are_escaped(string text, string expected)
     {
-        Assert.Equal(expected, LogLine.OneLine(text));
-        Assert.Equal($"\"{expected}\"", LogLine.SafeJson($"\"{text}\""));
+        Assert.Equal(expected, LogLine.EscapeText(text));
+        Assert.Equal($"\"{expected}\"", LogLine.EscapeJson($"\"{text}\""));
     }
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class LogOutputsTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void Each_file_gets_every_line_after_what_it_held()
+    public void Every_line_is_appended_to_each_file()
     {
         var other = _directory.Child("other.log");
         File.WriteAllText(Log, "before\n");
@@ -29,7 +29,7 @@ public sealed class LogOutputsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_was_moved_away_is_left_when_they_are_reopened()
+    public void Reopening_switches_from_a_rotated_file_to_a_new_one()
     {
         using (var outputs = Open(Log))
         {
@@ -45,7 +45,7 @@ public sealed class LogOutputsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_cannot_be_opened_anew_keeps_no_other_from_it()
+    public void A_failure_to_reopen_one_file_does_not_affect_the_others()
     {
         var folder = _directory.Child("logs");
         Directory.CreateDirectory(folder);
@@ -62,7 +62,7 @@ public sealed class LogOutputsTests : IDisposable
     }
 
     [Fact]
-    public void Lines_go_on_into_the_old_file_if_the_new_one_cannot_be_opened()
+    public void The_old_file_stays_in_use_if_the_new_one_cannot_be_opened()
     {
         var folder = _directory.Child("logs");
         Directory.CreateDirectory(folder);
@@ -79,7 +79,7 @@ public sealed class LogOutputsTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("absent/etcd.log")]
-    public void A_file_that_cannot_be_opened_is_named_with_its_flag(string name)
+    public void An_open_error_names_the_file_and_its_flag(string name)
     {
         var path = Path.Combine(_directory.Child("folder"), name);
         Directory.CreateDirectory(_directory.Child("folder"));
@@ -91,7 +91,7 @@ public sealed class LogOutputsTests : IDisposable
 
     [Fact]
     [SupportedOSPlatform("linux")]
-    public void A_pipe_needs_no_reader_yet_and_may_lose_one()
+    public void A_pipe_works_before_its_first_reader_and_between_readers()
     {
         using (var mkfifo = Process.Start("mkfifo", [Log]))
         {
@@ -113,7 +113,7 @@ public sealed class LogOutputsTests : IDisposable
         Assert.EndsWith("nor now", next.ReadLine(), StringComparison.Ordinal);
     }
 
-    private static LogOutputs Open(string places) => LogOutputs.Open(places, "--log-outputs", isZap: false);
+    private static LogOutputs Open(string targets) => LogOutputs.Open(targets, "--log-outputs", isZap: false);
 
     private static void Write(LogOutputs outputs, string text) => outputs.Write(new LogEntry(
         new DateTimeOffset(2026, 11, 20, 18, 9, 41, TimeSpan.Zero), EtcdLevel.Info, "etcdmain", EventId: default, text, Values: null));

@@ -9,7 +9,7 @@ public sealed class LogWriterTests
     public void After_a_flush_every_line_is_in_the_stream()
     {
         using var stream = new MemoryStream();
-        using var writer = Over(stream);
+        using var writer = CreateWriter(stream);
         for (var i = 0; i < 1000; i++)
         {
             writer.Write($"{i}\n");
@@ -22,10 +22,10 @@ public sealed class LogWriterTests
     }
 
     [Fact]
-    public void A_stream_that_nobody_reads_stops_no_writer_and_the_loss_is_told()
+    public void A_blocked_stream_does_not_block_writers_and_dropped_lines_are_reported()
     {
         using var stream = new BlockedStream();
-        using var writer = Over(stream);
+        using var writer = CreateWriter(stream);
         var line = new string('x', 1023) + "\n";
         for (var i = 0; i < 3000; i++)
         {
@@ -43,16 +43,16 @@ public sealed class LogWriterTests
     }
 
     [Fact]
-    public void A_closed_pipe_does_not_end_the_process()
+    public void A_closed_pipe_does_not_crash_the_process()
     {
-        using var writer = Over(new ClosedPipe());
+        using var writer = CreateWriter(new ClosedPipe());
         writer.Write("lost\n");
         writer.Flush();
         writer.Write("lost too\n");
         writer.Flush();
     }
 
-    private static LogWriter Over(Stream stream) => new(stream, count => $"{count} dropped\n", failed: null);
+    private static LogWriter CreateWriter(Stream stream) => new(stream, count => $"{count} dropped\n", onFailure: null);
 
     private sealed class BlockedStream : MemoryStream
     {

@@ -11,7 +11,7 @@ public sealed class StartupLogTests
     [InlineData("unixs", "serving client requests on a:1")]
     [InlineData("http", "serving insecure client requests on a:1, this is strongly discouraged!")]
     [InlineData("unix", "serving insecure client requests on a:1, this is strongly discouraged!")]
-    public void Only_what_speaks_TLS_is_called_secure(string scheme, string line)
+    public void Listeners_without_TLS_are_logged_as_insecure(string scheme, string line)
     {
         var log = new LineLogger();
 

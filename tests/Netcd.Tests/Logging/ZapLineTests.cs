@@ -3,7 +3,7 @@ using Netcd.Logging;
 
 namespace Netcd.Tests.Logging;
 
-/// <summary>Lines that etcd 3.4.23 writes with --logger=zap, but for the caller, which is a line of its source.</summary>
+/// <summary>The lines that etcd 3.4.23 writes with --logger=zap, except for the caller field, which names a line of its source.</summary>
 public sealed class ZapLineTests
 {
     private static readonly DateTimeOffset Time = new DateTimeOffset(2026, 12, 17, 23, 48, 56, TimeSpan.Zero).AddMilliseconds(699);
@@ -29,12 +29,13 @@ public sealed class ZapLineTests
     }
 
     [Fact]
-    public void Both_ends_of_a_stream_have_a_field_of_their_own() => Assert.Equal(
-        Line("warn", "lost TCP streaming connection with remote peer", "\"stream-reader-type\":\"stream Message\",\"remote-peer-id\":\"5b0\""),
+    public void The_field_name_depends_on_the_end_of_the_stream() => Assert.Equal(
+        Line("warn", "lost TCP streaming connection with remote peer",
+            "\"stream-reader-type\":\"stream Message\",\"remote-peer-id\":\"5b0\""),
         Format(2021, EtcdLevel.Warning, ("Member", "5b0"), ("Source", "stream Message"), ("End", "reader")));
 
     [Fact]
-    public void Any_other_event_has_its_sentence_and_what_belongs_to_it() => Assert.Equal(
+    public void Any_other_event_has_its_own_message_and_fields() => Assert.Equal(
         Line("error", "the text", "\"names\":[\"a\",\"b\"],\"is-new\":true,\"count\":3"),
         Format(
             4711, EtcdLevel.Error,
@@ -43,11 +44,11 @@ public sealed class ZapLineTests
     [Theory]
     [InlineData("a \"b\"\n<c> ü", "a \\\"b\\\"\\n<c> ü")]
     [InlineData("a\u202eb", "a\\u202eb")]
-    public void A_text_stays_inside_its_string(string text, string expected) =>
+    public void The_message_is_JSON_escaped(string text, string expected) =>
         Assert.Equal(Line("info", expected, fields: ""), _lines.Format(Entry(0, EtcdLevel.Info, text, [])));
 
     [Fact]
-    public void A_time_that_is_not_that_of_UTC_says_so() => Assert.Contains(
+    public void A_local_time_includes_its_UTC_offset() => Assert.Contains(
         "\"ts\":\"2026-12-18T05:18:56.699+0530\"",
         _lines.Format(Entry(4711, EtcdLevel.Info, "", []) with { Time = Time.ToOffset(TimeSpan.FromHours(5.5)) }),
         StringComparison.Ordinal);

@@ -5,34 +5,36 @@ using System.Text;
 
 namespace Netcd.Tests.Proxying;
 
-/// <summary>Takes requests as a member does, keeps them, and answers what it was told, or breaks off.</summary>
+/// <summary>A fake member that records requests, and sends a fixed response or closes the connection.</summary>
 internal sealed class FakeMember : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, port: 0);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly string? _answer;
+    private readonly string? _response;
     private readonly Task _accepting;
 
-    /// <param name="answer">Bytes in Latin-1; null: it ends the connection when it has read the request; empty: it says nothing.</param>
-    public FakeMember(string? answer)
+    /// <param name="response">
+    /// The response bytes in Latin-1. Null closes the connection after the request is read; empty sends nothing.
+    /// </param>
+    public FakeMember(string? response)
     {
-        _answer = answer;
+        _response = response;
         _listener.Start();
         _accepting = AcceptAsync();
     }
 
     public string Url => $"http://{_listener.LocalEndpoint}";
 
-    /// <summary>What arrived, a request each: head and body, as far as they came in one piece.</summary>
+    /// <summary>The requests received, one item each: the head and the body, as far as they arrived in one read.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    /// <summary>How many connections were ended by the proxy.</summary>
-    public int Ended { get; private set; }
+    /// <summary>The number of connections closed by the proxy.</summary>
+    public int ClosedCount { get; private set; }
 
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _accepting; // It may be about to listen for the next connection.
+        await _accepting; // It may be about to accept the next connection.
         _listener.Stop();
         _stopping.Dispose();
     }
@@ -63,20 +65,20 @@ internal sealed class FakeMember : IAsyncDisposable
                 while (await client.GetStream().ReadAsync(buffer, _stopping.Token) is > 0 and var bytes)
                 {
                     Requests.Enqueue(Encoding.Latin1.GetString(buffer, index: 0, bytes));
-                    if (_answer is null)
+                    if (_response is null)
                     {
                         return;
                     }
 
-                    await client.GetStream().WriteAsync(Encoding.Latin1.GetBytes(_answer), _stopping.Token);
+                    await client.GetStream().WriteAsync(Encoding.Latin1.GetBytes(_response), _stopping.Token);
                 }
 
-                Ended++;
+                ClosedCount++;
             }
             catch (Exception end) when (end is OperationCanceledException or IOException)
             {
-                // The test is over, or the proxy has given up.
-                Ended++;
+                // The test is over, or the proxy aborted the connection.
+                ClosedCount++;
             }
         }
     }

@@ -5,22 +5,22 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Tests.Proxying;
 
-/// <summary>What of a request reaches a member, what of the answer the client, and what becomes of members that fail.</summary>
+/// <summary>Tests how the proxy forwards requests and responses, and how it handles failing members.</summary>
 public sealed class ForwardingTests : IDisposable
 {
     private const string Ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
-    /// <summary>Holds a port on which it never listens.</summary>
-    private readonly Socket _nobody = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    /// <summary>Holds a port that never listens.</summary>
+    private readonly Socket _closedPort = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-    public ForwardingTests() => _nobody.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
+    public ForwardingTests() => _closedPort.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
 
-    private string Nobody => $"http://{_nobody.LocalEndPoint}";
+    private string UnreachableUrl => $"http://{_closedPort.LocalEndPoint}";
 
-    public void Dispose() => _nobody.Dispose();
+    public void Dispose() => _closedPort.Dispose();
 
     [Fact]
-    public async Task A_request_arrives_as_it_was_but_for_what_is_about_the_connection()
+    public async Task A_request_is_forwarded_unchanged_except_for_hop_by_hop_headers()
     {
         await using var member = new FakeMember(Ok);
         await using var proxy = await ProxyPort.OpenAsync("", member.Url);
@@ -34,12 +34,14 @@ public sealed class ForwardingTests : IDisposable
             "PUT",
             "/v2/keys/a%2Fb%20c/\u00fc#x?x=%20+|\u00fc",
             [
-                ("Host", "etcd.example:2379"), ("Authorization", "Basic cm9vdDpwdw=="), ("Content-Type", RawRequest.Form), ("X-Own", "\u00e4"),
+                ("Host", "etcd.example:2379"), ("Authorization", "Basic cm9vdDpwdw=="), ("Content-Type", RawRequest.Form),
+                ("X-Own", "\u00e4"),
                 ("X-Forwarded-For", "10.0.0.1"), ("Keep-Alive", "5"), ("Te", "trailers"), ("Expect", "100-continue"),
             ],
             body: "value=\u00ff"));
 
-        var lines = Assert.Single(member.Requests).Split("\r\n"); // The first had a path that leads elsewhere or nowhere.
+        // The first request is not forwarded, because its path is redirected or invalid.
+        var lines = Assert.Single(member.Requests).Split("\r\n");
         Assert.Equal("PUT /v2/keys/a%2Fb%20c/%FC%23x?x=%20+%7C%FC HTTP/1.1", lines[0]);
         Assert.Equal(
             [
@@ -50,7 +52,7 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_watches_over_the_proxy_gets_metrics_and_health_and_nothing_else()
+    public async Task The_metrics_port_serves_only_metrics_and_health()
     {
         await using var member = new FakeMember(Ok);
         await using var proxy = await ProxyPort.OpenForMetricsAsync(member.Url);
@@ -63,27 +65,28 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
-    public async Task An_answer_arrives_as_it_was_with_one_set_of_headers_for_browsers()
+    public async Task A_response_is_forwarded_unchanged_with_one_set_of_CORS_headers()
     {
         await using var member = new FakeMember(
             "HTTP/1.1 412 Precondition Failed\r\nAccess-Control-Allow-Origin: *\r\nX-Etcd-Index: 7\r\nDate: yesterday\r\n"
                 + "Keep-Alive: 5\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n\u00e4bc\r\n0\r\n\r\n");
         await using var proxy = await ProxyPort.OpenAsync("", member.Url);
 
-        var answer = await proxy.SendAsync(RawRequest.Get("/v2/keys/a"));
+        var response = await proxy.SendAsync(RawRequest.Get("/v2/keys/a"));
 
-        Assert.Equal(("HTTP/1.1 412 Precondition Failed", "\u00e4bc", "7"), (answer.Head.StatusLine, answer.Body, answer.Header("X-Etcd-Index")));
-        Assert.Single(answer.Head.Headers, header => header.Name == "Access-Control-Allow-Origin");
-        Assert.DoesNotContain(answer.Head.Headers, header => header.Name == "Keep-Alive" || header.Value == "yesterday");
+        Assert.Equal(("HTTP/1.1 412 Precondition Failed", "\u00e4bc", "7"),
+            (response.Head.StatusLine, response.Body, response.Header("X-Etcd-Index")));
+        Assert.Single(response.Head.Headers, header => header.Name == "Access-Control-Allow-Origin");
+        Assert.DoesNotContain(response.Head.Headers, header => header.Name == "Keep-Alive" || header.Value == "yesterday");
     }
 
     [Theory]
     [InlineData("GET")]
     [InlineData("POST")]
-    public async Task Who_cannot_be_reached_is_passed_over(string method)
+    public async Task An_unreachable_member_is_skipped(string method)
     {
         await using var member = new FakeMember(Ok);
-        await using var proxy = await ProxyPort.OpenAsync("", Nobody, member.Url);
+        await using var proxy = await ProxyPort.OpenAsync("", UnreachableUrl, member.Url);
 
         for (var i = 0; i < 2; i++)
         {
@@ -92,24 +95,24 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_is_asked_again_and_a_change_that_may_be_done_is_not()
+    public async Task A_read_is_retried_but_a_possibly_applied_write_is_not()
     {
-        await using var first = new FakeMember(answer: null);
-        await using var second = new FakeMember(answer: null);
-        RawRequest[] changes =
+        await using var first = new FakeMember(response: null);
+        await using var second = new FakeMember(response: null);
+        RawRequest[] writes =
         [
             RawRequest.WithForm("POST", "/v2/keys/a", "value=1"),
             RawRequest.Create("DELETE", "/v2/keys/a", headers: [], body: null),
         ];
-        foreach (var change in changes)
+        foreach (var write in writes)
         {
             await using var proxy = await ProxyPort.OpenAsync("", first.Url, second.Url);
             first.Requests.Clear();
             second.Requests.Clear();
 
-            var answer = await proxy.SendAsync(change);
+            var response = await proxy.SendAsync(write);
 
-            Assert.Equal((502, """{"message":"proxy: unable to get response from 1 endpoint(s)"}"""), (answer.Status, answer.Body));
+            Assert.Equal((502, """{"message":"proxy: unable to get response from 1 endpoint(s)"}"""), (response.Status, response.Body));
             Assert.Single(first.Requests.Concat(second.Requests));
         }
 
@@ -122,33 +125,34 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_nobody_is_left_the_client_is_told()
+    public async Task The_client_gets_an_error_when_no_endpoint_is_available()
     {
-        await using var proxy = await ProxyPort.OpenAsync("", Nobody);
+        await using var proxy = await ProxyPort.OpenAsync("", UnreachableUrl);
 
         Assert.Equal(502, (await proxy.SendAsync(RawRequest.Get("/v2/keys/a"))).Status);
-        var answer = await proxy.SendAsync(RawRequest.Get("/v2/keys/a"));
+        var response = await proxy.SendAsync(RawRequest.Get("/v2/keys/a"));
 
-        Assert.Equal((503, """{"message":"proxy: zero endpoints currently available"}"""), (answer.Status, answer.Body));
+        Assert.Equal((503, """{"message":"proxy: zero endpoints currently available"}"""), (response.Status, response.Body));
         Assert.Equal("{\"endpoints\":[]}\n", (await proxy.SendAsync(RawRequest.Get("/v2/config/local/proxy"))).Body);
         var metrics = (await proxy.SendAsync(RawRequest.Get("/metrics"))).Body;
         foreach (var error in new[] { "failed_getting_response", "failed_sending_request", "zero_endpoints" })
         {
-            Assert.Contains($"etcd_proxy_dropped_total{{method=\"GET\",proxying_error=\"{error}\"}} 1\n", metrics, StringComparison.Ordinal);
+            Assert.Contains(
+                $"etcd_proxy_dropped_total{{method=\"GET\",proxying_error=\"{error}\"}} 1\n", metrics, StringComparison.Ordinal);
         }
     }
 
     [Fact]
-    public async Task A_member_that_says_nothing_is_left_after_the_time_that_it_has()
+    public async Task A_silent_member_is_abandoned_after_the_read_timeout()
     {
-        await using var silent = new FakeMember(answer: "");
+        await using var silent = new FakeMember(response: "");
         await using var proxy = await ProxyPort.OpenAsync("--proxy-read-timeout 50", silent.Url);
 
         Assert.Equal(502, (await proxy.SendAsync(RawRequest.Get("/v2/keys/a"))).Status);
     }
 
     [Fact]
-    public async Task An_answer_that_breaks_off_does_not_look_whole()
+    public async Task A_truncated_response_does_not_look_complete()
     {
         await using var member = new FakeMember("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\nnonsense\r\n");
         await using var proxy = await ProxyPort.OpenAsync("", member.Url);
@@ -157,7 +161,7 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
-    public async Task When_the_client_goes_the_member_is_left_too()
+    public async Task A_client_disconnect_closes_the_upstream_connection()
     {
         await using var member = new FakeMember("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
         await using var proxy = await ProxyPort.OpenAsync("", member.Url);
@@ -167,14 +171,14 @@ public sealed class ForwardingTests : IDisposable
             Assert.Equal(200, (await client.ReadHeadAsync()).Status); // Before there is an event.
         }
 
-        await Poll.UntilAsync("the member is left", () => member.Ended == 1);
+        await Poll.UntilAsync("the member is left", () => member.ClosedCount == 1);
     }
 
     [Theory]
     [InlineData("PUT")]
     [InlineData("OPTIONS")]
     [InlineData("HEAD")]
-    public async Task A_read_only_proxy_passes_on_GET_alone(string method)
+    public async Task A_read_only_proxy_forwards_only_GET(string method)
     {
         await using var member = new FakeMember(Ok);
         await using var proxy = await ProxyPort.OpenAsync("--proxy readonly", member.Url);

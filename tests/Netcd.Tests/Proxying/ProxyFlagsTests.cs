@@ -2,7 +2,7 @@ using Netcd.Configuration;
 
 namespace Netcd.Tests.Proxying;
 
-/// <summary>What makes a server a proxy, and what it says to flags of members.</summary>
+/// <summary>Tests when a server runs as a proxy, and how a proxy treats member flags.</summary>
 public sealed class ProxyFlagsTests
 {
     [Theory]
@@ -17,13 +17,13 @@ public sealed class ProxyFlagsTests
     }
 
     [Fact]
-    public void A_directory_that_holds_a_member_goes_on_as_one_and_the_log_says_so()
+    public void A_member_directory_overrides_the_proxy_flag_and_this_is_logged()
     {
         var run = Assert.IsType<CommandLine.RunServer>(Read("--proxy on --data-dir d", memberExists: true));
 
         Assert.False(run.Settings.RunsAsProxy);
         Assert.Contains(run.Notes, note => note.Text ==
-            "--proxy has no effect: d holds a member, which goes on (give a proxy a --data-dir of its own)");
+            "--proxy has no effect: d holds a member, which keeps running (give a proxy a --data-dir of its own)");
     }
 
     [Fact]
@@ -33,11 +33,11 @@ public sealed class ProxyFlagsTests
     [Theory]
     [InlineData("--discovery-srv example.com --discovery-srv-name blue")]
     [InlineData("--discovery http://10.0.0.1:2379/v2/keys/token --discovery-proxy 10.0.0.2:3128")]
-    public void It_may_find_its_cluster_as_members_do(string arguments) =>
+    public void A_proxy_accepts_the_discovery_flags(string arguments) =>
         Assert.Empty(Assert.IsType<CommandLine.RunServer>(Read("--proxy on " + arguments, memberExists: false)).Notes);
 
     [Fact]
-    public void What_only_members_look_at_is_named_in_one_line()
+    public void Ignored_member_flags_are_listed_in_one_line()
     {
         var run = Assert.IsType<CommandLine.RunServer>(
             Read("--proxy on --name p --snapshot-count 5 --audit-log a.log --initial-cluster-state new", memberExists: false));
@@ -51,12 +51,12 @@ public sealed class ProxyFlagsTests
     [InlineData(
         "--initial-cluster http://a:2380",
         "error setting up initial cluster: http://a:2380 has no name (correct --initial-cluster: name=http://host:port, one pair "
-            + "for each peer URL of the cluster that the proxy stands before)")]
+            + "for each peer URL of the cluster behind the proxy)")]
     [InlineData(
         "--initial-cluster=", "--initial-cluster names no member (give name=http://host:port with the peer URL of at least one)")]
     [InlineData("--proxy-refresh-interval 0", "--proxy-refresh-interval must be >0 (set to 0ms)")]
-    public void Where_it_could_never_find_a_cluster_it_does_not_start(string arguments, string problem) =>
-        Assert.Equal([problem], Assert.IsType<CommandLine.Refused>(Read("--proxy on " + arguments, memberExists: false)).Problems);
+    public void A_proxy_that_could_never_find_a_cluster_does_not_start(string arguments, string problem) =>
+        Assert.Equal([problem], Assert.IsType<CommandLine.Invalid>(Read("--proxy on " + arguments, memberExists: false)).Problems);
 
     private static CommandLine Read(string arguments, bool memberExists) =>
         CommandLine.Read(arguments.Split(' '), new Dictionary<string, string>(), _ => memberExists);

@@ -12,10 +12,10 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Tests.Proxying;
 
-/// <summary>The client port of a proxy before certain members.</summary>
+/// <summary>The client port of a proxy in front of the given members.</summary>
 internal sealed class ProxyPort : IAsyncDisposable
 {
-    private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+    private readonly HttpListeners _listeners = new(new ConnectionLimit(100, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
     private readonly PeerHttp _members = new(TimeSpan.FromSeconds(10), TimeProvider.System, tls: null);
     private readonly MeterReader _meters = new();
     private readonly int _port;
@@ -24,7 +24,7 @@ internal sealed class ProxyPort : IAsyncDisposable
     {
         var arguments = new FlagSet(EtcdFlags.All).Parse(flags.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         var settings = ProxySettings.From(new FlagValues(arguments, new ParsedEnvironment()));
-        var endpoints = new Endpoints(settings.FailureWait, TimeProvider.System, NullLogger.Instance);
+        var endpoints = new ProxyEndpoints(settings.FailureWait, TimeProvider.System, NullLogger.Instance);
         foreach (var count in Enumerable.Range(1, members.Length))
         {
             endpoints.Replace(members.Take(count));
@@ -36,13 +36,14 @@ internal sealed class ProxyPort : IAsyncDisposable
         var socket = ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
         _port = Assert.IsType<IPEndPoint>(socket.LocalEndPoint).Port;
         _listeners.Add(socket, new HttpConnectionHandler(
-            isForMetrics ? new ProxyMetricsApi(api) : api, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance, refusals: null));
+            isForMetrics ? new ProxyMetricsApi(api) : api, TimeProvider.System, NullLogger<HttpConnectionHandler>.Instance,
+            rejections: null));
     }
 
     public static Task<ProxyPort> OpenAsync(string flags, params string[] members) =>
         OpenAsync(new ProxyPort(flags, members, isForMetrics: false));
 
-    /// <summary>The port of <c>--listen-metrics-urls</c>.</summary>
+    /// <summary>Opens the port of <c>--listen-metrics-urls</c>.</summary>
     public static Task<ProxyPort> OpenForMetricsAsync(params string[] members) =>
         OpenAsync(new ProxyPort(flags: "", members, isForMetrics: true));
 

@@ -5,7 +5,7 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Rejoining;
 
-/// <summary>A name and a password as Notepad, PowerShell and people write them to a file.</summary>
+/// <summary>Tests login files as Notepad, PowerShell and people write them.</summary>
 public sealed class LoginFileTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -28,37 +28,37 @@ public sealed class LoginFileTests : IDisposable
 
             var login = LoginFile.Read("--f", Path);
             Assert.Equal("root:secret", Encoding.UTF8.GetString(Convert.FromBase64String(login.Credentials)));
-            Assert.Null(login.Oddity);
+            Assert.Null(login.Warning);
         }
     }
 
     [Fact]
-    public void A_password_keeps_its_blanks_and_its_letters()
+    public void A_password_keeps_its_spaces_and_non_ASCII_letters()
     {
         File.WriteAllText(Path, "root:gehe\u00EDm \n", Encoding.Unicode);
 
         var login = LoginFile.Read("--f", Path);
 
         Assert.Equal("root:gehe\u00EDm ", Encoding.UTF8.GetString(Convert.FromBase64String(login.Credentials)));
-        Assert.Equal("the value has a blank at its end: is that part of the password?", login.Oddity);
+        Assert.Equal("the value has a blank at its end: is that part of the password?", login.Warning);
     }
 
     [Fact]
-    public void A_password_in_an_old_code_page_is_sent_as_it_is_and_noted()
+    public void A_password_in_a_legacy_code_page_is_sent_unchanged_with_a_hint()
     {
         File.WriteAllText(Path, "root:gehe\u00EDm\n", Encoding.Latin1);
 
         var login = LoginFile.Read("--f", Path);
 
         Assert.Equal("root:gehe\u00EDm", Encoding.Latin1.GetString(Convert.FromBase64String(login.Credentials)));
-        Assert.Equal("its first line is not in UTF-8: save it so", login.Oddity);
+        Assert.Equal("its first line is not in UTF-8: save it as UTF-8", login.Warning);
     }
 
     [Theory]
     [InlineData("", "the file is empty")]
-    [InlineData("secret\n", "its first line is no name:password")]
-    [InlineData(":secret\n", "its first line is no name:password")]
-    public void A_file_without_a_login_is_told_without_what_it_holds(string text, string reason)
+    [InlineData("secret\n", "its first line is not name:password")]
+    [InlineData(":secret\n", "its first line is not name:password")]
+    public void A_file_without_a_login_is_reported_without_its_content(string text, string reason)
     {
         File.WriteAllText(Path, text);
 
@@ -68,11 +68,11 @@ public sealed class LoginFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_others_can_read_is_warned_of()
+    public void A_file_readable_by_others_causes_a_warning()
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // It has no modes.
+            return; // Windows has no file modes.
         }
 
         File.WriteAllText(Path, "root:secret\n");

@@ -12,7 +12,7 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Rejoining;
 
-/// <summary>What --rejoin shows to the cluster, which answers it believes, and what it says where they do not fit.</summary>
+/// <summary>Tests which credentials --rejoin presents to the cluster, which servers it trusts, and the errors that it reports.</summary>
 public sealed class RejoinClientTests : IDisposable
 {
     private readonly CertificateFolder _directory = new();
@@ -32,28 +32,28 @@ public sealed class RejoinClientTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task A_cluster_is_believed_by_the_authorities_for_clients_or_for_members()
+    public async Task A_cluster_is_trusted_through_the_client_CA_or_the_peer_CA()
     {
         await using var host = await StartAsync();
 
         foreach (var flag in new[] { "--trusted-ca-file", "--peer-trusted-ca-file" })
         {
-            // The listeners of this test answer everything with 200 and a text: it got through.
+            // The test server responds to everything with 200 and plain text, so this error shows that the handshake succeeded.
             Assert.Equal(
                 $"--rejoin: https://localhost:{host.SecurePort} answers 200 and no list of members; is it a client URL? "
-                    + "(give the client URL of a member that runs, such as http://10.0.0.1:2379)",
+                    + "(give the client URL of a running member, such as http://10.0.0.1:2379)",
                 await ProblemAsync(host, flag, _clients.File));
         }
     }
 
     [Fact]
-    public async Task A_cluster_of_another_authority_is_not_believed() => Assert.Equal(
+    public async Task A_cluster_of_another_CA_is_not_trusted() => Assert.Equal(
         "is not trusted: x509: certificate signed by unknown authority "
             + "(correct its certificate, or give its authority as --trusted-ca-file or --peer-trusted-ca-file)",
         await ShortProblemAsync(await StartAsync(), "--trusted-ca-file", _peers.File));
 
     [Fact]
-    public async Task A_cluster_that_wants_another_certificate_is_told() => Assert.EndsWith(
+    public async Task A_rejected_client_certificate_is_reported() => Assert.EndsWith(
         " (the log of the member there says why; it may want a certificate of another authority than --cert-file and "
             + "--peer-cert-file have)",
         await ShortProblemAsync(
@@ -61,34 +61,35 @@ public sealed class RejoinClientTests : IDisposable
             "--peer-trusted-ca-file", _clients.File));
 
     [Fact]
-    public void The_certificate_for_clients_is_shown_if_it_may_be_a_clients_and_else_that_of_the_member()
+    public void The_server_certificate_is_presented_if_it_allows_client_auth_else_the_peer_one()
     {
-        var serverOnly = _clients.Issue("server-only", new CertificateWishes { Uses = [CertificateWishes.ServerUse] });
+        var serverOnly = _clients.Issue("server-only", new CertificateSpec { ExtendedKeyUsages = [CertificateSpec.ServerAuthOid] });
         string[] peer = ["--peer-cert-file", _peer.CertFile, "--peer-key-file", _peer.KeyFile];
 
-        Assert.Equal("CN=server", ShownBy(["--cert-file", _server.CertFile, "--key-file", _server.KeyFile, .. peer]));
-        Assert.Equal("CN=peer", ShownBy(["--cert-file", serverOnly.CertFile, "--key-file", serverOnly.KeyFile, .. peer]));
-        Assert.Equal("CN=peer", ShownBy(peer));
-        Assert.Null(ShownBy("--cert-file", serverOnly.CertFile, "--key-file", serverOnly.KeyFile));
+        Assert.Equal("CN=server", PresentedSubject(["--cert-file", _server.CertFile, "--key-file", _server.KeyFile, .. peer]));
+        Assert.Equal("CN=peer", PresentedSubject(["--cert-file", serverOnly.CertFile, "--key-file", serverOnly.KeyFile, .. peer]));
+        Assert.Equal("CN=peer", PresentedSubject(peer));
+        Assert.Null(PresentedSubject("--cert-file", serverOnly.CertFile, "--key-file", serverOnly.KeyFile));
     }
 
     [Fact]
-    public async Task Only_where_nobody_listens_yet_is_waited()
+    public async Task Only_a_refused_connection_is_retried()
     {
         await using var host = await StartAsync();
         using var trusted = ClientOf("localhost", host.SecurePort, "--trusted-ca-file", _clients.File);
-        using var untrusted = ClientOf("localhost", host.SecurePort, "--trusted-ca-file", _peers.File); // Told at once, by the next request.
+        // The next request reports this at once.
+        using var untrusted = ClientOf("localhost", host.SecurePort, "--trusted-ca-file", _peers.File);
         using var absent = ClientOf("127.0.0.1", FreePorts.Take());
 
-        Assert.Null(await trusted.ReachAsync(CancellationToken.None));
-        Assert.Null(await untrusted.ReachAsync(CancellationToken.None));
-        Assert.Contains("cannot be asked: Connection refused", await absent.ReachAsync(CancellationToken.None), StringComparison.Ordinal);
+        Assert.Null(await trusted.PingAsync(CancellationToken.None));
+        Assert.Null(await untrusted.PingAsync(CancellationToken.None));
+        Assert.Contains("cannot be asked: Connection refused", await absent.PingAsync(CancellationToken.None), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("secret", "")]
     [InlineData("secret ", "; the value has a blank at its end: is that part of the password?")]
-    public async Task A_login_that_fails_is_told_with_what_is_odd_about_it(string password, string oddity)
+    public async Task A_failed_login_is_reported_with_a_hint_about_stray_characters(string password, string hint)
     {
         var file = _directory.Child("login");
         await File.WriteAllTextAsync(file, $"root:{password}\n");
@@ -98,14 +99,14 @@ public sealed class RejoinClientTests : IDisposable
         using var client = new RejoinClient(
             new HostUrl("http", "127.0.0.1", port), TlsOf([]), LoginFile.Read("--rejoin-login-file", file));
 
-        var asking = client.ReadAsync(CancellationToken.None);
+        var reading = client.ListAsync(CancellationToken.None);
         using var connection = await listener.AcceptTcpClientAsync();
         await connection.GetStream().WriteAsync("HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
 
         Assert.Equal(
             $"--rejoin: http://127.0.0.1:{port} answers 401, since authentication is on "
-                + $"(--rejoin-login-file has no valid name:password of a user with the role root{oddity})",
-            (await Assert.ThrowsAsync<MemberStartException>(() => asking)).Message);
+                + $"(--rejoin-login-file has no valid name:password of a user with the role root{hint})",
+            (await Assert.ThrowsAsync<MemberStartException>(() => reading)).Message);
     }
 
     private static async Task<string> ShortProblemAsync(TlsHost host, params string[] flags)
@@ -120,20 +121,20 @@ public sealed class RejoinClientTests : IDisposable
     private static async Task<string> ProblemAsync(TlsHost host, params string[] flags)
     {
         using var client = ClientOf("localhost", host.SecurePort, flags);
-        return (await Assert.ThrowsAsync<MemberStartException>(() => client.ReadAsync(CancellationToken.None))).Message;
+        return (await Assert.ThrowsAsync<MemberStartException>(() => client.ListAsync(CancellationToken.None))).Message;
     }
 
-    private static string? ShownBy(params string[] flags) =>
+    private static string? PresentedSubject(params string[] flags) =>
         TlsOf(flags).Begin("localhost").Options.ClientCertificateContext?.TargetCertificate.Subject;
 
     private static RejoinTls TlsOf(string[] flags)
     {
-        var settings = TlsSettingsOf.Flags(flags);
+        var settings = TestSettings.FromFlags(flags);
         return new RejoinTls(Open(settings.ClientTls), Open(settings.PeerTls), TimeProvider.System);
 
-        static TlsFiles Open(TlsSettings tls) => new(tls, TimeProvider.System, NullLogger.Instance);
+        static TlsFileReloader Open(TlsSettings tls) => new(tls, TimeProvider.System, NullLogger.Instance);
     }
 
     private Task<TlsHost> StartAsync(params string[] more) => TlsHost.StartAsync(
-        TlsSettingsOf.Flags(["--cert-file", _server.CertFile, "--key-file", _server.KeyFile, .. more]).ClientTls);
+        TestSettings.FromFlags(["--cert-file", _server.CertFile, "--key-file", _server.KeyFile, .. more]).ClientTls);
 }

@@ -10,8 +10,8 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>What --cipher-suites names is spoken, and of TLS 1.2 nothing else, from both ends.</summary>
-[UnsupportedOSPlatform("windows")] // There the flag is refused.
+/// <summary>Tests that with TLS 1.2 only the suites in --cipher-suites are negotiated, both as server and as client.</summary>
+[UnsupportedOSPlatform("windows")] // The flag is rejected on Windows.
 public sealed class CipherSuiteTests : IDisposable
 {
     private const TlsCipherSuite Named = TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384;
@@ -26,25 +26,25 @@ public sealed class CipherSuiteTests : IDisposable
     {
         await using var host = await StartAsync();
 
-        Assert.Equal(Named, await SuiteAsync(host, SslProtocols.Tls12, Other, Named));
+        Assert.Equal(Named, await NegotiateSuiteAsync(host, SslProtocols.Tls12, Other, Named));
     }
 
     [Fact]
-    public async Task A_client_that_offers_only_another_one_is_refused_and_told()
+    public async Task A_client_that_offers_only_another_suite_is_rejected_and_logged()
     {
         await using var host = await StartAsync();
 
-        await Assert.ThrowsAsync<AuthenticationException>(() => SuiteAsync(host, SslProtocols.Tls12, Other));
-        Assert.Equal("tls: no cipher suite supported by both client and server", await host.NextRefusalAsync());
+        await Assert.ThrowsAsync<AuthenticationException>(() => NegotiateSuiteAsync(host, SslProtocols.Tls12, Other));
+        Assert.Equal("tls: no cipher suite supported by both client and server", await host.NextRejectionAsync());
     }
 
     [Fact]
-    public async Task Without_the_flag_that_client_gets_in()
+    public async Task Without_the_flag_the_other_suite_is_accepted()
     {
         await using var host = await TlsHost.StartAsync(
-            TlsSettingsOf.Flags("--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile).ClientTls);
+            TestSettings.FromFlags("--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile).ClientTls);
 
-        Assert.Equal(Other, await SuiteAsync(host, SslProtocols.Tls12, Other));
+        Assert.Equal(Other, await NegotiateSuiteAsync(host, SslProtocols.Tls12, Other));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class CipherSuiteTests : IDisposable
 
         Assert.Equal(
             TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256,
-            await SuiteAsync(host, SslProtocols.Tls13, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256));
+            await NegotiateSuiteAsync(host, SslProtocols.Tls13, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256));
     }
 
     [Fact]
@@ -62,49 +62,49 @@ public sealed class CipherSuiteTests : IDisposable
     {
         const TlsCipherSuite Aes = TlsCipherSuite.TLS_AES_256_GCM_SHA384;
         const TlsCipherSuite ChaCha = TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256;
-        await using var host = await TlsHost.StartAsync(TlsSettingsOf.Flags(
+        await using var host = await TlsHost.StartAsync(TestSettings.FromFlags(
             "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--cipher-suites", $"{Aes},{Named}").ClientTls);
 
-        Assert.Equal(Aes, await SuiteAsync(host, SslProtocols.Tls13, ChaCha, Aes));
-        Assert.Equal(Named, await SuiteAsync(host, SslProtocols.Tls12, Named));
-        await Assert.ThrowsAsync<AuthenticationException>(() => SuiteAsync(host, SslProtocols.Tls13, ChaCha));
+        Assert.Equal(Aes, await NegotiateSuiteAsync(host, SslProtocols.Tls13, ChaCha, Aes));
+        Assert.Equal(Named, await NegotiateSuiteAsync(host, SslProtocols.Tls12, Named));
+        await Assert.ThrowsAsync<AuthenticationException>(() => NegotiateSuiteAsync(host, SslProtocols.Tls13, ChaCha));
     }
 
     [Theory]
     [InlineData(Named, true)]
     [InlineData(Other, false)]
-    public async Task A_member_that_is_dialed_is_offered_the_named_suite_only(TlsCipherSuite spoken, bool isReached)
+    public async Task A_member_that_is_dialed_is_offered_the_named_suite_only(TlsCipherSuite serverSuite, bool isReached)
     {
-        var settings = TlsSettingsOf.Flags(
+        var settings = TestSettings.FromFlags(
             "--peer-cert-file", _tls.Good.CertFile, "--peer-key-file", _tls.Good.KeyFile, "--peer-trusted-ca-file", _tls.Authority.File,
             "--cipher-suites", $"{Named}").PeerTls;
-        var dialing = new PeerTls(new TlsFiles(settings, TimeProvider.System, NullLogger.Instance), TimeProvider.System);
+        var dialing = new PeerTls(new TlsFileReloader(settings, TimeProvider.System, NullLogger.Instance), TimeProvider.System);
         using var listener = new TcpListener(System.Net.IPAddress.Loopback, port: 0);
         listener.Start();
-        using var near = new TcpClient();
-        await near.ConnectAsync((System.Net.IPEndPoint)listener.LocalEndpoint);
-        using var far = await listener.AcceptTcpClientAsync();
-        await using var clientEnd = new SslStream(near.GetStream());
-        await using var serverEnd = new SslStream(far.GetStream());
+        using var clientSocket = new TcpClient();
+        await clientSocket.ConnectAsync((System.Net.IPEndPoint)listener.LocalEndpoint);
+        using var serverSocket = await listener.AcceptTcpClientAsync();
+        await using var clientEnd = new SslStream(clientSocket.GetStream());
+        await using var serverEnd = new SslStream(serverSocket.GetStream());
 
         var serving = serverEnd.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
         {
             ServerCertificate = X509Certificate2.CreateFromPemFile(_tls.Good.CertFile, _tls.Good.KeyFile),
             EnabledSslProtocols = SslProtocols.Tls12,
-            CipherSuitesPolicy = new CipherSuitesPolicy([spoken]),
+            CipherSuitesPolicy = new CipherSuitesPolicy([serverSuite]),
         });
         var dialed = await Record.ExceptionAsync(
             () => clientEnd.AuthenticateAsClientAsync(dialing.Begin("localhost").Options, CancellationToken.None));
-        near.Close();
+        clientSocket.Close();
         var served = await Record.ExceptionAsync(() => serving);
 
         Assert.Equal((isReached, isReached), (dialed is null, served is null));
     }
 
-    private Task<TlsHost> StartAsync() => TlsHost.StartAsync(TlsSettingsOf.Flags(
+    private Task<TlsHost> StartAsync() => TlsHost.StartAsync(TestSettings.FromFlags(
         "--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, "--cipher-suites", $"{Named}").ClientTls);
 
-    private async Task<TlsCipherSuite> SuiteAsync(TlsHost host, SslProtocols version, params TlsCipherSuite[] offered)
+    private async Task<TlsCipherSuite> NegotiateSuiteAsync(TlsHost host, SslProtocols version, params TlsCipherSuite[] offered)
     {
         using var client = new TcpClient("127.0.0.1", host.SecurePort);
         using var handler = TlsHost.HandlerOf(client: null, _tls.Authority);

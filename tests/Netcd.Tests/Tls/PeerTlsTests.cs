@@ -9,7 +9,7 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Members check each other's certificates, from both ends.</summary>
+/// <summary>Tests how members verify each other's certificates, both as client and as server.</summary>
 public sealed class PeerTlsTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
@@ -17,82 +17,85 @@ public sealed class PeerTlsTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task A_member_with_a_good_certificate_is_dialed() =>
-        Assert.Null(await RefusalOfDialAsync(_tls.Good, "localhost"));
+    public async Task A_peer_with_a_valid_certificate_is_accepted() =>
+        Assert.Null(await DialErrorAsync(_tls.Good, "localhost"));
 
     [Fact]
-    public async Task A_member_at_another_host_is_not() => Assert.Equal(
-        "x509: certificate is not valid for 127.0.0.2", await RefusalOfDialAsync(_tls.Good, "127.0.0.2"));
+    public async Task A_peer_with_a_certificate_for_another_host_is_rejected() => Assert.Equal(
+        "x509: certificate is not valid for 127.0.0.2", await DialErrorAsync(_tls.Good, "127.0.0.2"));
 
-    /// <summary>Where any authority of the machine vouches for members, a forger of DNS records could name a host of their own.</summary>
+    /// <summary>
+    /// If any system CA is trusted for peers, an attacker who forges DNS records could point them at a host of their own.
+    /// </summary>
     [Theory]
     [InlineData("--discovery-srv example.com", false, "example.com")]
     [InlineData("--discovery-srv example.com", true, "example.com,n1.example.com")]
     [InlineData("--discovery-srv example.com --peer-trusted-ca-file ca.pem", false, "n1.example.com")]
     [InlineData("--peer-client-cert-auth", false, "n1.example.com")]
-    public void Members_that_DNS_names_have_certificates_for_its_domain(string arguments, bool hostsAreKnown, string names) =>
+    public void Peers_discovered_through_DNS_need_certificates_for_the_discovery_domain(
+        string arguments, bool hostsAreKnown, string names) =>
         Assert.Equal(
             names.Split(','),
-            TlsSettingsOf.Flags(arguments.Split(' ')).PeerDomain(hostsAreKnown)?.NamesFor("n1.example.com") ?? ["n1.example.com"]);
+            TestSettings.FromFlags(arguments.Split(' ')).PeerDomain(hostsAreKnown)?.NamesFor("n1.example.com") ?? ["n1.example.com"]);
 
     [Theory]
     [InlineData("example.com", null)]
     [InlineData("n1.example.com", "x509: certificate is not valid for example.com")]
-    public async Task A_certificate_for_the_domain_is_taken_from_any_host(string madeOutTo, string? problem)
+    public async Task A_certificate_for_the_domain_is_accepted_from_any_host(string issuedFor, string? problem)
     {
-        var shown = _tls.Authority.Issue("shown", new CertificateWishes { Hosts = [madeOutTo] });
+        var presented = _tls.Authority.Issue("shown", new CertificateSpec { Hosts = [issuedFor] });
         var dialing = new PeerTls(Open(_tls.Good), TimeProvider.System, new DiscoveryDomain("example.com", HostsAreKnown: false));
 
-        Assert.Equal(problem, await RefusalOfDialAsync(shown, "n1.example.com", dialing));
+        Assert.Equal(problem, await DialErrorAsync(presented, "n1.example.com", dialing));
     }
 
     [Fact]
-    public async Task A_common_name_is_no_host_name() => Assert.Equal(
+    public async Task The_common_name_is_not_used_as_a_host_name() => Assert.Equal(
         "x509: certificate is not valid for localhost",
-        await RefusalOfDialAsync(
-            _tls.Authority.Issue("named", new CertificateWishes { CommonName = "localhost", Hosts = ["n1"] }), "localhost"));
+        await DialErrorAsync(
+            _tls.Authority.Issue("named", new CertificateSpec { CommonName = "localhost", Hosts = ["n1"] }), "localhost"));
 
     [Fact]
-    public async Task A_member_of_another_authority_is_not() => Assert.Equal(
-        "x509: certificate signed by unknown authority", await RefusalOfDialAsync(_tls.Stranger.Issue("evil"), "localhost"));
+    public async Task A_peer_of_another_CA_is_rejected() => Assert.Equal(
+        "x509: certificate signed by unknown authority", await DialErrorAsync(_tls.UntrustedAuthority.Issue("evil"), "localhost"));
 
     [Fact]
-    public async Task A_certificate_with_a_critical_extension_that_nobody_knows_is_refused_in_Gos_words() => Assert.Equal(
+    public async Task An_unknown_critical_extension_is_rejected_with_the_error_of_Go() => Assert.Equal(
         "x509: unhandled critical extension",
-        await RefusalOfDialAsync(
-            _tls.Authority.Issue("odd", new CertificateWishes { HasUnknownExtension = true }), "localhost"));
+        await DialErrorAsync(
+            _tls.Authority.Issue("odd", new CertificateSpec { HasUnknownExtension = true }), "localhost"));
 
     [Fact]
-    public async Task One_that_was_issued_by_no_authority_is_so_too()
+    public async Task A_certificate_issued_by_a_non_CA_is_rejected_with_the_error_of_Go()
     {
-        using var user = new TestAuthority("user", _tls.Path, parent: _tls.Authority, mayIssue: false);
+        using var user = new TestAuthority("user", _tls.Path, parent: _tls.Authority, isCa: false);
 
         Assert.Equal(
             "x509: certificate signed by unknown authority (possibly because of \"x509: invalid signature: parent certificate "
                 + "cannot sign this kind of certificate\" while trying to verify candidate authority certificate \"user\")",
-            await RefusalOfDialAsync(user.Issue("below"), "localhost", "--peer-trusted-ca-file", Bundle(_tls.Authority, user)));
+            await DialErrorAsync(user.Issue("below"), "localhost", "--peer-trusted-ca-file", Bundle(_tls.Authority, user)));
     }
 
     [Fact]
-    public async Task One_with_more_authorities_above_it_than_their_first_allows_is_so_too()
+    public async Task A_violated_path_length_constraint_is_rejected_with_the_error_of_Go()
     {
-        using var narrow = new TestAuthority("narrow", _tls.Path, authoritiesBelowMax: 0);
-        using var below = new TestAuthority("below", _tls.Path, parent: narrow);
+        using var root = new TestAuthority("narrow", _tls.Path, pathLengthMax: 0);
+        using var intermediate = new TestAuthority("below", _tls.Path, parent: root);
 
         Assert.Equal(
             "x509: too many intermediates for path length constraint",
-            await RefusalOfDialAsync(below.Issue("far"), "localhost", "--peer-trusted-ca-file", Bundle(narrow, below)));
+            await DialErrorAsync(intermediate.Issue("far"), "localhost", "--peer-trusted-ca-file", Bundle(root, intermediate)));
     }
 
     [Fact]
-    public async Task A_member_without_the_common_name_that_is_wanted_is_not() => Assert.Equal(
+    public async Task A_peer_without_the_allowed_common_name_is_rejected() => Assert.Equal(
         "CommonName authentication failed: it is good, not etcd",
-        await RefusalOfDialAsync(_tls.Good, "localhost", "--peer-cert-allowed-cn", "etcd"));
+        await DialErrorAsync(_tls.Good, "localhost", "--peer-cert-allowed-cn", "etcd"));
 
     [Fact]
-    public async Task A_certificate_that_signs_itself_is_taken_where_this_member_has_one_too() =>
-        Assert.Null(await RefusalOfDialAsync(
-            _tls.Stranger.Issue("self"), "localhost",
+    public async Task An_untrusted_certificate_is_accepted_with_peer_auto_TLS() =>
+        Assert.Null(await DialErrorAsync(
+            _tls.UntrustedAuthority.Issue("self"), "localhost",
             PeerTls("--peer-auto-tls", "--data-dir", _tls.Child("data"))));
 
     [Theory]
@@ -101,42 +104,43 @@ public sealed class PeerTlsTests : IDisposable
     [InlineData("127.0.0.1", "127.0.0.9", "x509: certificate is valid for 127.0.0.1, not 127.0.0.9")]
     [InlineData("localhost", "127.0.0.1", null)]
     [InlineData("n1.invalid", "127.0.0.9", "tls: \"127.0.0.9\" does not match any of DNSNames [\"n1.invalid\"]")]
-    public async Task Where_a_member_connects_from_is_compared_with_its_certificate(string host, string from, string? problem)
+    public async Task The_remote_address_of_a_peer_is_checked_against_its_certificate(string host, string from, string? problem)
     {
-        var issued = _tls.Authority.Issue("dialer", new CertificateWishes { Hosts = [host] });
+        var issued = _tls.Authority.Issue("dialer", new CertificateSpec { Hosts = [host] });
         using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(issued.CertFile));
-        var server = new TlsServer(Open(_tls.Good), TimeProvider.System, speaksHttp2: false);
+        var server = new TlsServer(Open(_tls.Good), TimeProvider.System, servesHttp2: false);
 
         Assert.Equal(problem, await server.CheckAsync(
             certificate, new IPEndPoint(IPAddress.Parse(from), port: 1), CancellationToken.None));
     }
 
     [Fact]
-    public async Task The_comparison_can_be_switched_off()
+    public async Task The_remote_address_check_can_be_disabled()
     {
         using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(_tls.Good.CertFile));
-        var server = new TlsServer(Open(_tls.Good, "--experimental-peer-skip-client-san-verification"), TimeProvider.System, speaksHttp2: false);
+        var server = new TlsServer(
+            Open(_tls.Good, "--experimental-peer-skip-client-san-verification"), TimeProvider.System, servesHttp2: false);
 
         Assert.Null(await server.CheckAsync(
             certificate, new IPEndPoint(IPAddress.Parse("127.0.0.9"), port: 1), CancellationToken.None));
     }
 
-    private Task<string?> RefusalOfDialAsync(IssuedCertificate server, string host, params string[] more) =>
-        RefusalOfDialAsync(server, host, new PeerTls(Open(_tls.Good, more), TimeProvider.System));
+    private Task<string?> DialErrorAsync(IssuedCertificate server, string host, params string[] more) =>
+        DialErrorAsync(server, host, new PeerTls(Open(_tls.Good, more), TimeProvider.System));
 
-    /// <summary>Why a member that shows a certificate is not talked to; null if it is.</summary>
-    private static async Task<string?> RefusalOfDialAsync(IssuedCertificate server, string host, PeerTls dialing)
+    /// <summary>Dials a peer that presents a certificate. Returns why it is rejected, or null if it is accepted.</summary>
+    private static async Task<string?> DialErrorAsync(IssuedCertificate server, string host, PeerTls dialing)
     {
         using var listener = new TcpListener(IPAddress.Loopback, port: 0);
         listener.Start();
-        using var near = new TcpClient();
-        await near.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
-        using var far = await listener.AcceptTcpClientAsync();
-        await using var serverEnd = new SslStream(far.GetStream());
-        await using var clientEnd = new SslStream(near.GetStream());
+        using var clientSocket = new TcpClient();
+        await clientSocket.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+        using var serverSocket = await listener.AcceptTcpClientAsync();
+        await using var serverEnd = new SslStream(serverSocket.GetStream());
+        await using var clientEnd = new SslStream(clientSocket.GetStream());
         var handshake = dialing.Begin(host);
-        using var shown = X509Certificate2.CreateFromPemFile(server.CertFile, server.KeyFile);
-        var serving = serverEnd.AuthenticateAsServerAsync(shown);
+        using var presented = X509Certificate2.CreateFromPemFile(server.CertFile, server.KeyFile);
+        var serving = serverEnd.AuthenticateAsServerAsync(presented);
         try
         {
             await clientEnd.AuthenticateAsClientAsync(handshake.Options, CancellationToken.None);
@@ -145,9 +149,9 @@ public sealed class PeerTlsTests : IDisposable
         }
         catch (Exception failure) when (failure is System.Security.Authentication.AuthenticationException or IOException)
         {
-            near.Close();
+            clientSocket.Close();
             await Task.WhenAny(serving);
-            return handshake.Refusal() ?? $"{failure}";
+            return handshake.RejectionReason() ?? $"{failure}";
         }
     }
 
@@ -160,13 +164,13 @@ public sealed class PeerTlsTests : IDisposable
 
     private static PeerTls PeerTls(params string[] arguments)
     {
-        var settings = TlsSettingsOf.Flags(arguments);
+        var settings = TestSettings.FromFlags(arguments);
         AutoCertificate.Ensure(settings.PeerTls, settings.ListenPeerUrls, DateTimeOffset.UtcNow);
-        return new PeerTls(new TlsFiles(settings.PeerTls, TimeProvider.System, NullLogger.Instance), TimeProvider.System);
+        return new PeerTls(new TlsFileReloader(settings.PeerTls, TimeProvider.System, NullLogger.Instance), TimeProvider.System);
     }
 
-    private TlsFiles Open(IssuedCertificate own, params string[] more) => new(
-        TlsSettingsOf.Flags([
+    private TlsFileReloader Open(IssuedCertificate own, params string[] more) => new(
+        TestSettings.FromFlags([
             "--peer-cert-file", own.CertFile, "--peer-key-file", own.KeyFile, "--peer-trusted-ca-file", _tls.Authority.File,
             .. more,
         ]).PeerTls,

@@ -6,7 +6,7 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>What the log says of who was refused.</summary>
+/// <summary>Tests the log lines for rejected connections.</summary>
 public sealed class RejectedConnectionLogTests
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -20,8 +20,8 @@ public sealed class RejectedConnectionLogTests
     [Fact]
     public void A_line_says_who_and_why_and_what_was_asked_for()
     {
-        _refusals.Refused(
-            new RefusedConnection(At("10.0.0.9", 1234), "tls: client didn't provide a certificate") { ServerName = "n1.example" });
+        _refusals.OnRejected(
+            new RejectedConnection(At("10.0.0.9", 1234), "tls: client didn't provide a certificate") { ServerName = "n1.example" });
 
         Assert.Equal(
             "rejected connection from \"10.0.0.9:1234\" (error \"tls: client didn't provide a certificate\", "
@@ -80,7 +80,7 @@ public sealed class RejectedConnectionLogTests
     [Fact]
     public void What_a_stranger_sends_cannot_forge_a_line()
     {
-        _refusals.Refused(new RefusedConnection(At("10.0.0.9", 1), "EOF") { ServerName = "a\nb" + new string('c', 200) });
+        _refusals.OnRejected(new RejectedConnection(At("10.0.0.9", 1), "EOF") { ServerName = "a\nb" + new string('c', 200) });
 
         Assert.Contains($"ServerName \"a?b{new string('c', 97)}\"", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
@@ -88,7 +88,7 @@ public sealed class RejectedConnectionLogTests
     [Fact]
     public void A_certificate_that_is_refused_is_named_with_its_authority()
     {
-        _refusals.Refused(new RefusedConnection(At("10.0.0.9", 1), "x509: certificate signed by unknown authority")
+        _refusals.OnRejected(new RejectedConnection(At("10.0.0.9", 1), "x509: certificate signed by unknown authority")
         {
             Subject = "CN=mal\nlory",
             Issuer = "CN=stranger",
@@ -100,7 +100,7 @@ public sealed class RejectedConnectionLogTests
             Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
-    private void Refuse(IPEndPoint from, string reason) => _refusals.Refused(new RefusedConnection(from, reason));
+    private void Refuse(IPEndPoint from, string reason) => _refusals.OnRejected(new RejectedConnection(from, reason));
 
     private static IPEndPoint At(string address, int port) => new(IPAddress.Parse(address), port);
 }

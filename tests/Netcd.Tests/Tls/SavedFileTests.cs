@@ -10,32 +10,32 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Certificates, keys and lists as people, editors and other programs save them.</summary>
+/// <summary>Tests certificates, keys and CRLs in the formats in which people, editors and other programs save them.</summary>
 public sealed class SavedFileTests : IDisposable
 {
     private const string Pkcs12Advice = "it is a PKCS#12 file (convert it: openssl pkcs12 -in FILE -nodes -out <new file>)";
 
     private readonly CertificateFolder _tls = new();
 
-    /// <summary>Ways to save a text.</summary>
+    /// <summary>The ways in which a text file may be saved.</summary>
     public static TheoryData<string> Forms =>
         ["bom", "utf16", "utf16be", "utf16 without a mark", "utf32", "crlf", "cr", "remarks", "indented", "one line", "escaped", "base64"];
 
     public void Dispose() => _tls.Dispose();
 
     [Theory, MemberData(nameof(Forms))]
-    public void A_good_pair_and_its_authority_are_read_however_they_were_saved(string form)
+    public void A_valid_key_pair_and_its_CA_are_read_in_any_saved_form(string form)
     {
         foreach (var file in new[] { _tls.Good.CertFile, _tls.Good.KeyFile, _tls.Authority.File })
         {
-            File.WriteAllBytes(file, Saved(File.ReadAllText(file), form));
+            File.WriteAllBytes(file, Encode(File.ReadAllText(file), form));
         }
 
         Assert.Empty(Problems("--trusted-ca-file", _tls.Authority.File));
     }
 
     [Fact]
-    public void The_binary_form_is_read_too()
+    public void DER_files_are_also_read()
     {
         foreach (var file in new[] { _tls.Good.CertFile, _tls.Good.KeyFile, _tls.Authority.File })
         {
@@ -52,7 +52,8 @@ public sealed class SavedFileTests : IDisposable
         var both = _tls.Child("both.pem");
         var other = _tls.Authority.Issue("other");
         File.WriteAllText(both, string.Concat(
-            File.ReadAllText(other.KeyFile), File.ReadAllText(_tls.Good.KeyFile), _tls.Authority.Pem, File.ReadAllText(_tls.Good.CertFile)));
+            File.ReadAllText(other.KeyFile), File.ReadAllText(_tls.Good.KeyFile), _tls.Authority.Pem,
+            File.ReadAllText(_tls.Good.CertFile)));
 
         var pair = KeyPair.Load("--cert-file", both, "--key-file", both, DateTimeOffset.UtcNow);
 
@@ -62,10 +63,10 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public void A_renewed_certificate_behind_the_expired_one_is_taken()
+    public void A_renewed_certificate_appended_after_the_expired_one_is_used()
     {
         var renewed = File.ReadAllText(_tls.Good.CertFile);
-        var old = _tls.Authority.Issue("old", new CertificateWishes
+        var old = _tls.Authority.Issue("old", new CertificateSpec
         {
             NotBefore = DateTimeOffset.UtcNow.AddDays(-9),
             NotAfter = DateTimeOffset.UtcNow.AddDays(-1),
@@ -77,7 +78,7 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public void A_remark_about_encryption_is_no_encryption()
+    public void A_comment_about_encryption_does_not_mark_a_key_as_encrypted()
     {
         File.WriteAllText(_tls.Good.KeyFile, "# NOT ENCRYPTED, keep it safe\n" + File.ReadAllText(_tls.Good.KeyFile));
 
@@ -85,17 +86,18 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_is_cut_off_is_told()
+    public void A_truncated_key_is_reported()
     {
         File.WriteAllText(_tls.Good.KeyFile, File.ReadAllText(_tls.Good.KeyFile)[..90]);
 
         Assert.Equal(
-            [$"--key-file: {_tls.Good.KeyFile}: tls: failed to parse private key (the key is broken or cut off: copy the whole file again)"],
+            [$"--key-file: {_tls.Good.KeyFile}: tls: failed to parse private key (the key is broken or cut off: copy the whole file "
+                + $"again)"],
             Problems());
     }
 
     [Fact]
-    public void A_PKCS12_file_is_told_with_the_command_that_converts_it()
+    public void A_PKCS12_file_is_reported_with_the_command_that_converts_it()
     {
         using var pair = X509Certificate2.CreateFromPemFile(_tls.Good.CertFile, _tls.Good.KeyFile);
         var keyPem = File.ReadAllText(_tls.Good.KeyFile);
@@ -106,19 +108,20 @@ public sealed class SavedFileTests : IDisposable
         File.Move(_tls.Good.KeyFile, _tls.Good.CertFile, overwrite: true);
         File.WriteAllText(_tls.Good.KeyFile, keyPem);
         Assert.Equal(
-            [$"--cert-file: {_tls.Good.CertFile}: {Pkcs12Advice.Replace("FILE", _tls.Good.CertFile, StringComparison.Ordinal)}"], Problems());
+            [$"--cert-file: {_tls.Good.CertFile}: {Pkcs12Advice.Replace("FILE", _tls.Good.CertFile, StringComparison.Ordinal)}"],
+            Problems());
     }
 
     [Fact]
-    public void Swapped_files_are_told() => Assert.Equal(
+    public void Swapped_files_are_reported() => Assert.Equal(
         [$"--cert-file: {_tls.Good.KeyFile}: it holds a key and no certificate (are the files of two flags swapped?)"],
-        TlsCheck.Problems(
-            TlsSettingsOf.Flags("--cert-file", _tls.Good.KeyFile, "--key-file", _tls.Good.CertFile), DateTimeOffset.UtcNow));
+        TlsSettingsValidator.Problems(
+            TestSettings.FromFlags("--cert-file", _tls.Good.KeyFile, "--key-file", _tls.Good.CertFile), DateTimeOffset.UtcNow));
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Every_list_of_revoked_certificates_in_a_file_counts(bool isText)
+    public void Every_CRL_in_a_file_is_read(bool isPem)
     {
         var (first, second) = (_tls.Authority.Issue("first"), _tls.Authority.Issue("second"));
         var file = _tls.Child("both.crl");
@@ -127,7 +130,7 @@ public sealed class SavedFileTests : IDisposable
             foreach (var issued in new[] { first, second })
             {
                 var list = File.ReadAllBytes(_tls.Authority.Revoke(issued));
-                both.Write(isText ? Encoding.ASCII.GetBytes("a remark\r\n" + PemEncoding.WriteString("X509 CRL", list) + "\r\n") : list);
+                both.Write(isPem ? Encoding.ASCII.GetBytes("a remark\r\n" + PemEncoding.WriteString("X509 CRL", list) + "\r\n") : list);
             }
         }
 
@@ -136,7 +139,7 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public void Half_a_list_is_told()
+    public void A_truncated_CRL_is_reported()
     {
         var file = _tls.Child("half.crl");
         var list = PemEncoding.WriteString("X509 CRL", File.ReadAllBytes(_tls.Authority.Revoke(_tls.Good)));
@@ -148,27 +151,27 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public async Task What_comes_through_a_pipe_is_read_once_and_kept()
+    public async Task A_named_pipe_is_read_once_and_cached()
     {
         var pipe = await PipeAsync();
         var pem = _tls.Authority.Pem;
-        var writing = Task.Run(() => File.WriteAllText(pipe, pem)); // Opening it waits for the reader.
+        var writing = Task.Run(() => File.WriteAllText(pipe, pem)); // Opening it blocks until there is a reader.
 
-        Assert.Empty(Problems("--trusted-ca-file", pipe)); // Nobody writes to it again.
+        Assert.Empty(Problems("--trusted-ca-file", pipe)); // The pipe is written only once.
         await writing;
         Assert.Empty(Problems("--trusted-ca-file", pipe));
         Assert.Equal(pem, Encoding.ASCII.GetString(TlsFile.Read("--f", pipe)));
     }
 
     [Fact]
-    public async Task A_pipe_that_nobody_writes_to_is_told()
+    public async Task A_pipe_without_a_writer_is_reported()
     {
         var pipe = await PipeAsync();
 
         Assert.Equal(
             $"--f: {pipe}: nobody has written all of it to this pipe within 0 s (start what writes to it, or give a file)",
             Assert.Throws<TlsFileException>(() => TlsFile.Read("--f", pipe, TimeSpan.Zero)).Message);
-        await File.WriteAllTextAsync(pipe, ""); // Lets the thread go that waits for it.
+        await File.WriteAllTextAsync(pipe, ""); // Releases the thread that is blocked on the pipe.
     }
 
     private static BigInteger SerialOf(IssuedCertificate issued)
@@ -177,7 +180,7 @@ public sealed class SavedFileTests : IDisposable
         return CertificateChecks.SerialOf(certificate);
     }
 
-    private static byte[] Saved(string text, string form) => form switch
+    private static byte[] Encode(string text, string form) => form switch
     {
         "bom" => [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)],
         "utf16" => [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)],
@@ -201,6 +204,6 @@ public sealed class SavedFileTests : IDisposable
         return pipe;
     }
 
-    private string[] Problems(params string[] more) => [.. TlsCheck.Problems(
-        TlsSettingsOf.Flags(["--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, .. more]), DateTimeOffset.UtcNow)];
+    private string[] Problems(params string[] more) => [.. TlsSettingsValidator.Problems(
+        TestSettings.FromFlags(["--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, .. more]), DateTimeOffset.UtcNow)];
 }

@@ -5,10 +5,10 @@ using Netcd.TestKit.Time;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>A client that connects and does not shake hands is let go, and keeps nobody else out.</summary>
+/// <summary>A client that connects but does not complete the handshake is disconnected, and does not block other clients.</summary>
 public sealed class SilentClientTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CertificateFolder _tls = new();
     private readonly TestClock _clock = new(DateTimeOffset.UtcNow);
@@ -20,7 +20,7 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
     {
         var server = _tls.Authority.Issue("server");
         _host = await TlsHost.StartAsync(
-            TlsSettingsOf.Flags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls, _clock);
+            TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls, _clock);
     }
 
     public async Task DisposeAsync() => await Host.DisposeAsync();
@@ -29,37 +29,37 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData(new byte[0])]
-    [InlineData(new byte[] { 22, 3, 1, 2, 0, 1 })] // The begin of a greeting.
-    public async Task A_client_that_does_not_finish_its_handshake_is_let_go_after_ten_seconds(byte[] said)
+    [InlineData(new byte[] { 22, 3, 1, 2, 0, 1 })] // The start of a ClientHello.
+    public async Task An_unfinished_handshake_times_out_after_ten_seconds(byte[] sent)
     {
         using var client = new TcpClient("127.0.0.1", Host.SecurePort);
-        await client.GetStream().WriteAsync(said);
+        await client.GetStream().WriteAsync(sent);
         await WaitForHandshakesAsync(1);
 
-        _clock.Advance(Patience - TimeSpan.FromMilliseconds(1));
-        Assert.Empty(Host.Refusals);
+        _clock.Advance(HandshakeTimeout - TimeSpan.FromMilliseconds(1));
+        Assert.Empty(Host.Rejections);
         _clock.Advance(TimeSpan.FromMilliseconds(1));
 
         Assert.Equal(0, await ReadAsync(client));
-        Assert.Equal("tls: no handshake within 10 s", await Host.NextRefusalAsync());
+        Assert.Equal("tls: no handshake within 10 s", await Host.NextRejectionAsync());
     }
 
     [Fact]
-    public async Task One_that_shook_hands_in_time_may_be_silent_for_longer()
+    public async Task A_client_may_stay_idle_longer_after_the_handshake()
     {
         using var handler = TlsHost.HandlerOf(client: null, _tls.Authority);
         using var http = new HttpClient(handler);
-        var place = new Uri($"https://localhost:{Host.SecurePort}/");
-        Assert.Equal("True nobody", await http.GetStringAsync(place));
+        var url = new Uri($"https://localhost:{Host.SecurePort}/");
+        Assert.Equal("True nobody", await http.GetStringAsync(url));
 
-        _clock.Advance(Patience * 2);
+        _clock.Advance(HandshakeTimeout * 2);
 
-        Assert.Equal("True nobody", await http.GetStringAsync(place));
+        Assert.Equal("True nobody", await http.GetStringAsync(url));
         Assert.Equal(1, Host.Handshakes);
     }
 
     [Fact]
-    public async Task Hundreds_of_silent_clients_keep_nobody_out_and_leave_nothing_behind()
+    public async Task Hundreds_of_silent_clients_block_no_other_and_are_all_disconnected()
     {
         const int Silent = 300;
         var clients = Enumerable.Range(0, Silent).Select(_ => new TcpClient("127.0.0.1", Host.SecurePort)).ToArray();
@@ -67,18 +67,18 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
 
         Assert.Equal("True nobody", await Host.GetAsync(client: null, _tls.Authority));
 
-        _clock.Advance(Patience);
+        _clock.Advance(HandshakeTimeout);
         foreach (var client in clients)
         {
             Assert.Equal(0, await ReadAsync(client));
             client.Dispose();
         }
 
-        await Poll.UntilAsync("all are told", () => Host.Refusals.Count == Silent);
+        await Poll.UntilAsync("all are told", () => Host.Rejections.Count == Silent);
     }
 
     [Fact]
-    public async Task Who_only_looks_whether_the_port_is_open_is_not_told()
+    public async Task A_port_probe_is_not_logged()
     {
         using var client = new TcpClient("127.0.0.1", Host.SecurePort);
         var stream = client.GetStream();
@@ -87,7 +87,7 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
         client.Client.Shutdown(SocketShutdown.Send);
 
         Assert.Equal(0, await stream.ReadAsync(new byte[1]));
-        Assert.Empty(Host.Refusals);
+        Assert.Empty(Host.Rejections);
     }
 
     private Task WaitForHandshakesAsync(int count) =>

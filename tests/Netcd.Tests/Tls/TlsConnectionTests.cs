@@ -11,7 +11,7 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Who gets in over TLS, and what is said of who does not.</summary>
+/// <summary>Tests which TLS clients are accepted, and what is logged for the others.</summary>
 public sealed class TlsConnectionTests : IDisposable
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
@@ -21,7 +21,7 @@ public sealed class TlsConnectionTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task Without_authorities_everybody_gets_in_and_is_nobody()
+    public async Task Without_a_CA_every_client_is_accepted_as_anonymous()
     {
         await using var host = await TlsHost.StartAsync(Settings());
 
@@ -30,7 +30,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_with_a_good_certificate_gets_in_by_its_common_name()
+    public async Task A_client_with_a_valid_certificate_is_identified_by_its_common_name()
     {
         await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", _tls.Authority.File));
 
@@ -38,45 +38,45 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_with_an_intermediate_that_is_an_authority_here_gets_in()
+    public async Task A_client_of_a_trusted_intermediate_CA_is_accepted()
     {
-        using var between = new TestAuthority("between", _tls.Path, _tls.Authority);
-        await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", between.File));
+        using var intermediate = new TestAuthority("between", _tls.Path, _tls.Authority);
+        await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", intermediate.File));
 
-        Assert.Equal("True alice/between", await host.GetAsync(between.Issue("alice"), _tls.Authority));
+        Assert.Equal("True alice/between", await host.GetAsync(intermediate.Issue("alice"), _tls.Authority));
     }
 
     [Fact]
-    public void A_client_may_send_more_certificates_than_lead_to_an_authority()
+    public void A_client_may_send_certificates_above_the_trusted_CA()
     {
-        using var between = new TestAuthority("between", _tls.Path, _tls.Authority);
-        var files = new TlsFiles(
-            Settings("--trusted-ca-file", between.File), TimeProvider.System, NullLogger.Instance);
-        using var alice = X509CertificateLoader.LoadCertificateFromFile(between.Issue("alice").CertFile);
-        var handshake = new TlsServer(files, TimeProvider.System, speaksHttp2: false).Begin();
+        using var intermediate = new TestAuthority("between", _tls.Path, _tls.Authority);
+        var files = new TlsFileReloader(
+            Settings("--trusted-ca-file", intermediate.File), TimeProvider.System, NullLogger.Instance);
+        using var alice = X509CertificateLoader.LoadCertificateFromFile(intermediate.Issue("alice").CertFile);
+        var handshake = new TlsServer(files, TimeProvider.System, servesHttp2: false).Begin();
         var policy = handshake.Options.CertificateChainPolicy;
         Assert.NotNull(policy);
         using var chain = new X509Chain { ChainPolicy = policy };
         chain.ChainPolicy.ExtraStore.Add(X509Certificate2.CreateFromPem(_tls.Authority.Pem));
         chain.Build(alice);
 
-        Assert.Equal(3, chain.ChainElements.Count); // What is above the authority was found, and is not trusted.
+        Assert.Equal(3, chain.ChainElements.Count); // The chain includes the root above the trusted CA, and that root is not trusted.
         Assert.True(handshake.Options.RemoteCertificateValidationCallback?.Invoke(this, alice, chain, SslPolicyErrors.None));
-        Assert.Equal("alice/between", string.Join('/', handshake.Verdict().CommonNames));
+        Assert.Equal("alice/between", string.Join('/', handshake.Validation().CommonNames));
     }
 
     [Fact]
-    public async Task A_client_that_sends_its_intermediates_gets_in_each_time_it_comes()
+    public async Task A_client_that_sends_its_intermediates_is_accepted_on_every_connection()
     {
-        using var between = new TestAuthority("between", _tls.Path, _tls.Authority);
+        using var intermediate = new TestAuthority("between", _tls.Path, _tls.Authority);
         await using var host = await TlsHost.StartAsync(Settings("--trusted-ca-file", _tls.Authority.File));
-        var alice = between.Issue("alice");
-        await File.AppendAllTextAsync(alice.CertFile, between.Pem);
+        var alice = intermediate.Issue("alice");
+        await File.AppendAllTextAsync(alice.CertFile, intermediate.Pem);
         using var handler = TlsHost.HandlerOf(alice, _tls.Authority); // It would resume the session if the server let it.
         handler.PooledConnectionLifetime = TimeSpan.Zero;
         using var http = new HttpClient(handler);
 
-        for (var visit = 0; visit < 3; visit++)
+        for (var attempt = 0; attempt < 3; attempt++)
         {
             Assert.Equal("True alice/between/ca", await http.GetStringAsync(new Uri($"https://localhost:{host.SecurePort}/")));
         }
@@ -85,42 +85,42 @@ public sealed class TlsConnectionTests : IDisposable
     [Fact]
     public async Task The_server_sends_its_intermediates()
     {
-        using var between = new TestAuthority("between", _tls.Path, _tls.Authority);
-        var server = between.Issue("chained");
-        await File.AppendAllTextAsync(server.CertFile, between.Pem);
+        using var intermediate = new TestAuthority("between", _tls.Path, _tls.Authority);
+        var server = intermediate.Issue("chained");
+        await File.AppendAllTextAsync(server.CertFile, intermediate.Pem);
         await using var host = await TlsHost.StartAsync(
-            TlsSettingsOf.Flags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls);
+            TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls);
 
         Assert.Equal("True nobody", await host.GetAsync(client: null, _tls.Authority));
     }
 
     [Fact]
-    public async Task Who_is_refused_is_told_with_the_reason()
+    public async Task A_rejected_client_is_logged_with_the_reason()
     {
         await using var host = await TlsHost.StartAsync(
             Settings("--ca-file", _tls.Authority.File, "--client-crl-file", _tls.Authority.Revoke(_tls.Authority.Issue("revoked"))));
-        var expired = new CertificateWishes { NotBefore = Now.AddDays(-9), NotAfter = Now.AddDays(-1) };
-        var early = new CertificateWishes { NotBefore = Now.AddDays(1), NotAfter = Now.AddDays(9) };
-        var serverOnly = new CertificateWishes { Uses = [CertificateWishes.ServerUse] };
+        var expired = new CertificateSpec { NotBefore = Now.AddDays(-9), NotAfter = Now.AddDays(-1) };
+        var early = new CertificateSpec { NotBefore = Now.AddDays(1), NotAfter = Now.AddDays(9) };
+        var serverOnly = new CertificateSpec { ExtendedKeyUsages = [CertificateSpec.ServerAuthOid] };
         const string Failed = "tls: failed to verify client certificate: ";
 
-        Assert.Equal("tls: client didn't provide a certificate", await host.RefusalOfAsync(client: null, _tls.Authority));
+        Assert.Equal("tls: client didn't provide a certificate", await host.ExpectRejectionAsync(client: null, _tls.Authority));
         Assert.StartsWith(
             $"{Failed}x509: certificate has expired or is not yet valid: current time ",
-            await host.RefusalOfAsync(_tls.Authority.Issue("expired", expired), _tls.Authority), StringComparison.Ordinal);
+            await host.ExpectRejectionAsync(_tls.Authority.Issue("expired", expired), _tls.Authority), StringComparison.Ordinal);
         Assert.Contains(
-            " is before ", await host.RefusalOfAsync(_tls.Authority.Issue("early", early), _tls.Authority), StringComparison.Ordinal);
+            " is before ", await host.ExpectRejectionAsync(_tls.Authority.Issue("early", early), _tls.Authority), StringComparison.Ordinal);
         Assert.Equal(
             $"{Failed}x509: certificate signed by unknown authority",
-            await host.RefusalOfAsync(_tls.Stranger.Issue("mallory"), _tls.Authority));
-        Assert.Equal(("CN=mallory", "CN=stranger"), (host.LastRefused?.Subject, host.LastRefused?.Issuer));
+            await host.ExpectRejectionAsync(_tls.UntrustedAuthority.Issue("mallory"), _tls.Authority));
+        Assert.Equal(("CN=mallory", "CN=stranger"), (host.LastRejected?.Subject, host.LastRejected?.Issuer));
         Assert.Equal(
             $"{Failed}x509: certificate specifies an incompatible key usage",
-            await host.RefusalOfAsync(_tls.Authority.Issue("server-only", serverOnly), _tls.Authority));
+            await host.ExpectRejectionAsync(_tls.Authority.Issue("server-only", serverOnly), _tls.Authority));
     }
 
     [Fact]
-    public async Task A_revoked_certificate_is_refused_and_others_are_not()
+    public async Task A_revoked_certificate_is_rejected_and_others_are_not()
     {
         var revoked = _tls.Authority.Issue("revoked");
         await using var host = await TlsHost.StartAsync(
@@ -129,37 +129,37 @@ public sealed class TlsConnectionTests : IDisposable
         Assert.Equal(
             "tls: failed to verify client certificate: transport: certificate serial "
                 + $"{revoked.SerialNumber.ToLowerInvariant()} revoked",
-            await host.RefusalOfAsync(revoked, _tls.Authority));
+            await host.ExpectRejectionAsync(revoked, _tls.Authority));
         Assert.Equal("True alice/ca", await host.GetAsync(_tls.Authority.Issue("alice"), _tls.Authority));
     }
 
     [Fact]
-    public async Task A_certificate_that_is_made_out_to_another_name_is_refused()
+    public async Task A_certificate_for_another_host_name_is_rejected()
     {
         await using var host = await TlsHost.StartAsync(
             Settings("--trusted-ca-file", _tls.Authority.File, "--client-cert-allowed-hostname", "app.example"));
-        var allowed = new CertificateWishes { Hosts = ["app.example"] };
+        var allowed = new CertificateSpec { Hosts = ["app.example"] };
 
         Assert.Equal(
             "tls: failed to verify client certificate: client certificate authentication failed: "
-                + "it is not made out to app.example",
-            await host.RefusalOfAsync(_tls.Authority.Issue("alice"), _tls.Authority));
+                + "it is not valid for app.example",
+            await host.ExpectRejectionAsync(_tls.Authority.Issue("alice"), _tls.Authority));
         Assert.Equal("True app/ca", await host.GetAsync(_tls.Authority.Issue("app", allowed), _tls.Authority));
     }
 
     [Fact]
-    public async Task Http_on_an_https_port_is_answered_and_told()
+    public async Task Http_on_an_https_port_gets_a_400_and_is_logged()
     {
         await using var host = await TlsHost.StartAsync(Settings());
 
         Assert.Equal(
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n",
             await TlsHost.SendAsync(host.SecurePort, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray()));
-        Assert.Equal("tls: first record does not look like a TLS handshake", await host.NextRefusalAsync());
+        Assert.Equal("tls: first record does not look like a TLS handshake", await host.NextRejectionAsync());
     }
 
     [Fact]
-    public async Task Https_on_an_http_port_is_told_and_http_goes_on_beside_it()
+    public async Task Https_on_an_http_port_is_logged_and_http_keeps_working()
     {
         await using var host = await TlsHost.StartAsync(Settings());
         using var client = new TcpClient("127.0.0.1", host.PlainPort);
@@ -167,7 +167,7 @@ public sealed class TlsConnectionTests : IDisposable
 
         await Assert.ThrowsAnyAsync<Exception>(() => tls.AuthenticateAsClientAsync("localhost"));
 
-        Assert.Equal("http: client sent a TLS handshake to a plain HTTP port", await host.NextRefusalAsync());
+        Assert.Equal("http: client sent a TLS handshake to a plain HTTP port", await host.NextRejectionAsync());
         Assert.EndsWith(
             "\r\n\r\nFalse nobody",
             await TlsHost.SendAsync(host.PlainPort, "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"u8.ToArray()),
@@ -177,7 +177,7 @@ public sealed class TlsConnectionTests : IDisposable
     [Theory]
     [InlineData(SslProtocols.Tls12)]
     [InlineData(SslProtocols.Tls13)]
-    public async Task Versions_1_2_and_1_3_are_spoken_and_no_application_protocol_is_chosen(SslProtocols version)
+    public async Task TLS_1_2_and_1_3_are_supported_and_no_ALPN_protocol_is_chosen(SslProtocols version)
     {
         await using var host = await TlsHost.StartAsync(Settings());
         using var client = new TcpClient("127.0.0.1", host.SecurePort);
@@ -201,7 +201,7 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task Megabytes_go_both_ways()
+    public async Task Large_bodies_are_transferred_in_both_directions()
     {
         await using var host = await TlsHost.StartAsync(Settings());
         using var handler = TlsHost.HandlerOf(client: null, _tls.Authority);
@@ -210,13 +210,13 @@ public sealed class TlsConnectionTests : IDisposable
         new Random(1).NextBytes(sent);
 
         using var content = new ByteArrayContent(sent);
-        using var answer = await http.PostAsync(new Uri($"https://localhost:{host.SecurePort}/"), content);
+        using var response = await http.PostAsync(new Uri($"https://localhost:{host.SecurePort}/"), content);
 
-        Assert.Equal(sent, await answer.Content.ReadAsByteArrayAsync());
+        Assert.Equal(sent, await response.Content.ReadAsByteArrayAsync());
     }
 
     [Fact]
-    public async Task Certificates_that_are_swapped_under_load_fail_no_request()
+    public async Task Rotating_certificates_under_load_fails_no_request()
     {
         const int Swaps = 10;
         IssuedCertificate[] sources = [_tls.Authority.Issue("first"), _tls.Authority.Issue("second")];
@@ -227,7 +227,7 @@ public sealed class TlsConnectionTests : IDisposable
             var served = 0;
             while (!stop.IsCancellationRequested)
             {
-                Assert.Equal("True nobody", await host.GetAsync(client: null, _tls.Authority)); // A handshake each.
+                Assert.Equal("True nobody", await host.GetAsync(client: null, _tls.Authority)); // Each request makes a new handshake.
                 served++;
             }
 
@@ -239,16 +239,16 @@ public sealed class TlsConnectionTests : IDisposable
             var source = sources[swap % 2];
             _tls.Good.ReplaceBy(source);
             await Poll.UntilAsync(
-                "the new certificate is shown", async () => await ShownSerialAsync(host) == source.SerialNumber ? "yes" : null,
+                "the new certificate is shown", async () => await PresentedSerialAsync(host) == source.SerialNumber ? "yes" : null,
                 explain: () => "");
         }
 
         await stop.CancelAsync();
         Assert.All(await Task.WhenAll(clients), served => Assert.NotEqual(0, served));
-        Assert.Empty(host.Refusals);
+        Assert.Empty(host.Rejections);
     }
 
-    private static async Task<string> ShownSerialAsync(TlsHost host)
+    private static async Task<string> PresentedSerialAsync(TlsHost host)
     {
         using var client = new TcpClient("127.0.0.1", host.SecurePort);
         var serial = "";
@@ -264,5 +264,5 @@ public sealed class TlsConnectionTests : IDisposable
     }
 
     private TlsSettings Settings(params string[] more) =>
-        TlsSettingsOf.Flags(["--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, .. more]).ClientTls;
+        TestSettings.FromFlags(["--cert-file", _tls.Good.CertFile, "--key-file", _tls.Good.KeyFile, .. more]).ClientTls;
 }

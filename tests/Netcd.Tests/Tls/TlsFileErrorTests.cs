@@ -4,7 +4,7 @@ using Netcd.TestKit.Certificates;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>A certificate that cannot be used stops the start with a line that names the flag, the file and the reason.</summary>
+/// <summary>An unusable certificate fails the start with a message that names the flag, the file and the reason.</summary>
 public sealed class TlsFileErrorTests : IDisposable
 {
     private readonly CertificateFolder _tls = new();
@@ -17,9 +17,9 @@ public sealed class TlsFileErrorTests : IDisposable
     [Theory]
     [InlineData("RSA PRIVATE KEY")]
     [InlineData("PRIVATE KEY")]
-    public void An_RSA_key_may_have_either_form(string label)
+    public void An_RSA_key_may_be_PKCS1_or_PKCS8(string label)
     {
-        var issued = _tls.Authority.Issue("rsa", new CertificateWishes { RsaBits = 2048 });
+        var issued = _tls.Authority.Issue("rsa", new CertificateSpec { RsaBits = 2048 });
         using var key = RSA.Create();
         key.ImportFromPem(File.ReadAllText(issued.KeyFile));
         File.WriteAllText(
@@ -41,7 +41,7 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_file_is_named()
+    public void A_missing_file_is_reported()
     {
         var missing = _tls.Child("missing.pem");
 
@@ -57,15 +57,15 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_is_no_certificate() => Assert.Equal(
+    public void A_directory_is_rejected_as_a_certificate() => Assert.Equal(
         [$"--cert-file: {_tls.Path}: is a directory (give a file in PEM form)"],
         Problems(_tls.Path, _tls.Good.KeyFile));
 
     [Fact]
-    public void An_expired_certificate_is_told_with_its_end()
+    public void An_expired_certificate_is_reported_with_its_expiry_time()
     {
         var end = new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero);
-        var issued = _tls.Authority.Issue("old", new CertificateWishes { NotBefore = end.AddDays(-9), NotAfter = end });
+        var issued = _tls.Authority.Issue("old", new CertificateSpec { NotBefore = end.AddDays(-9), NotAfter = end });
 
         var problem = Assert.Single(Problems(issued.CertFile, issued.KeyFile));
         Assert.StartsWith(
@@ -74,10 +74,10 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void A_certificate_that_is_not_valid_yet_is_told_with_its_begin()
+    public void A_certificate_that_is_not_valid_yet_is_reported_with_its_start_time()
     {
         var begin = new DateTimeOffset(2090, 1, 2, 3, 4, 5, TimeSpan.Zero);
-        var issued = _tls.Authority.Issue("early", new CertificateWishes { NotBefore = begin, NotAfter = begin.AddDays(9) });
+        var issued = _tls.Authority.Issue("early", new CertificateSpec { NotBefore = begin, NotAfter = begin.AddDays(9) });
 
         Assert.EndsWith(
             " is before 2090-01-02T03:04:05Z (set the clock of this machine, or wait until it is valid)",
@@ -87,19 +87,20 @@ public sealed class TlsFileErrorTests : IDisposable
     [Theory]
     [InlineData(null)]
     [InlineData(2048)]
-    public void A_key_of_another_certificate_is_told(int? rsaBits)
+    public void A_mismatched_key_is_reported(int? rsaBits)
     {
-        var other = _tls.Authority.Issue("other", new CertificateWishes { RsaBits = rsaBits });
+        var other = _tls.Authority.Issue("other", new CertificateSpec { RsaBits = rsaBits });
 
         Assert.Equal(
-            [$"--key-file: {other.KeyFile}: tls: private key does not match public key (give the key that {_tls.Good.CertFile} was made for)"],
+            [$"--key-file: {other.KeyFile}: tls: private key does not match public key (give the key that {_tls.Good.CertFile} was made "
+                + $"for)"],
             Problems(_tls.Good.CertFile, other.KeyFile));
     }
 
     [Fact]
-    public void A_weak_key_is_told()
+    public void A_weak_key_is_reported()
     {
-        var issued = _tls.Authority.Issue("weak", new CertificateWishes { RsaBits = 1024 });
+        var issued = _tls.Authority.Issue("weak", new CertificateSpec { RsaBits = 1024 });
 
         Assert.Equal(
             [$"--cert-file: {issued.CertFile}: its RSA key of 1024 bits is too weak (make a key of 2048 bits or more, or an ECDSA key)"],
@@ -107,7 +108,7 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void An_encrypted_key_is_told_with_how_to_decrypt_it()
+    public void An_encrypted_key_is_reported_with_the_command_that_decrypts_it()
     {
         using var key = ECDsa.Create();
         key.ImportFromPem(File.ReadAllText(_tls.Good.KeyFile));
@@ -120,7 +121,7 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void So_is_one_that_is_encrypted_in_the_old_way()
+    public void A_key_with_legacy_PEM_encryption_is_reported_the_same_way()
     {
         File.WriteAllText(
             _tls.Good.KeyFile,
@@ -138,7 +139,7 @@ public sealed class TlsFileErrorTests : IDisposable
     [InlineData(
         "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
         "x509: malformed certificate (give certificates in PEM form; is the file complete?)")]
-    public void A_file_without_a_certificate_is_told(string text, string reason)
+    public void A_file_without_a_certificate_is_reported(string text, string reason)
     {
         File.WriteAllText(_tls.Good.CertFile, text);
 
@@ -146,7 +147,7 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void A_chain_or_a_bundle_that_is_written_in_part_is_told()
+    public void A_truncated_chain_or_bundle_is_reported()
     {
         var half = _tls.Authority.Pem[..(_tls.Authority.Pem.Length / 2)];
         var bundle = _tls.Child("bundle.pem");
@@ -169,7 +170,7 @@ public sealed class TlsFileErrorTests : IDisposable
     [InlineData(
         "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n",
         "tls: failed to parse private key (give an RSA or ECDSA key; the certificate has one of ECC)")]
-    public void A_file_without_a_key_is_told(string text, string reason)
+    public void A_file_without_a_key_is_reported(string text, string reason)
     {
         File.WriteAllText(_tls.Good.KeyFile, text);
 
@@ -179,7 +180,7 @@ public sealed class TlsFileErrorTests : IDisposable
     [Theory]
     [InlineData("", "the file is empty: write the list to it")]
     [InlineData("nothing", "give lists in PEM or DER form; is the file complete?")]
-    public void A_list_of_revoked_certificates_that_is_none_is_told(string text, string advice)
+    public void A_malformed_CRL_is_reported(string text, string advice)
     {
         var file = _tls.Child("x.crl");
         File.WriteAllText(file, text);
@@ -190,9 +191,9 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     [Fact]
-    public void An_authority_that_has_expired_is_told_unless_there_is_another_one()
+    public void An_expired_CA_is_reported_unless_a_valid_one_is_also_present()
     {
-        var expired = File.ReadAllText(_tls.Authority.Issue("old-ca", new CertificateWishes
+        var expired = File.ReadAllText(_tls.Authority.Issue("old-ca", new CertificateSpec
         {
             CommonName = "ca",
             NotBefore = DateTimeOffset.UtcNow.AddDays(-9),
@@ -217,6 +218,6 @@ public sealed class TlsFileErrorTests : IDisposable
     }
 
     private static string[] Problems(string certFile, string keyFile, params string[] more) =>
-        [.. TlsCheck.Problems(
-            TlsSettingsOf.Flags(["--cert-file", certFile, "--key-file", keyFile, .. more]), DateTimeOffset.UtcNow)];
+        [.. TlsSettingsValidator.Problems(
+            TestSettings.FromFlags(["--cert-file", certFile, "--key-file", keyFile, .. more]), DateTimeOffset.UtcNow)];
 }

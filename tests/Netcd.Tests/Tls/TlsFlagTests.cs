@@ -2,7 +2,7 @@ using Netcd.Configuration;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Flags of TLS that do not fit together, in etcd's words where it has some.</summary>
+/// <summary>Tests the errors for conflicting TLS flags. They use etcd's text where etcd has one.</summary>
 public sealed class TlsFlagTests
 {
     [Theory]
@@ -19,7 +19,7 @@ public sealed class TlsFlagTests
         "KeyFile and CertFile must both be present[key: k, cert: ] (give both --peer-cert-file and --peer-key-file)")]
     [InlineData(
         "--auto-tls --client-cert-auth",
-        "--client-cert-auth cannot be set with --auto-tls: a certificate that signs itself proves nothing " +
+        "--client-cert-auth cannot be set with --auto-tls: a self-signed certificate proves nothing " +
         "(give --cert-file, --key-file and --trusted-ca-file)")]
     [InlineData(
         "--peer-cert-allowed-cn a --peer-cert-allowed-hostname b",
@@ -46,8 +46,8 @@ public sealed class TlsFlagTests
     [InlineData(
         "--tls-max-version TLS1.2 --cipher-suites TLS_AES_128_GCM_SHA256",
         "--cipher-suites names only suites of TLS 1.3, which --tls-max-version turns off (add one of TLS 1.2, or raise the version)")]
-    public void A_mistake_has_its_line(string arguments, string line) => Assert.Equal(
-        [line], TlsCheck.Problems(TlsSettingsOf.Flags(arguments.Split(' ')), DateTimeOffset.UtcNow));
+    public void Each_error_has_its_message(string arguments, string line) => Assert.Equal(
+        [line], TlsSettingsValidator.Problems(TestSettings.FromFlags(arguments.Split(' ')), DateTimeOffset.UtcNow));
 
     [Theory]
     [InlineData(
@@ -76,8 +76,8 @@ public sealed class TlsFlagTests
         "--auto-tls --trusted-ca-file c --listen-client-urls https://a:1",
         "--trusted-ca-file keeps nobody from connecting: with --auto-tls no client is asked for a certificate " +
         "(give --cert-file and --key-file)")]
-    public void What_has_no_effect_is_a_warning(string arguments, string line) => Assert.Equal(
-        line, Assert.Single(TlsCheck.Notes(TlsSettingsOf.Flags(arguments.Split(' ')))).Text);
+    public void A_flag_without_effect_causes_a_warning(string arguments, string line) => Assert.Equal(
+        line, Assert.Single(TlsSettingsValidator.Notes(TestSettings.FromFlags(arguments.Split(' ')))).Text);
 
     [Theory]
     [InlineData("--cert-file a --key-file b", false)]
@@ -85,7 +85,7 @@ public sealed class TlsFlagTests
     [InlineData("--cert-file a --key-file b --trusted-ca-file c", true)]
     [InlineData("--cert-file a --key-file b --ca-file c", true)]
     public void Whether_clients_need_a_certificate_is_as_in_etcd(string arguments, bool isNeeded) =>
-        Assert.Equal(isNeeded, TlsSettingsOf.Flags(arguments.Split(' ')).ClientTls.RequiresClientCertificate);
+        Assert.Equal(isNeeded, TestSettings.FromFlags(arguments.Split(' ')).ClientTls.RequiresClientCertificate);
 
     [Theory]
     [InlineData("--peer-cert-file a --peer-key-file b --trusted-ca-file c", false)]
@@ -94,5 +94,5 @@ public sealed class TlsFlagTests
     [InlineData("--peer-cert-file a --peer-key-file b --peer-ca-file c", true)]
     [InlineData("--peer-auto-tls --peer-trusted-ca-file c", false)]
     public void Whether_members_need_a_certificate_is_decided_by_their_own_flags(string arguments, bool isNeeded) =>
-        Assert.Equal(isNeeded, TlsSettingsOf.Flags(arguments.Split(' ')).PeerTls.RequiresClientCertificate);
+        Assert.Equal(isNeeded, TestSettings.FromFlags(arguments.Split(' ')).PeerTls.RequiresClientCertificate);
 }

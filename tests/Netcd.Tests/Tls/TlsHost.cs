@@ -17,18 +17,18 @@ using Netcd.Tls;
 
 namespace Netcd.Tests.Tls;
 
-/// <summary>Listeners for http and https side by side that answer with the common names of the client.</summary>
-internal sealed class TlsHost : IAsyncDisposable, IRefusedConnections, IHttpHandler, ITlsServer
+/// <summary>An HTTP and an HTTPS listener that respond with the common names in the client's certificate chain.</summary>
+internal sealed class TlsHost : IAsyncDisposable, IRejectedConnectionListener, IHttpHandler, ITlsServer
 {
-    private readonly HttpListeners _listeners = new(new ConnectionLimit(1000, EndsIdle: false, Advice: ""), NullLoggerFactory.Instance);
+    private readonly HttpListeners _listeners = new(new ConnectionLimit(1000, EvictsIdle: false, Advice: ""), NullLoggerFactory.Instance);
     private readonly TlsServer _tls;
     private int _handshakes;
 
-    private TlsHost(TlsFiles files, TimeProvider time)
+    private TlsHost(TlsFileReloader files, TimeProvider time)
     {
         var plain = new HttpConnectionHandler(this, time, NullLogger<HttpConnectionHandler>.Instance, this);
         var secure = new TlsConnectionHandler(plain, this, this, time);
-        _tls = new TlsServer(files, time, speaksHttp2: false);
+        _tls = new TlsServer(files, time, servesHttp2: false);
         Socket[] sockets = [Listen(), Listen()];
         (PlainPort, SecurePort) = (PortOf(sockets[0]), PortOf(sockets[1]));
         _listeners.Add(sockets[0], plain);
@@ -39,25 +39,25 @@ internal sealed class TlsHost : IAsyncDisposable, IRefusedConnections, IHttpHand
 
     public int SecurePort { get; }
 
-    /// <summary>How many handshakes have begun.</summary>
+    /// <summary>The number of handshakes started.</summary>
     public int Handshakes => Volatile.Read(ref _handshakes);
 
-    /// <summary>Why connections were refused.</summary>
-    public ConcurrentQueue<string> Refusals { get; } = [];
+    /// <summary>The reasons for rejected connections.</summary>
+    public ConcurrentQueue<string> Rejections { get; } = [];
 
-    /// <summary>Who was refused last.</summary>
-    public RefusedConnection? LastRefused { get; private set; }
+    /// <summary>The most recently rejected connection.</summary>
+    public RejectedConnection? LastRejected { get; private set; }
 
     public static Task<TlsHost> StartAsync(TlsSettings settings) => StartAsync(settings, TimeProvider.System);
 
     public static async Task<TlsHost> StartAsync(TlsSettings settings, TimeProvider time)
     {
-        var host = new TlsHost(new TlsFiles(settings, time, NullLogger.Instance), time);
+        var host = new TlsHost(new TlsFileReloader(settings, time, NullLogger.Instance), time);
         await host._listeners.StartAsync(CancellationToken.None);
         return host;
     }
 
-    /// <summary>Asks over TLS; gives the body of the answer.</summary>
+    /// <summary>Sends a GET over TLS and returns the response body.</summary>
     public async Task<string> GetAsync(IssuedCertificate? client, TestAuthority trusted)
     {
         using var handler = HandlerOf(client, trusted);
@@ -65,30 +65,31 @@ internal sealed class TlsHost : IAsyncDisposable, IRefusedConnections, IHttpHand
         return await http.GetStringAsync(new Uri($"https://localhost:{SecurePort}/"));
     }
 
-    /// <summary>Connects as a client that must be refused; gives the reason.</summary>
-    public async Task<string> RefusalOfAsync(IssuedCertificate? client, TestAuthority trusted)
+    /// <summary>Connects as a client that must be rejected, and returns the reason.</summary>
+    public async Task<string> ExpectRejectionAsync(IssuedCertificate? client, TestAuthority trusted)
     {
-        using var socket = new TcpClient("127.0.0.1", SecurePort); // A client of HTTP would try again.
+        using var socket = new TcpClient("127.0.0.1", SecurePort); // An HTTP client would retry.
         using var handler = HandlerOf(client, trusted);
         await using var tls = new SslStream(socket.GetStream());
         handler.SslOptions.TargetHost = "localhost";
         try
         {
             await tls.AuthenticateAsClientAsync(handler.SslOptions, CancellationToken.None);
-            Assert.Equal(0, await tls.ReadAsync(new byte[1])); // With TLS 1.3 the client is through before the server looks.
+            // With TLS 1.3 the client finishes its handshake before the server verifies it.
+            Assert.Equal(0, await tls.ReadAsync(new byte[1]));
         }
         catch (Exception failure) when (failure is IOException or AuthenticationException)
         {
-            // Cut off instead of ended.
+            // The connection was reset instead of closed.
         }
 
-        return await NextRefusalAsync();
+        return await NextRejectionAsync();
     }
 
-    public async Task<string> NextRefusalAsync()
+    public async Task<string> NextRejectionAsync()
     {
-        await Poll.UntilAsync("a connection is refused", () => !Refusals.IsEmpty);
-        Assert.True(Refusals.TryDequeue(out var reason));
+        await Poll.UntilAsync("a connection is refused", () => !Rejections.IsEmpty);
+        Assert.True(Rejections.TryDequeue(out var reason));
         return reason;
     }
 
@@ -114,7 +115,7 @@ internal sealed class TlsHost : IAsyncDisposable, IRefusedConnections, IHttpHand
         return handler;
     }
 
-    /// <summary>Sends bytes as they are and reads the answer to its end.</summary>
+    /// <summary>Sends raw bytes and reads the response until the connection closes.</summary>
     public static async Task<string> SendAsync(int port, byte[] bytes)
     {
         using var client = new TcpClient();
@@ -133,11 +134,11 @@ internal sealed class TlsHost : IAsyncDisposable, IRefusedConnections, IHttpHand
     public ValueTask<string?> CheckAsync(X509Certificate2? client, EndPoint? from, CancellationToken cancellationToken) =>
         _tls.CheckAsync(client, from, cancellationToken);
 
-    public void Refused(RefusedConnection connection)
+    public void OnRejected(RejectedConnection connection)
     {
         Assert.NotNull(connection.From);
-        LastRefused = connection;
-        Refusals.Enqueue(connection.Reason);
+        LastRejected = connection;
+        Rejections.Enqueue(connection.Reason);
     }
 
     public async ValueTask HandleAsync(HttpExchange exchange)

@@ -49,17 +49,17 @@ public sealed class TlsRestrictionTests : IDisposable
     [Fact]
     public void An_unknown_version_stops_the_start() => Assert.Equal(
         ["invalid value \"TLS1.1\" for ETCD_TLS_MIN_VERSION: invalid value (give TLS1.2 or TLS1.3)"],
-        Assert.IsType<CommandLine.Refused>(Read([], ("ETCD_TLS_MIN_VERSION", "TLS1.1"))).Problems);
+        Assert.IsType<CommandLine.Invalid>(Read([], ("ETCD_TLS_MIN_VERSION", "TLS1.1"))).Problems);
 
     [Theory]
     [InlineData("allowed-hostname: [other.example, '*', app.example]", null)]
-    [InlineData("allowed-hostname: [a.example, b.example]", "it is not made out to a.example or b.example")]
+    [InlineData("allowed-hostname: [a.example, b.example]", "it is not valid for a.example or b.example")]
     [InlineData("allowed-cn: [bob, alice]", null)]
     [InlineData("allowed-cn: 'bob, carol'", "it is alice, not bob or carol")]
     [InlineData("allowed-cn: ','", "it is alice, not  or ")]
     public async Task A_client_needs_one_of_the_allowed_names(string key, string? refusal)
     {
-        var alice = _tls.Authority.Issue("alice", new CertificateWishes { CommonName = "alice", Hosts = ["app.example"] });
+        var alice = _tls.Authority.Issue("alice", new CertificateSpec { CommonName = "alice", Hosts = ["app.example"] });
         var read = Read(WriteFile($"{ClientSection()}  trusted-ca-file: {_tls.Authority.File}\n  {key}\n"));
         await using var host = await TlsHost.StartAsync(Assert.IsType<CommandLine.RunServer>(read).Settings.ClientTls);
 
@@ -69,7 +69,7 @@ public sealed class TlsRestrictionTests : IDisposable
         }
         else
         {
-            Assert.EndsWith(refusal, await host.RefusalOfAsync(alice, _tls.Authority), StringComparison.Ordinal);
+            Assert.EndsWith(refusal, await host.ExpectRejectionAsync(alice, _tls.Authority), StringComparison.Ordinal);
         }
     }
 
@@ -86,14 +86,14 @@ public sealed class TlsRestrictionTests : IDisposable
         Assert.Equal(
             [$"{variable} restricts access, but would be ignored, since the settings come from {file[1]} "
                 + $"(write {key} there, or remove it)"],
-            Assert.IsType<CommandLine.Refused>(Read(file, (variable, value))).Problems);
+            Assert.IsType<CommandLine.Invalid>(Read(file, (variable, value))).Problems);
         Assert.IsType<CommandLine.RunServer>(Read(WriteFile(remedy), (variable, value)));
     }
 
     private static CommandLine Read(string[] arguments, params (string Name, string Value)[] variables) =>
         CommandLine.Read(arguments, variables.ToDictionary(), memberExists: _ => false);
 
-    private static TlsFiles Open(TlsSettings settings) => new(settings, TimeProvider.System, NullLogger.Instance);
+    private static TlsFileReloader Open(TlsSettings settings) => new(settings, TimeProvider.System, NullLogger.Instance);
 
     private string ClientSection() => $"client-transport-security:\n  cert-file: {_tls.Good.CertFile}\n  key-file: {_tls.Good.KeyFile}\n";
 

@@ -5,8 +5,8 @@ using Netcd.TestKit.Certificates;
 namespace Netcd.Tests.Tls;
 
 /// <summary>
-/// Which versions are spoken with a client that offers only one: as a hand-made ClientHello (RFC 5246 §7.4.1.2), since
-/// clients of today do not offer the old ones any more.
+/// Tests which TLS versions are accepted from a client that offers only one. Uses a hand-made ClientHello (RFC 5246 §7.4.1.2), because
+/// current clients no longer offer the old versions.
 /// </summary>
 public sealed class TlsVersionTests : IDisposable
 {
@@ -34,32 +34,32 @@ public sealed class TlsVersionTests : IDisposable
     [Theory]
     [InlineData(0x0301)] // 1.0
     [InlineData(0x0302)] // 1.1
-    public async Task An_older_version_than_1_2_is_refused_with_an_alert_and_told(int version)
+    public async Task A_version_below_1_2_is_rejected_with_an_alert_and_logged(int version)
     {
         await using var host = await StartAsync();
 
-        var (type, body) = await AnswerAsync(host, (ushort)version);
+        var (type, body) = await SendClientHelloAsync(host, (ushort)version);
 
         Assert.Equal((AlertRecord, Fatal, ProtocolVersion), (type, body[0], body[1]));
-        Assert.Equal("tls: client offered only unsupported versions", await host.NextRefusalAsync());
+        Assert.Equal("tls: client offered only unsupported versions", await host.NextRejectionAsync());
     }
 
     [Fact]
-    public async Task The_same_greeting_with_version_1_2_is_answered()
+    public async Task The_same_ClientHello_with_version_1_2_gets_a_ServerHello()
     {
         await using var host = await StartAsync();
 
-        var (type, body) = await AnswerAsync(host, 0x0303);
+        var (type, body) = await SendClientHelloAsync(host, 0x0303);
 
         Assert.Equal((HandshakeRecord, ServerHello), (type, body[0]));
         Assert.Equal(0x0303, BinaryPrimitives.ReadUInt16BigEndian(body.AsSpan(4)));
     }
 
-    /// <summary>The type and the body of the first record that the server sends.</summary>
-    private static async Task<(byte Type, byte[] Body)> AnswerAsync(TlsHost host, ushort version)
+    /// <summary>Sends a ClientHello and returns the type and body of the server's first record.</summary>
+    private static async Task<(byte Type, byte[] Body)> SendClientHelloAsync(TlsHost host, ushort version)
     {
         using var client = new TcpClient("127.0.0.1", host.SecurePort);
-        await client.GetStream().WriteAsync(Greeting(version));
+        await client.GetStream().WriteAsync(ClientHello(version));
         var head = new byte[5];
         await client.GetStream().ReadExactlyAsync(head);
         var body = new byte[BinaryPrimitives.ReadUInt16BigEndian(head.AsSpan(3))];
@@ -67,7 +67,7 @@ public sealed class TlsVersionTests : IDisposable
         return (head[0], body);
     }
 
-    private static byte[] Greeting(ushort version)
+    private static byte[] ClientHello(ushort version)
     {
         const int RandomBytes = 32;
         byte[] hello =
@@ -86,6 +86,6 @@ public sealed class TlsVersionTests : IDisposable
     {
         var server = _tls.Authority.Issue("server");
         return TlsHost.StartAsync(
-            TlsSettingsOf.Flags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls);
+            TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls);
     }
 }

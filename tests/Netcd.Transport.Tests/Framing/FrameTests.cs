@@ -12,19 +12,19 @@ using Netcd.Wire;
 
 namespace Netcd.Transport.Tests.Framing;
 
-/// <summary>The two streams' frames, from bytes that etcd wrote to bytes that nobody should write.</summary>
+/// <summary>Tests the frames of both stream types, from bytes that etcd wrote to malformed input.</summary>
 public sealed class FrameTests
 {
     private static readonly MemberId From = new(0xa);
     private static readonly MemberId To = new(0xb);
 
     [Fact]
-    public async Task An_append_that_goes_on_is_told_by_its_entries_only()
+    public async Task A_consecutive_append_is_encoded_in_the_compact_form()
     {
         var output = new ArrayBufferWriter<byte>();
         var encoder = new AppendEncoder(Dialect.Etcd23);
         encoder.Encode(output, Append(previousIndex: 4, entries: [5, 6], commit: 4));
-        var whole = output.WrittenCount;
+        var fullFrameBytes = output.WrittenCount;
         encoder.Encode(output, Append(previousIndex: 6, entries: [7], commit: 6));
         encoder.Encode(output, Append(previousIndex: 7, entries: [], commit: 7));
         encoder.EncodeLinkHeartbeat(output);
@@ -33,7 +33,7 @@ public sealed class FrameTests
         Assert.Equal(2, bytes[0]);
         Assert.Equal("01" + "0000000000000001" + "0000000000000009" + "08001002" + "1807" + "220178"
             + "0000000000000006" + "01" + "0000000000000000" + "0000000000000007" + "00",
-            Convert.ToHexStringLower(bytes[whole..]));
+            Convert.ToHexStringLower(bytes[fullFrameBytes..]));
         var decoded = await ReadAllAsync(new AppendDecoder(From, To), bytes);
         Assert.Equal([new(2, 4), new(2, 6), new EntryId(2, 7)], decoded.OfType<Message>().Select(m => m.Previous));
         Assert.Equal([5UL, 6, 7], decoded.OfType<Message>().SelectMany(m => m.Entries).Select(entry => entry.Index));
@@ -43,7 +43,7 @@ public sealed class FrameTests
     }
 
     [Fact]
-    public async Task A_new_term_or_a_jump_is_told_whole()
+    public async Task A_new_term_or_an_index_gap_is_encoded_in_full()
     {
         var output = new ArrayBufferWriter<byte>();
         var encoder = new AppendEncoder(Dialect.Etcd34);
@@ -60,7 +60,7 @@ public sealed class FrameTests
         }
 
         var decoded = await ReadAllAsync(new AppendDecoder(From, To), output.WrittenSpan.ToArray());
-        Assert.Equal(sent.Select(Shown), decoded.OfType<Message>().Select(Shown));
+        Assert.Equal(sent.Select(Describe), decoded.OfType<Message>().Select(Describe));
     }
 
     [Theory]
@@ -75,13 +75,13 @@ public sealed class FrameTests
     }
 
     [Theory]
-    [InlineData("message", "7fffffffffffffff00")] // Longer than memory.
+    [InlineData("message", "7fffffffffffffff00")] // Larger than memory.
     [InlineData("message", "000000002000000100")] // One byte more than the limit.
     [InlineData("append", "0200000000200000010a")]
     [InlineData("append", "01ffffffffffffffff00")]
     [InlineData("append", "0100000000000000017fffffffffffffff")]
     [InlineData("append", "03")]
-    public async Task What_is_announced_beyond_the_limit_is_refused_before_it_is_allocated(string stream, string hex)
+    public async Task A_length_over_the_limit_is_rejected_before_allocation(string stream, string hex)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         await Assert.ThrowsAsync<FrameException>(() => ReadAllAsync(DecoderOf(stream), Convert.FromHexString(hex)));
@@ -89,7 +89,7 @@ public sealed class FrameTests
     }
 
     [Fact]
-    public async Task A_big_announcement_costs_only_what_arrives()
+    public async Task A_large_declared_length_allocates_only_for_the_bytes_received()
     {
         var before = GC.GetTotalAllocatedBytes(precise: true);
         var bytes = Convert.FromHexString("000000001fffffff" + new string('0', 2 * 100_000));
@@ -100,11 +100,11 @@ public sealed class FrameTests
     [Theory]
     [InlineData("message")]
     [InlineData("append")]
-    public Task Garbage_ends_the_stream_and_nothing_else(string stream)
+    public Task Garbage_causes_only_IO_or_format_errors(string stream)
     {
-        var (frames, message) = (Good(stream), new ArrayBufferWriter<byte>());
+        var (frames, message) = (ValidFrames(stream), new ArrayBufferWriter<byte>());
         MessageCodec.Encode(message, Append(previousIndex: 4, entries: [5, 6], commit: 4), Dialect.Etcd34);
-        byte[] kind = stream == "append" ? [(byte)AppendFrame.Whole] : [];
+        byte[] kind = stream == "append" ? [(byte)AppendFrameType.FullMessage] : [];
         return FuzzAsync(
             random => random.Next(2) == 0
                 ? Mutation.Of(frames, random)
@@ -123,7 +123,7 @@ public sealed class FrameTests
         return FuzzAsync(random => Mutate([.. head.Span, .. "{}"u8, .. tail.Span], random), async bytes =>
         {
             using var stream = new MemoryStream(bytes);
-            using var input = new FrameInput(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
+            using var input = new FrameReader(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
             var snapshot = await SnapshotMessageReader.BeginAsync(input, bytes.Length);
             await snapshot.DeliverAsync(new RecordingReceiver(), CancellationToken.None);
         });
@@ -161,11 +161,11 @@ public sealed class FrameTests
 
     private static byte[] Block(byte[] bytes) => [.. BitConverter.GetBytes(IPAddress.HostToNetworkOrder((long)bytes.Length)), .. bytes];
 
-    /// <summary>Decodes all that is there.</summary>
+    /// <summary>Decodes all frames.</summary>
     private static async Task<List<Message?>> ReadAllAsync(IFrameDecoder decoder, byte[] bytes)
     {
         using var stream = new MemoryStream(bytes);
-        using var input = new FrameInput(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
+        using var input = new FrameReader(stream, TimeProvider.System, TimeSpan.FromSeconds(60), CancellationToken.None);
         List<Message?> messages = [];
         while ((await input.PeekAsync(seenBytes: 0)).Length > 0)
         {
@@ -175,7 +175,7 @@ public sealed class FrameTests
         return messages;
     }
 
-    private static byte[] Good(string stream)
+    private static byte[] ValidFrames(string stream)
     {
         var output = new ArrayBufferWriter<byte>();
         IFrameEncoder encoder = stream == "append"
@@ -190,7 +190,7 @@ public sealed class FrameTests
     private static IFrameDecoder DecoderOf(string stream) =>
         stream == "append" ? new AppendDecoder(From, To) : new MessageDecoder();
 
-    private static string Shown(Message m) =>
+    private static string Describe(Message m) =>
         $"{m.Type} {m.Term} {m.Previous} {string.Join(',', m.Entries.Select(entry => entry.Id))} {m.Commit}";
 
     private static Message Append(ulong previousIndex, ulong[] entries, ulong commit) => new()

@@ -4,11 +4,11 @@ using Netcd.Transport.Outbound;
 
 namespace Netcd.Transport.Tests.Outbound;
 
-/// <summary>Dialing a port that nobody listens on, from that port.</summary>
+/// <summary>Tests TCP self-connections: dialing a closed port from that same port.</summary>
 public sealed class SelfConnectionTests
 {
     [Fact]
-    public async Task A_connection_with_itself_is_refused_and_leaves_its_port_to_the_member_that_belongs_there()
+    public async Task A_self_connection_is_refused_and_releases_its_port()
     {
         using var dialer = new Socket(SocketType.Stream, ProtocolType.Tcp);
         dialer.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
@@ -16,7 +16,7 @@ public sealed class SelfConnectionTests
         await dialer.ConnectAsync(itself);
         Assert.Equal(dialer.LocalEndPoint, dialer.RemoteEndPoint);
 
-        var refused = Assert.Throws<SocketException>(() => SelfConnection.Refuse(dialer));
+        var refused = Assert.Throws<SocketException>(() => SelfConnection.ThrowIfSelfConnected(dialer));
 
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
         using var member = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -25,7 +25,7 @@ public sealed class SelfConnectionTests
     }
 
     [Fact]
-    public async Task A_connection_with_another_socket_stays()
+    public async Task A_connection_to_another_socket_stays_open()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, port: 0));
@@ -33,7 +33,7 @@ public sealed class SelfConnectionTests
         using var dialer = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await dialer.ConnectAsync(listener.LocalEndPoint!);
 
-        SelfConnection.Refuse(dialer);
+        SelfConnection.ThrowIfSelfConnected(dialer);
 
         Assert.True(dialer.Connected);
     }

@@ -5,37 +5,38 @@ using Netcd.LoadTest.Servers;
 
 namespace Netcd.LoadTest.Workloads.V3;
 
-/// <summary>64 streams renew 100,000 leases as often as they can, while paced puts are timed.</summary>
-internal sealed class LeaseWorkload(TimeSpan duration) : Workload("v3lease100k")
+/// <summary>Measures fixed-rate puts while 64 streams renew 100,000 leases as fast as they can.</summary>
+internal sealed class LeaseWorkload(TimeSpan duration) : BenchWorkload("v3lease100k")
 {
     private const int LeaseCount = 100_000;
-    private const int LeaseBytes = 8; // Of each in a list.
+    private const int LeaseBytes = 8; // Per lease in a LeaseLeases response.
     private const int Clients = 64;
     private const int TtlSeconds = 600;
 
-    public override Measurement Measure(Contender contender)
+    public override Measurement Measure(BenchTarget target)
     {
-        using var server = contender.V3.StartPrepared();
+        using var server = target.V3.StartPrepared();
         var rssBefore = server.RssMB;
-        var grants = ClosedLoop.RunCalls(
-            server.Endpoint, Clients, callsAtOnce: 1, () => V3Calls.Grant(TtlSeconds), KeyFeed.EachOnce(LeaseCount), TimeSpan.MaxValue);
+        var grants = ClosedLoop.RunGrpc(
+            server.Endpoint, Clients, concurrency: 1, () => V3CallTemplates.Grant(TtlSeconds), KeySource.EachOnce(LeaseCount),
+            TimeSpan.MaxValue);
         var rssPerLease = (server.RssMB - rssBefore) * 1e6 / LeaseCount;
 
-        using var puts = PacedPuts.OfV3(server.Endpoint);
+        using var puts = FixedRateWriter.ForV3(server.Endpoint);
         var cpuBefore = server.Cpu;
         var renewals = ClosedLoop.Run(
-            Clients, (loop, _) => new RenewalClient(loop, server.Endpoint), KeyFeed.Random(LeaseCount), duration);
+            Clients, (loop, _) => new LeaseKeepAliveClient(loop, server.Endpoint), KeySource.Random(LeaseCount), duration);
         var cpu = server.Cpu - cpuBefore;
         puts.Stop();
-        var areAllThere = BlockingCaller.CallOnce(server.Endpoint, V3Calls.ListLeases()) >= LeaseCount * LeaseBytes;
+        var noneExpired = BlockingGrpcClient.CallOnce(server.Endpoint, V3CallTemplates.ListLeases()) >= LeaseCount * LeaseBytes;
         return new Measurement(
             [
                 new("grants/s", grants.RequestsPerSecond, Better.Higher),
                 new("renewals/s", renewals.RequestsPerSecond, Better.Higher),
                 new("server CPU us/renewal", cpu.TotalMicroseconds / renewals.Latencies.Count, Better.Lower),
-                new("longest put ms", puts.Latencies.Ms(percent: 100), Better.Lower),
+                new("longest put ms", puts.Latencies.PercentileMs(percent: 100), Better.Lower),
                 new("memory bytes/lease", rssPerLease, Better.Lower),
             ],
-            grants.ErrorCount + renewals.ErrorCount + puts.ErrorCount + (areAllThere ? 0 : 1));
+            grants.ErrorCount + renewals.ErrorCount + puts.ErrorCount + (noneExpired ? 0 : 1));
     }
 }

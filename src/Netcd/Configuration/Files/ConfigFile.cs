@@ -3,33 +3,33 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration.Files;
 
-/// <summary>What a configuration file says.</summary>
-/// <param name="path">The file, as the user gave it.</param>
+/// <summary>The flag values read from a configuration file.</summary>
+/// <param name="path">The file's path, as the user gave it.</param>
 internal sealed class ConfigFile(string path) : FlagSource
 {
     private readonly Dictionary<Flag, long> _lines = [];
 
-    /// <summary>What cannot be used, each with its line.</summary>
+    /// <summary>Errors, each with its line number.</summary>
     public List<string> Problems { get; } = [];
 
-    /// <summary>What etcd ignores silently, each with its line: unknown keys, most of all.</summary>
-    public List<string> Oddities { get; } = [];
+    /// <summary>Warnings about what etcd silently ignores, mostly unknown keys, each with its line number.</summary>
+    public List<string> Warnings { get; } = [];
 
-    /// <summary>False if nobody knows what the rest of the file would have said.</summary>
-    public bool IsWhole { get; set; } = true;
+    /// <summary>False if part of the file could not be read.</summary>
+    public bool IsComplete { get; set; } = true;
 
-    /// <summary>Such as "cert-file (/etc/etcd.yml:12)"; without a line if the file does not set it.</summary>
+    /// <summary>For example "cert-file (/etc/etcd.yml:12)". Has no location if the file does not set the flag.</summary>
     public override string NameOf(Flag flag) => _lines.TryGetValue(flag, out var line)
         ? $"{ConfigFileKey.TextFor(flag)} ({At(line)})"
         : ConfigFileKey.TextFor(flag);
 
-    public override string PlaceOf(Flag flag) => $"file {At(_lines[flag])}";
+    public override string OriginOf(Flag flag) => $"file {At(_lines[flag])}";
 
-    /// <summary>A line as compilers and editors name it.</summary>
+    /// <summary>Formats a location as "path:line".</summary>
     public string At(long line) => string.Create(CultureInfo.InvariantCulture, $"{path}:{line}");
 
-    /// <summary>Notes where a flag stands; false if it stood there before.</summary>
-    public bool Place(Flag flag, long line)
+    /// <summary>Records the line that sets a flag. Returns false if the flag was already set.</summary>
+    public bool RecordLine(Flag flag, long line)
     {
         var isFirst = !_lines.ContainsKey(flag);
         _lines[flag] = line;

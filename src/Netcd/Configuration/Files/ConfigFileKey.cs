@@ -2,38 +2,38 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration.Files;
 
-/// <summary>The key of a configuration file that stands for a flag: its name or, for certificates, a short one in a section.</summary>
-/// <param name="Section">Such as "peer-transport-security"; empty for the top level.</param>
-/// <param name="Name">Such as "cert-file".</param>
-/// <param name="Flag">What it sets.</param>
+/// <summary>The configuration file key for a flag: the flag's name or, for TLS flags, a short name within a section.</summary>
+/// <param name="Section">For example "peer-transport-security"; empty for the top level.</param>
+/// <param name="Name">For example "cert-file".</param>
+/// <param name="Flag">The flag that the key sets.</param>
 internal sealed record ConfigFileKey(string Section, string Name, Flag Flag)
 {
-    /// <summary>These make no sense in a file, or etcd's files have never had them.</summary>
-    private static readonly Flag[] NoKeys = [EtcdFlags.ConfigFile, EtcdFlags.Version, .. OtherEtcdFlags.NoLongerSupported];
+    /// <summary>Flags that make no sense in a file, or that etcd's files never supported.</summary>
+    private static readonly Flag[] FlagsWithoutKey = [EtcdFlags.ConfigFile, EtcdFlags.Version, .. UnsupportedEtcdFlags.NoLongerSupported];
 
-    private static readonly ConfigFileKey[] InSections =
+    private static readonly ConfigFileKey[] SectionKeys =
     [
-        .. Of("client-transport-security", TlsFlags.Client),
-        .. Of("peer-transport-security", TlsFlags.Peer),
+        .. TlsKeys("client-transport-security", TlsFlags.Client),
+        .. TlsKeys("peer-transport-security", TlsFlags.Peer),
         new("peer-transport-security", "skip-client-san-verification", TlsFlags.PeerSkipsAddressCheck),
     ];
 
     public static IReadOnlyList<ConfigFileKey> All { get; } =
     [
-        .. EtcdFlags.All.Except(NoKeys).Except(InSections.Select(key => key.Flag))
+        .. EtcdFlags.All.Except(FlagsWithoutKey).Except(SectionKeys.Select(key => key.Flag))
             .Select(flag => new ConfigFileKey("", flag.Name, flag)),
-        .. InSections,
+        .. SectionKeys,
     ];
 
-    public static IReadOnlyList<string> Sections { get; } = [.. InSections.Select(key => key.Section).Distinct()];
+    public static IReadOnlyList<string> Sections { get; } = [.. SectionKeys.Select(key => key.Section).Distinct()];
 
-    /// <summary>The key of a flag, or the flag itself if no key stands for it.</summary>
+    /// <summary>Returns the flag's key, or the flag itself if it has no key.</summary>
     public static string TextFor(Flag flag) => All.FirstOrDefault(key => key.Flag == flag)?.ToString() ?? flag.ToString();
 
     public override string ToString() => Section.Length > 0 ? $"{Section}.{Name}" : Name;
 
-    /// <summary>The names of etcd 3.4 and, for what its files cannot say, those of etcd 3.6.</summary>
-    private static IEnumerable<ConfigFileKey> Of(string section, TlsFlags flags) =>
+    /// <summary>Returns the keys of a TLS section, with etcd 3.4's names, or etcd 3.6's where 3.4 has no key.</summary>
+    private static IEnumerable<ConfigFileKey> TlsKeys(string section, TlsFlags flags) =>
     [
         new(section, "cert-file", flags.CertFile),
         new(section, "key-file", flags.KeyFile),

@@ -6,19 +6,19 @@ using Netcd.Tls;
 namespace Netcd.Configuration.Files;
 
 /// <summary>
-/// Reads a configuration file of etcd, all its mistakes at once. What etcd takes means the same; lists may be text and text
-/// a list, numbers need no quotes to be a name, and quotes do not make text of a number.
+/// Reads an etcd configuration file and reports all errors at once. Every file that etcd accepts has the same meaning here. In
+/// addition, lists and strings are interchangeable, a numeric name needs no quotes, and a number may be quoted.
 /// </summary>
 internal sealed class ConfigFileReader
 {
-    private const char Undecodable = '\uFFFD';
+    private const char ReplacementCharacter = '\uFFFD';
 
     private readonly ConfigFile _file;
 
     private ConfigFileReader(ConfigFile file) => _file = file;
 
-    /// <param name="path">The file.</param>
-    /// <param name="flag">The flag or variable that names it.</param>
+    /// <param name="path">The file's path.</param>
+    /// <param name="flag">The flag or variable that specified it.</param>
     public static ConfigFile Read(string path, string flag)
     {
         var file = new ConfigFile(path) { Values = { [EtcdFlags.ConfigFile] = path } };
@@ -26,18 +26,18 @@ internal sealed class ConfigFileReader
         if (Directory.Exists(path))
         {
             file.Problems.Add($"{flag}: {path} is a directory (give the file in it)");
-            file.IsWhole = false;
+            file.IsComplete = false;
             return file;
         }
 
         try
         {
-            reader.ReadText(Encoding.UTF8.GetString(SavedText.ToUtf8(TlsFile.Read(flag, path))));
+            reader.ReadText(Encoding.UTF8.GetString(TextFileEncoding.ToUtf8(TlsFile.Read(flag, path))));
         }
         catch (TlsFileException failure)
         {
             file.Problems.Add(failure.Message);
-            file.IsWhole = false;
+            file.IsComplete = false;
         }
 
         return file;
@@ -48,7 +48,7 @@ internal sealed class ConfigFileReader
         var document = YamlDocument.Read(text);
         foreach (var entry in document.Entries)
         {
-            var section = ConfigFileKey.Sections.FirstOrDefault(name => IsSame(name, entry.Key));
+            var section = ConfigFileKey.Sections.FirstOrDefault(name => KeyEquals(name, entry.Key));
             if (section is null)
             {
                 ReadEntry(section: "", entry);
@@ -59,15 +59,15 @@ internal sealed class ConfigFileReader
             }
         }
 
-        if (document.Mistake is { } mistake)
+        if (document.Error is { } mistake)
         {
             _file.Problems.Add($"{_file.At(mistake.Line)}: {mistake.Text}");
-            _file.IsWhole = false;
+            _file.IsComplete = false;
         }
 
         if (document.NextDocumentLine is { } line)
         {
-            _file.Oddities.Add($"{_file.At(line)}: what follows is not read, since --- begins another document");
+            _file.Warnings.Add($"{_file.At(line)}: the rest of the file is ignored, since --- begins another document");
         }
     }
 
@@ -86,37 +86,37 @@ internal sealed class ConfigFileReader
                 break;
             default:
                 _file.Problems.Add(
-                    $"{_file.At(entry.Line)}: {section} has no value of its own (write its keys below it, indented by blanks)");
+                    $"{_file.At(entry.Line)}: {section} has no value of its own (write its keys below it, indented with spaces)");
                 break;
         }
     }
 
     private void ReadEntry(string section, YamlEntry entry)
     {
-        var key = ConfigFileKey.All.FirstOrDefault(key => key.Section == section && IsSame(key.Name, entry.Key));
+        var key = ConfigFileKey.All.FirstOrDefault(key => key.Section == section && KeyEquals(key.Name, entry.Key));
         if (key is null)
         {
-            _file.Oddities.Add(
-                $"{_file.At(entry.Line)}: unknown key {StrayText.Shown(entry.Key)} - ignoring{Hint(section, entry.Key)}");
+            _file.Warnings.Add(
+                $"{_file.At(entry.Line)}: unknown key {StrayText.Sanitize(entry.Key)} - ignoring{Hint(section, entry.Key)}");
             return;
         }
 
-        if (!_file.Place(key.Flag, entry.Line))
+        if (!_file.RecordLine(key.Flag, entry.Line))
         {
-            _file.Oddities.Add($"{_file.At(entry.Line)}: {key} stands here once more; the last one counts");
+            _file.Warnings.Add($"{_file.At(entry.Line)}: {key} is set again here; the last value is used");
             _file.Values.Remove(key.Flag);
-            _file.Unreadable.Remove(key.Flag);
+            _file.InvalidFlags.Remove(key.Flag);
         }
 
         var (text, problem) = TextOf(key.Flag, entry.Value);
         problem ??= text is null ? null
-            : text.Contains(Undecodable, StringComparison.Ordinal) ? "the value is not in UTF-8 (save the file so)"
-            : key.Flag.ProblemWith(text);
+            : text.Contains(ReplacementCharacter, StringComparison.Ordinal) ? "the value is not in UTF-8 (save the file as UTF-8)"
+            : key.Flag.Validate(text);
         if (problem is not null)
         {
-            var shown = text is null ? "" : $" \"{StrayText.Shown(text)}\"";
+            var shown = text is null ? "" : $" \"{StrayText.Sanitize(text)}\"";
             _file.Problems.Add($"{_file.At(entry.Line)}: invalid value{shown} for {key}: {problem}");
-            _file.Unreadable.Add(key.Flag);
+            _file.InvalidFlags.Add(key.Flag);
         }
         else if (text is not null)
         {
@@ -124,16 +124,16 @@ internal sealed class ConfigFileReader
         }
     }
 
-    /// <summary>Go's JSON, which reads the file in etcd, does not look at the case of keys.</summary>
-    private static bool IsSame(string name, string typed) => name.Equals(typed, StringComparison.OrdinalIgnoreCase);
+    /// <summary>Compares case-insensitively, like Go's JSON decoder, with which etcd reads the file.</summary>
+    private static bool KeyEquals(string name, string typed) => name.Equals(typed, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>What the user most likely meant: a flag by its own name, a key of another section, or a misspelt one.</summary>
+    /// <summary>Suggests the key that the user probably meant: for a flag's own name, a key of another section, or a typo.</summary>
     private static string Hint(string section, string typed)
     {
-        var name = typed.Replace('_', '-').Trim(); // Blanks of web pages are a part of the name.
-        var meant = ConfigFileKey.All.FirstOrDefault(key => key.Section == section && IsSame(key.Name, name))
-            ?? ConfigFileKey.All.FirstOrDefault(key => IsSame(key.Flag.Name, name))
-            ?? ConfigFileKey.All.FirstOrDefault(key => IsSame(key.Name, name));
+        var name = typed.Replace('_', '-').Trim(); // Non-breaking spaces copied from web pages end up in the key.
+        var meant = ConfigFileKey.All.FirstOrDefault(key => key.Section == section && KeyEquals(key.Name, name))
+            ?? ConfigFileKey.All.FirstOrDefault(key => KeyEquals(key.Flag.Name, name))
+            ?? ConfigFileKey.All.FirstOrDefault(key => KeyEquals(key.Name, name));
         if (meant is not null)
         {
             return meant.Section == section ? $" (write {meant.Name})"
@@ -141,13 +141,13 @@ internal sealed class ConfigFileReader
                 : $" (write {meant.Name} in the section {meant.Section})";
         }
 
-        var nearest = NearestName.Of(
+        var nearest = NearestName.Find(
             name, ConfigFileKey.All.Where(key => key.Section == section).Select(key => key.Name)
                 .Concat(section.Length == 0 ? ConfigFileKey.Sections : []));
         return nearest is null ? "" : $" (did you mean {nearest}?)";
     }
 
-    /// <summary>The value as one would write it behind a flag; no text if it is as good as not there.</summary>
+    /// <summary>Converts a YAML value to the flag's command-line form. The text is null if the value counts as unset.</summary>
     private static (string? Text, string? Problem) TextOf(Flag flag, YamlNode value)
     {
         switch (value)
@@ -168,7 +168,7 @@ internal sealed class ConfigFileReader
     {
         if (scalar.Text.Length == 0 || scalar.IsNull)
         {
-            // An empty token makes IDs of its own; everything else that is empty means the default.
+            // An empty token is a real value that yields different IDs. Any other empty value means the default.
             return flag == EtcdFlags.InitialClusterToken && !scalar.IsNull ? "" : null;
         }
 
@@ -177,19 +177,19 @@ internal sealed class ConfigFileReader
             return scalar.Text;
         }
 
-        return flag.IsBoolean ? BooleanOf(scalar.Text) : WholeNumberOf(flag, scalar.Text);
+        return flag.IsBoolean ? NormalizeBoolean(scalar.Text) : NormalizeInteger(flag, scalar.Text);
     }
 
-    private static string BooleanOf(string text) => text.ToLowerInvariant() switch
+    private static string NormalizeBoolean(string text) => text.ToLowerInvariant() switch
     {
         "y" or "yes" or "on" => "true",
         "n" or "no" or "off" => "false",
         _ => text,
     };
 
-    /// <summary>Templates write large numbers as 1e+06.</summary>
-    private static string WholeNumberOf(Flag flag, string text) =>
-        flag.ProblemWith(text) is not null
+    /// <summary>Expands scientific notation, because templates write large numbers as 1e+06.</summary>
+    private static string NormalizeInteger(Flag flag, string text) =>
+        flag.Validate(text) is not null
         && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
         && number == decimal.Truncate(number)
             ? number.ToString("F0", CultureInfo.InvariantCulture)

@@ -3,7 +3,7 @@ using YamlDotNet.Core.Events;
 
 namespace Netcd.Configuration.Files;
 
-/// <summary>The first document of a YAML file, read as far as it can be read.</summary>
+/// <summary>The first document of a YAML file, parsed up to the first error.</summary>
 internal sealed class YamlDocument
 {
     private const int DepthMax = 16;
@@ -14,13 +14,13 @@ internal sealed class YamlDocument
 
     private YamlDocument(string text) => _parser = new Parser(new StringReader(text));
 
-    /// <summary>The keys on the top level.</summary>
+    /// <summary>The top-level entries.</summary>
     public IReadOnlyList<YamlEntry> Entries => _entries;
 
-    /// <summary>What ends the document too early; null if it is read to its end.</summary>
-    public YamlMistake? Mistake { get; private set; }
+    /// <summary>The error that stopped parsing; null if the whole document was read.</summary>
+    public YamlSyntaxError? Error { get; private set; }
 
-    /// <summary>The line from which on nothing is read, since another document begins there; null if none does.</summary>
+    /// <summary>The line on which a second document starts, which is ignored; null if there is none.</summary>
     public long? NextDocumentLine { get; private set; }
 
     public static YamlDocument Read(string text)
@@ -32,7 +32,7 @@ internal sealed class YamlDocument
         }
         catch (YamlException failure)
         {
-            document.Mistake = YamlMistake.Of(failure, text);
+            document.Error = YamlSyntaxError.From(failure, text);
         }
 
         return document;
@@ -40,7 +40,7 @@ internal sealed class YamlDocument
 
     private void ReadRoot()
     {
-        Next(); // The beginning of the stream.
+        Next(); // StreamStart.
         if (Next() is not DocumentStart)
         {
             return;
@@ -56,7 +56,7 @@ internal sealed class YamlDocument
             throw new YamlException(root.Start, root.End, "expected lines of the form key: value");
         }
 
-        Next(); // The end of the document.
+        Next(); // DocumentEnd.
         NextDocumentLine = Next() is DocumentStart next ? next.Start.Line : null;
     }
 
@@ -74,7 +74,7 @@ internal sealed class YamlDocument
         {
             return _anchors.TryGetValue(alias.Value, out var known)
                 ? known
-                : throw new YamlException(start.Start, start.End, $"no anchor &{alias.Value} stands above *{alias.Value}");
+                : throw new YamlException(start.Start, start.End, $"no anchor &{alias.Value} is defined before *{alias.Value}");
         }
 
         YamlNode node = start switch
@@ -120,7 +120,7 @@ internal sealed class YamlDocument
             }
         }
 
-        // What is merged fills in only what is not there.
+        // Merged entries do not override the mapping's own keys.
         var own = entries.Select(entry => entry.Key).ToHashSet(StringComparer.Ordinal);
         entries.AddRange(merged.Where(entry => own.Add(entry.Key)));
         return entries;

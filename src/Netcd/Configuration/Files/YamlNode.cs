@@ -3,9 +3,9 @@ namespace Netcd.Configuration.Files;
 /// <summary>A value in a YAML document.</summary>
 internal abstract record YamlNode
 {
-    /// <summary>One word, number or text.</summary>
-    /// <param name="Text">Without its quotes.</param>
-    /// <param name="IsPlain">Whether it had no quotes: then "yes" means true, and nothing at all means null.</param>
+    /// <summary>A scalar value.</summary>
+    /// <param name="Text">The text without quotes.</param>
+    /// <param name="IsPlain">Whether it was unquoted. Only then does "yes" mean true and an empty value mean null.</param>
     public sealed record Scalar(string Text, bool IsPlain) : YamlNode
     {
         public bool IsNull => IsPlain && Text is "" or "~" or "null" or "Null" or "NULL";
@@ -16,8 +16,8 @@ internal abstract record YamlNode
     public sealed record Mapping(IReadOnlyList<YamlEntry> Entries) : YamlNode;
 }
 
-/// <summary>A key with its value.</summary>
-/// <param name="Line">Where the key stands, from 1.</param>
-/// <param name="Key">The key as it is written.</param>
-/// <param name="Value">The value of the key.</param>
+/// <summary>A key and its value.</summary>
+/// <param name="Line">The key's 1-based line number.</param>
+/// <param name="Key">The key as written.</param>
+/// <param name="Value">The key's value.</param>
 internal sealed record YamlEntry(long Line, string Key, YamlNode Value);

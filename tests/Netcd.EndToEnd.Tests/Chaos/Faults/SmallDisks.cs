@@ -4,8 +4,8 @@ using Netcd.EndToEnd.Tests.Faults;
 namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 
 /// <summary>
-/// A small file system for the data of each netcd, so that it can fill up. etcd, which ends when its disk is full, has its
-/// data elsewhere; so do all where file systems cannot be mounted.
+/// Gives each netcd a small file system for its data, so that a test can fill it. etcd, which exits on a full disk, uses a normal
+/// directory. So do all members if mounting is not possible.
 /// </summary>
 internal sealed class SmallDisks : IDisposable
 {
@@ -13,14 +13,14 @@ internal sealed class SmallDisks : IDisposable
 
     private readonly Dictionary<string, SmallFileSystem> _byMember = new(StringComparer.Ordinal);
 
-    /// <summary>Whether disks can be filled; mounting takes root.</summary>
-    public static bool ArePossible => Environment.IsPrivilegedProcess;
+    /// <summary>Whether disks can be filled. Mounting requires root.</summary>
+    public static bool IsSupported => Environment.IsPrivilegedProcess;
 
-    /// <summary>Mounts one for each of these members.</summary>
+    /// <summary>Mounts a file system for each of these members.</summary>
     public static async Task<SmallDisks> MountAsync(IEnumerable<string> members)
     {
         var disks = new SmallDisks();
-        foreach (var member in members.Where(_ => ArePossible))
+        foreach (var member in members.Where(_ => IsSupported))
         {
             disks._byMember[member] = await SmallFileSystem.MountAsync(Megabytes);
         }
@@ -28,14 +28,14 @@ internal sealed class SmallDisks : IDisposable
         return disks;
     }
 
-    public bool IsSmall(ClusterMember member) => _byMember.ContainsKey(member.Name);
+    public bool HasDisk(ProcessMember member) => _byMember.ContainsKey(member.Name);
 
-    /// <summary>Where a member's data goes; null: anywhere.</summary>
+    /// <summary>Returns a member's data directory, or null to use the default.</summary>
     public string? DirectoryOf(string member) => _byMember.GetValueOrDefault(member)?.Child("data");
 
-    public void Fill(ClusterMember member) => _byMember[member.Name].Fill();
+    public void Fill(ProcessMember member) => _byMember[member.Name].Fill();
 
-    public void Free(ClusterMember member) => _byMember[member.Name].Free();
+    public void Free(ProcessMember member) => _byMember[member.Name].Free();
 
     public void Dispose()
     {

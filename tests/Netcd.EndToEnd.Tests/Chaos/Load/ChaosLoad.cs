@@ -8,21 +8,21 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Load;
 
-/// <summary>Clients at all members and a watch on each, from the first fault to the reckoning.</summary>
+/// <summary>The workload of a chaos run: clients on all members and a watch on each, from the first fault until verification.</summary>
 internal sealed class ChaosLoad : IAsyncDisposable
 {
-    public const string Top = "/chaos";
+    public const string RootKey = "/chaos";
 
-    private const int Clients = 8;
-    private const string LastKey = Top + "/end";
+    private const int ClientCount = 8;
+    private const string LastKey = RootKey + "/end";
 
-    // 160 operations a second at most: a watch has 1000 events of history to fall behind in.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    // At most 160 operations per second, because a watch can fall behind by only 1,000 events.
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     private readonly ProcessCluster _cluster;
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly HistoryRecorder _history = new();
-    private readonly ChaosClient[] _clients;
+    private readonly V2ChaosClient[] _clients;
     private readonly CancellationTokenSource _stopWorking = new();
     private readonly CancellationTokenSource _stopWatching = new();
     private readonly MemberWatcher[] _watchers;
@@ -32,10 +32,10 @@ internal sealed class ChaosLoad : IAsyncDisposable
     public ChaosLoad(ProcessCluster cluster, int seed)
     {
         _cluster = cluster;
-        _clients = [.. Enumerable.Range(0, Clients).Select(number =>
-            new ChaosClient(cluster, _history, Told, Microseconds, $"c{number}", seed + number))];
-        _watchers = [.. cluster.Members.Select(member => new MemberWatcher(member, Top))];
-        V3 = cluster.Members.All(member => member.Program == Programs.Netcd) ? new V3Load(cluster, seed, Microseconds) : null;
+        _clients = [.. Enumerable.Range(0, ClientCount).Select(number =>
+            new V2ChaosClient(cluster, _history, ObservedIndexes, Microseconds, $"c{number}", seed + number))];
+        _watchers = [.. cluster.Members.Select(member => new MemberWatcher(member, RootKey))];
+        V3 = cluster.Members.All(member => member.Program == TestServers.Netcd) ? new V3ChaosLoad(cluster, seed, Microseconds) : null;
         _watching = Task.WhenAll(
         [
             .. _watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(_stopWatching.Token))),
@@ -43,46 +43,46 @@ internal sealed class ChaosLoad : IAsyncDisposable
         ]);
         _working = Task.WhenAll(
         [
-            .. _clients.Select(client => Task.Run(() => client.WorkAsync(Pause, _stopWorking.Token))),
-            V3?.WorkAsync(Pause, _stopWorking.Token) ?? Task.CompletedTask,
+            .. _clients.Select(client => Task.Run(() => client.RunAsync(Interval, _stopWorking.Token))),
+            V3?.RunAsync(Interval, _stopWorking.Token) ?? Task.CompletedTask,
         ]);
     }
 
-    /// <summary>The same with the v3 API; null where some member does not serve it.</summary>
-    public V3Load? V3 { get; }
+    /// <summary>The v3 workload, or null if a member does not serve the v3 API.</summary>
+    public V3ChaosLoad? V3 { get; }
 
-    /// <summary>What the clients did so far. Times are microseconds since the start.</summary>
+    /// <summary>The clients' operations so far. Times are in microseconds since the start.</summary>
     public IReadOnlyList<Operation> History => _history.ToHistory();
 
     public IReadOnlyList<MemberWatcher> Watchers => _watchers;
 
-    public ToldIndexes Told { get; } = new();
+    public ObservedIndexTracker ObservedIndexes { get; } = new();
 
     /// <summary>The keys that the watches saw expire.</summary>
-    public IEnumerable<SeenExpiry> Expiries => _watchers.SelectMany(watcher => watcher.Expiries.Select(seen => new SeenExpiry(
+    public IEnumerable<ObservedExpiry> Expiries => _watchers.SelectMany(watcher => watcher.Expiries.Select(seen => new ObservedExpiry(
         $"the watch on {watcher.Member.Name}", seen.Key, seen.Value, Microseconds(seen.Timestamp))));
 
-    /// <summary>Whether a client or a watch met something that it could not understand.</summary>
-    public bool IsBroken => _working.IsFaulted || _watching.IsFaulted;
+    /// <summary>Whether a client or a watch failed on a response that it could not interpret.</summary>
+    public bool IsFaulted => _working.IsFaulted || _watching.IsFaulted;
 
-    /// <summary>What that was.</summary>
+    /// <summary>The exception of the failed client or watch.</summary>
     public Exception? Failure => _working.Exception ?? _watching.Exception;
 
     public long Microseconds() => Microseconds(Stopwatch.GetTimestamp());
 
-    /// <summary>Waits until a write that began after now is acknowledged.</summary>
+    /// <summary>Waits until a write that starts after this call is acknowledged.</summary>
     public Task WaitForProgressAsync(TimeSpan deadline)
     {
         var from = Microseconds();
         return Poll.UntilAsync(
             "a write is acknowledged after all faults ended",
-            () => Task.FromResult(IsBroken || HasWrittenSince(from) ? "yes" : null),
+            () => Task.FromResult(IsFaulted || HasWrittenSince(from) ? "yes" : null),
             _cluster.LogTails,
             deadline);
     }
 
-    /// <summary>Ends the work with one last write, which every watch has to see; gives its index.</summary>
-    public async Task<ulong> EndAsync(TimeSpan deadline)
+    /// <summary>Stops the clients and makes one final write, which every watch must see. Returns its index.</summary>
+    public async Task<ulong> StopAsync(TimeSpan deadline)
     {
         await _stopWorking.CancelAsync();
         await _working;
@@ -91,12 +91,12 @@ internal sealed class ChaosLoad : IAsyncDisposable
         {
             await Poll.UntilAsync(
                 $"the watch on {watcher.Member.Name} reaches {last.Index}",
-                () => Task.FromResult(watcher.LastIndex >= last.Index || IsBroken ? "yes" : null),
+                () => Task.FromResult(watcher.LastIndex >= last.Index || IsFaulted ? "yes" : null),
                 () => $"It is at {watcher.LastIndex}.\n{watcher.Member.LogTail()}",
                 deadline);
         }
 
-        await (V3?.EndAsync(() => IsBroken, deadline) ?? Task.CompletedTask);
+        await (V3?.WriteFinalAsync(() => IsFaulted, deadline) ?? Task.CompletedTask);
         await _stopWatching.CancelAsync();
         await _watching;
         return last.Index;
@@ -137,11 +137,11 @@ internal sealed class ChaosLoad : IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
-            // Whether it happens is open.
+            // The outcome is unknown.
         }
 
-        var outcome = response is null ? Outcome.Unknown : Answers.OutcomeOf(operation, response);
+        var outcome = response is null ? Outcome.Unknown : V2ResponseParser.OutcomeOf(operation, response);
         _history.Add(operation with { ReturnedAt = Microseconds(), Outcome = outcome });
-        return response?.Status is 200 or 201 ? StoredWrite.OfAnswer(response.Body) : null;
+        return response?.Status is 200 or 201 ? StoredWrite.OfResponse(response.Body) : null;
     }
 }

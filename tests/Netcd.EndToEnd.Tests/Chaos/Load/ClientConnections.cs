@@ -3,24 +3,24 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Load;
 
-/// <summary>One client's connections to the members, one to each. Not thread-safe.</summary>
+/// <summary>A client's connections, one to each member. Not thread-safe.</summary>
 internal sealed class ClientConnections(ProcessCluster cluster, Random random) : IDisposable
 {
-    /// <summary>How long it waits for an answer before it gives up and turns to the next member.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    /// <summary>How long to wait for a response before moving on to another member.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<ClusterMember, RawConnection> _connections = [];
+    private readonly Dictionary<ProcessMember, RawConnection> _connections = [];
 
-    /// <summary>Mostly one that can answer, but those that cannot are asked too.</summary>
-    public ClusterMember Choose()
+    /// <summary>Picks a random member: usually a reachable one, sometimes any.</summary>
+    public ProcessMember Choose()
     {
-        var reachable = cluster.Reachable; // Another one at each look, for members come and go.
+        var reachable = cluster.Reachable; // Read once: the list changes as members come and go.
         var members = random.Next(8) == 0 || reachable.Count == 0 ? cluster.Members : reachable;
         return members[random.Next(members.Count)];
     }
 
-    /// <returns>Whether the request was sent, and the answer if there was one: without, what was asked for may have happened or not.</returns>
-    public async Task<(bool IsSent, RawResponse? Answer)> TryExchangeAsync(ClusterMember member, RawRequest request)
+    /// <returns>Whether the request was sent, and the response if there was one. Without a response the outcome is unknown.</returns>
+    public async Task<(bool IsSent, RawResponse? Response)> TryExchangeAsync(ProcessMember member, RawRequest request)
     {
         var isSent = false;
         try
@@ -31,13 +31,13 @@ internal sealed class ClientConnections(ProcessCluster cluster, Random random) :
             }
 
             isSent = true;
-            using var patience = new CancellationTokenSource(Patience);
-            await using var abandon = patience.Token.Register(connection.Dispose);
+            using var timeout = new CancellationTokenSource(RequestTimeout);
+            await using var abandon = timeout.Token.Register(connection.Dispose);
             return (isSent, await connection.ExchangeAsync(request));
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
-            // Dead, dying or out of patience.
+            // The member is down or stopping, or the request timed out.
             if (_connections.Remove(member, out var broken))
             {
                 broken.Dispose();

@@ -9,31 +9,31 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Chaos.Restores;
 
 /// <summary>
-/// Copies the directories of members amid chaos and has each copy go on as a cluster of its own, beside the one that it is of:
-/// started with --force-new-cluster, killed, and started again. What the copies held is judged when all is known.
+/// Copies members' data directories during chaos and runs each copy as a separate cluster: started with --force-new-cluster, killed,
+/// and restarted. The contents of the copies are verified at the end of the run.
 /// </summary>
-/// <param name="toldBy">How far a member has told clients of the store.</param>
-internal sealed class RestoredCopies(Func<ClusterMember, ulong> toldBy) : IDisposable
+/// <param name="observedIndexOf">Returns the highest store index that a member has returned to clients.</param>
+internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf) : IDisposable
 {
-    private const string Mark = "/v2/keys/restored";
+    private const string MarkerKey = "/v2/keys/restored";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly List<RestoredCopy> _all = [];
     private int _count;
 
-    /// <summary>What each copy held, after its first start and after its second.</summary>
+    /// <summary>The contents of each copy after its first and its second start.</summary>
     public IReadOnlyList<RestoredCopy> All => _all;
 
-    /// <summary>Runs <c>etcdctl backup</c> on the directory of a member that works.</summary>
-    public async Task<DirectoryCopy> BackUpAsync(ClusterMember member)
+    /// <summary>Runs <c>etcdctl backup</c> on the directory of a running member.</summary>
+    public async Task<DirectoryCopy> BackUpAsync(ProcessMember member)
     {
-        var copy = Begin(member, isBackup: true);
+        var copy = NewCopy(member, isBackup: true);
         string? problem = null;
         await Poll.UntilAsync(
             $"the backup of {member.Name} is made",
             async () =>
             {
-                // It may meet a log file that is purged just then, as at an etcd.
+                // Retry: a WAL file may be purged during the backup, as with etcd.
                 problem = await DirectoryCopies.TryBackUpAsync(member.Options.DataDir, copy.Path);
                 if (problem is not null && Directory.Exists(copy.Path))
                 {
@@ -47,32 +47,32 @@ internal sealed class RestoredCopies(Func<ClusterMember, ulong> toldBy) : IDispo
     }
 
     /// <summary>Copies the directory of a member that was killed.</summary>
-    public DirectoryCopy Copy(ClusterMember member)
+    public DirectoryCopy Copy(ProcessMember member)
     {
-        var copy = Begin(member, isBackup: false);
+        var copy = NewCopy(member, isBackup: false);
         DirectoryCopies.Copy(member.Options.DataDir, copy.Path);
         return copy;
     }
 
-    /// <summary>Has a copy go on alone, on ports of its own.</summary>
+    /// <summary>Runs a copy as a single-member cluster on its own ports.</summary>
     public async Task RestoreAsync(DirectoryCopy copy)
     {
         var options = new ServerOptions { Name = copy.Name, DataDir = copy.Path, Extra = ["--force-new-cluster"] };
-        using (var first = await ServerProcess.StartAsync(Programs.Netcd, options))
+        using (var first = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
-            await RememberAsync(copy, first);
-            var answer = await first.SendAsync(RawRequest.WithForm("PUT", Mark, "value=1"));
-            Assert.True(answer.Status == 201, $"{copy.Name}: {answer}\n{first.Log}");
+            await RecordContentsAsync(copy, first);
+            var response = await first.SendAsync(RawRequest.WithForm("PUT", MarkerKey, "value=1"));
+            Assert.True(response.Status == 201, $"{copy.Name}: {response}\n{first.Log}");
             await first.KillAsync();
         }
 
-        // A plain copy has the IDs of the member that it is of, and an etcd would call the others before it knows that it is alone.
-        var program = copy.IsBackup ? Programs.Etcd : Programs.Netcd;
+        // A plain copy keeps its member's IDs, and etcd would contact the old peers before it learns that it is alone.
+        var program = copy.IsBackup ? TestServers.Etcd : TestServers.Netcd;
         using (var second = await ServerProcess.StartAsync(program, options with { Extra = [] }))
         {
-            await RememberAsync(copy, second);
-            var mark = await second.GetAsync(Mark);
-            Assert.True(mark.Status == 200, $"{copy.Name} lost what it was told after its first start: {mark}\n{second.Log}");
+            await RecordContentsAsync(copy, second);
+            var marker = await second.GetAsync(MarkerKey);
+            Assert.True(marker.Status == 200, $"{copy.Name} lost what it was told after its first start: {marker}\n{second.Log}");
         }
 
         Directory.Delete(copy.Path, recursive: true);
@@ -80,24 +80,25 @@ internal sealed class RestoredCopies(Func<ClusterMember, ulong> toldBy) : IDispo
 
     public void Dispose() => _directory.Dispose();
 
-    // An etcd answers while it still saves, so nothing is promised of what it told last.
-    private DirectoryCopy Begin(ClusterMember member, bool isBackup)
+    // etcd responds while it is still saving, so its last responses guarantee nothing about the copy.
+    private DirectoryCopy NewCopy(ProcessMember member, bool isBackup)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"copy-{++_count}-of-{member.Name}");
-        return new DirectoryCopy(name, _directory.Child(name), isBackup, member.Program == Programs.Etcd ? 0 : toldBy(member));
+        return new DirectoryCopy(name, _directory.Child(name), isBackup, member.Program == TestServers.Etcd ? 0 : observedIndexOf(member));
     }
 
-    private async Task RememberAsync(DirectoryCopy copy, ServerProcess server)
+    private async Task RecordContentsAsync(DirectoryCopy copy, ServerProcess server)
     {
-        var listing = await server.GetAsync($"/v2/keys{ChaosLoad.Top}?recursive=true");
+        var listing = await server.GetAsync($"/v2/keys{ChaosLoad.RootKey}?recursive=true");
         _all.Add(new RestoredCopy(
-            $"{copy.Name} under {server.Program.Name}", copy.Told, KeepsIndexes: !copy.IsBackup, Answers.KeysOf(listing.Body)));
+            $"{copy.Name} under {server.Program.Name}", copy.ObservedIndex, KeepsIndexes: !copy.IsBackup,
+            V2ResponseParser.KeysOf(listing.Body)));
     }
 }
 
-/// <summary>A directory that was copied and is to be restored.</summary>
-/// <param name="Name">Whose it is, and the name of the member that it becomes.</param>
-/// <param name="Path">Where.</param>
+/// <summary>A copied data directory that is to be restored.</summary>
+/// <param name="Name">Identifies the source, and names the restored member.</param>
+/// <param name="Path">The path of the copy.</param>
 /// <param name="IsBackup">Whether etcdctl made it, with new IDs.</param>
-/// <param name="Told">How far its member had told clients of the store before.</param>
-internal sealed record DirectoryCopy(string Name, string Path, bool IsBackup, ulong Told);
+/// <param name="ObservedIndex">The highest store index that its member had returned to clients before the copy.</param>
+internal sealed record DirectoryCopy(string Name, string Path, bool IsBackup, ulong ObservedIndex);

@@ -16,19 +16,19 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(EtcdCounts))]
-    public async Task Each_member_leads_and_all_show_the_same(int etcdCount)
+    public async Task All_members_agree_under_each_leader(int etcdCount)
     {
         await using var cluster = await ProcessCluster.StartAsync(Options(etcdCount));
         foreach (var member in cluster.Members)
         {
             await cluster.MakeLeaderAsync(member);
-            await EveryWay.AssertAsync(cluster);
+            await ReplicationCheck.AssertAsync(cluster);
         }
     }
 
     [Theory]
     [MemberData(nameof(EtcdCounts))]
-    public async Task Each_member_is_killed_and_comes_back(int etcdCount)
+    public async Task Each_member_is_killed_and_recovers(int etcdCount)
     {
         await using var cluster = await ProcessCluster.StartAsync(Options(etcdCount));
         await using var load = RecordedLoad.Start(cluster);
@@ -40,7 +40,8 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
             await member.KillAsync();
             await load.WaitForWritesAsync(WritesBetweenFaults);
             output.WriteLine(
-                $"without {member.Program.Name} as {role}: at most {load.Record.TakeLongestPause().TotalMilliseconds:F0} ms without an acknowledged write");
+                $"without {member.Program.Name} as {role}: at most {load.Record.TakeLongestPause().TotalMilliseconds:F0} ms without an "
+                    + $"acknowledged write");
             member.Launch();
             await member.WaitUntilHealthyAsync();
         }
@@ -74,7 +75,7 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task An_etcd_leader_hands_over_to_netcd_on_request()
+    public async Task An_etcd_leader_transfers_leadership_to_netcd_on_request()
     {
         await using var cluster = await ProcessCluster.StartAsync(Options(etcdCount: 2));
         var (leader, target) = (cluster.Members[0], cluster.Members[2]);
@@ -87,26 +88,26 @@ public sealed class MixedClusterTests(ITestOutputHelper output)
 
         Assert.True(moved.Status == 0, $"{moved.Output}{moved.Errors}\n{cluster.LogTails()}");
         Assert.Same(target, await cluster.LeaderAsync());
-        await EveryWay.AssertAsync(cluster);
+        await ReplicationCheck.AssertAsync(cluster);
     }
 
     [Theory]
     [MemberData(nameof(EtcdCounts))]
-    public async Task A_member_that_is_alone_of_its_kind_catches_up_by_a_snapshot_from_the_other_kind(int etcdCount)
+    public async Task Etcd_and_netcd_catch_up_from_each_others_snapshots(int etcdCount)
     {
-        await using var cluster = await ProcessCluster.StartAsync(FarBehind.Options(Options(etcdCount).Programs));
+        await using var cluster = await ProcessCluster.StartAsync(SnapshotCatchUp.Options(Options(etcdCount).Programs));
         var alone = cluster.Members[etcdCount == 1 ? 0 : Members - 1];
 
-        await FarBehind.AssertCatchesUpAsync(cluster, alone);
+        await SnapshotCatchUp.AssertCatchesUpAsync(cluster, alone);
     }
 
-    // The real ones first.
-    private static ClusterOptions Options(int etcdCount) => new()
+    // The etcd members come first.
+    private static ProcessClusterOptions Options(int etcdCount) => new()
     {
         Programs =
         [
-            .. Enumerable.Repeat(Programs.Etcd, etcdCount),
-            .. Enumerable.Repeat(Programs.Netcd, Members - etcdCount),
+            .. Enumerable.Repeat(TestServers.Etcd, etcdCount),
+            .. Enumerable.Repeat(TestServers.Netcd, Members - etcdCount),
         ],
     };
 }

@@ -5,22 +5,22 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
-/// <summary>A running cluster of etcd becomes one of netcd and etcd again, member by member, while clients write.</summary>
+/// <summary>Rolling migration of a cluster from etcd to netcd and back, while clients write.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class RollingReplacementTests(ITestOutputHelper output)
 {
     private const int WritesBetweenSteps = 60;
 
-    // The strict check would make each step wait until all members were connected for five seconds.
-    private static readonly ClusterOptions Start =
-        ClusterOptions.Of(Programs.Etcd, members: 3) with { Extra = ["--strict-reconfig-check=false"] };
+    // The strict check would make each step wait until all members had been connected for five seconds.
+    private static readonly ProcessClusterOptions InitialOptions =
+        ProcessClusterOptions.Of(TestServers.Etcd, members: 3) with { ExtraFlags = ["--strict-reconfig-check=false"] };
 
-    private static readonly ServerProgram[] Successors = [Programs.Netcd, Programs.Etcd];
+    private static readonly ServerProgram[] Successors = [TestServers.Netcd, TestServers.Etcd];
 
     [Fact]
     public async Task New_members_replace_old_ones()
     {
-        await using var cluster = await ProcessCluster.StartAsync(Start);
+        await using var cluster = await ProcessCluster.StartAsync(InitialOptions);
         await using var load = RecordedLoad.Start(cluster);
         foreach (var program in Successors)
         {
@@ -41,9 +41,9 @@ public sealed class RollingReplacementTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task New_programs_take_over_the_directories_of_old_ones()
+    public async Task The_other_server_takes_over_each_data_directory_in_place()
     {
-        await using var cluster = await ProcessCluster.StartAsync(Start);
+        await using var cluster = await ProcessCluster.StartAsync(InitialOptions);
         await using var load = RecordedLoad.Start(cluster);
         foreach (var program in Successors)
         {

@@ -3,23 +3,23 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 
-/// <summary>Requests of the v3 API in clusters of etcds and netcds.</summary>
+/// <summary>v3 requests in mixed clusters of etcd and netcd.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class V3RequestTests
 {
     [Fact]
-    public async Task Those_that_change_nothing_are_passed_over_and_at_the_next_start_too()
+    public async Task No_op_requests_are_skipped_also_during_replay()
     {
         await using var cluster = await ProcessCluster.StartAsync(
-            new ClusterOptions { Programs = [Programs.Etcd, Programs.Netcd, Programs.Netcd] });
+            new ProcessClusterOptions { Programs = [TestServers.Etcd, TestServers.Netcd, TestServers.Netcd] });
         var (etcd, restarted) = (cluster.Members[0], cluster.Members[1]);
-        await CallAsync(etcd, "alarm", "list");
-        await CallAsync(etcd, "del", "nothing");
-        await CallAsync(etcd, "endpoint", "health");
-        await CallAsync(etcd, "compact", "1"); // An etcd with --auto-compaction-retention does it by itself.
-        await CallAsync(etcd, "auth", "enable"); // Somebody forgot ETCDCTL_API=2.
-        await CallAsync(etcd, "auth", "disable");
-        await CallAsync(etcd, "user", "delete", "nobody");
+        await EtcdctlAsync(etcd, "alarm", "list");
+        await EtcdctlAsync(etcd, "del", "nothing");
+        await EtcdctlAsync(etcd, "endpoint", "health");
+        await EtcdctlAsync(etcd, "compact", "1"); // An etcd with --auto-compaction-retention sends this automatically.
+        await EtcdctlAsync(etcd, "auth", "enable"); // As sent by a user who forgot ETCDCTL_API=2.
+        await EtcdctlAsync(etcd, "auth", "disable");
+        await EtcdctlAsync(etcd, "user", "delete", "nobody");
 
         await restarted.PutAsync("/k", "before");
         await restarted.KillAsync();
@@ -33,51 +33,55 @@ public sealed class V3RequestTests
     }
 
     [Fact]
-    public async Task What_an_etcd_writes_is_kept_by_a_netcd_which_writes_nothing_before()
+    public async Task Netcd_rejects_the_first_v3_write_but_stores_what_etcd_writes()
     {
-        await using var cluster = await ProcessCluster.StartAsync(new ClusterOptions { Programs = [Programs.Etcd, Programs.Netcd] });
+        await using var cluster = await ProcessCluster.StartAsync(
+            new ProcessClusterOptions { Programs = [TestServers.Etcd, TestServers.Netcd] });
         var (etcd, netcd) = (cluster.Members[0], cluster.Members[1]);
-        var refused = await CallAsync(netcd, "put", "k", "v");
+        var refused = await EtcdctlAsync(netcd, "put", "k", "v");
         Assert.Contains("etcdserver: not capable: member ", refused.Errors, StringComparison.Ordinal);
         Assert.Contains("is an etcd", refused.Errors, StringComparison.Ordinal);
-        Assert.Equal(0, (await CallAsync(netcd, "alarm", "list")).Status); // That writes nothing, and neither does a health check.
+        Assert.Equal(0, (await EtcdctlAsync(netcd, "alarm", "list")).Status); // This writes nothing, and neither does a health check.
 
-        await CallAsync(etcd, "put", "k", "v");
-        Assert.Equal("k\nv\n", (await CallAsync(netcd, "get", "k")).Output);
+        await EtcdctlAsync(etcd, "put", "k", "v");
+        Assert.Equal("k\nv\n", (await EtcdctlAsync(netcd, "get", "k")).Output);
     }
 
     [Fact]
-    public async Task A_netcd_that_gets_them_with_a_snapshot_of_an_etcd_starts_with_them_again()
+    public async Task V3_keys_from_an_etcd_snapshot_survive_a_restart_of_netcd()
     {
-        await using var cluster = await ProcessCluster.StartAsync(FarBehind.Options([Programs.Etcd, Programs.Etcd, Programs.Netcd]));
+        await using var cluster = await ProcessCluster.StartAsync(
+            SnapshotCatchUp.Options([TestServers.Etcd, TestServers.Etcd, TestServers.Netcd]));
         var (etcd, netcd) = (cluster.Members[0], cluster.Members[2]);
-        await CallAsync(etcd, "put", "k", "v");
+        await EtcdctlAsync(etcd, "put", "k", "v");
 
-        await FarBehind.AssertCatchesUpAsync(cluster, netcd);
+        await SnapshotCatchUp.AssertCatchesUpAsync(cluster, netcd);
 
-        Assert.Equal("k\nv\n", (await CallAsync(netcd, "get", "k")).Output);
+        Assert.Equal("k\nv\n", (await EtcdctlAsync(netcd, "get", "k")).Output);
         Assert.Equal(await HashAsync(etcd), await HashAsync(netcd));
     }
 
     [Fact]
     public async Task A_netcd_does_not_join_a_cluster_that_holds_v3_keys()
     {
-        await using var cluster = await ProcessCluster.StartAsync(new ClusterOptions { Programs = [Programs.Etcd] });
-        await CallAsync(cluster.Members[0], "put", "k", "v");
+        await using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions { Programs = [TestServers.Etcd] });
+        await EtcdctlAsync(cluster.Members[0], "put", "k", "v");
 
-        var joining = await cluster.AddAsync(Programs.Netcd);
+        var joining = await cluster.AddAsync(TestServers.Netcd);
 
         Assert.NotEqual(0, await joining.WaitForExitAsync());
         Assert.Contains("the cluster holds keys of the v3 API (revision 2", joining.Log, StringComparison.Ordinal);
         Assert.Contains("--allow-v3-keys", joining.Log, StringComparison.Ordinal);
     }
 
-    /// <summary>What the keys add up to at their first revision.</summary>
-    private static async Task<string> HashAsync(ClusterMember member) =>
-        (await CallAsync(member, "endpoint", "hashkv", "--rev", "2")).Output.Split(", ")[1];
+    /// <summary>Returns the hash of the keys at their first revision.</summary>
+    private static async Task<string> HashAsync(ProcessMember member) =>
+        (await EtcdctlAsync(member, "endpoint", "hashkv", "--rev", "2")).Output.Split(", ")[1];
 
-    /// <summary>Whatever the answer is: compacting what is compacted is an error, and goes through the log.</summary>
-    private static Task<ChildProcess.Finished> CallAsync(ClusterMember member, params string[] arguments) => ChildProcess.RunAsync(
+    /// <summary>
+    /// Runs etcdctl and does not check the result: compacting a compacted revision fails, but still goes through the log.
+    /// </summary>
+    private static Task<ChildProcess.ExitResult> EtcdctlAsync(ProcessMember member, params string[] arguments) => ChildProcess.RunAsync(
         "/usr/bin/etcdctl",
         ["--endpoints", member.Options.ClientUrl, .. arguments],
         new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });

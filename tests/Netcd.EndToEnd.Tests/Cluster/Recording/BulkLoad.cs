@@ -2,15 +2,15 @@ using Netcd.EndToEnd.Tests.Cluster.Running;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
-/// <summary>Many writes as fast as a cluster takes them, to leave a member behind.</summary>
+/// <summary>Writes as fast as the cluster allows, to make a member fall behind.</summary>
 internal static class BulkLoad
 {
     private const int Writers = 32;
 
-    /// <summary>Writes to all reachable members; gives what was acknowledged.</summary>
-    public static async Task<WriteRecord> WriteAsync(ProcessCluster cluster, string top, int count)
+    /// <summary>Writes through all reachable members and returns the record of acknowledged writes.</summary>
+    public static async Task<WriteRecord> WriteAsync(ProcessCluster cluster, string directory, int count)
     {
-        var record = new WriteRecord(top);
+        var record = new WriteRecord(directory);
         LoadWriter[] writers =
             [.. Enumerable.Range(0, Writers).Select(number => new LoadWriter(record, () => cluster.Reachable, number))];
         await Task.WhenAll(writers.Select(writer =>
@@ -19,12 +19,12 @@ internal static class BulkLoad
         return record;
     }
 
-    /// <summary>Checks that a member holds all of it, whatever its state: local reads ask nobody else.</summary>
-    public static async Task AssertKeptAsync(WriteRecord record, ClusterMember member)
+    /// <summary>Checks that a member has every acknowledged write. Uses local reads, which work in any Raft state.</summary>
+    public static async Task AssertKeptAsync(WriteRecord record, ProcessMember member)
     {
         var last = record.Acknowledged.MaxBy(write => write.Index);
         Assert.NotNull(last);
         await member.WaitForAsync(last.Key, last.Value);
-        record.AssertKept(member, StoredWrite.OfListing((await member.GetAsync($"/v2/keys{record.Top}?recursive=true")).Body));
+        record.AssertKept(member, StoredWrite.OfListing((await member.GetAsync($"/v2/keys{record.KeyDirectory}?recursive=true")).Body));
     }
 }

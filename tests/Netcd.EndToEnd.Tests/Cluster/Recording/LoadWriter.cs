@@ -4,27 +4,26 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
-/// <summary>Writes key after key, each once, through one member after the other. Never repeats a write that failed.</summary>
-internal sealed class LoadWriter(WriteRecord record, Func<IReadOnlyList<ClusterMember>> targets, int number) : IDisposable
+/// <summary>Writes each key once, round-robin over the members. Never retries a failed write.</summary>
+internal sealed class LoadWriter(WriteRecord record, Func<IReadOnlyList<ProcessMember>> targets, int number) : IDisposable
 {
-    /// <summary>How long it waits for an answer before it turns to the next member.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    /// <summary>How long to wait for a response before moving on to the next member.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<ClusterMember, RawConnection> _connections = [];
-    private int _tried;
+    private readonly Dictionary<ProcessMember, RawConnection> _connections = [];
+    private int _attempts;
 
     /// <summary>
-    /// Writes until told to stop, or <paramref name="writesMax"/> times, with at least <paramref name="pause"/> from one
-    /// write to the next.
+    /// Writes until canceled, or <paramref name="maxWrites"/> times, with at least <paramref name="pause"/> between writes.
     /// </summary>
-    public async Task WriteAsync(int writesMax, TimeSpan pause, CancellationToken stop)
+    public async Task WriteAsync(int maxWrites, TimeSpan pause, CancellationToken stop)
     {
         using var pace = pause == TimeSpan.Zero ? null : new PeriodicTimer(pause);
-        while (_tried < writesMax && !stop.IsCancellationRequested)
+        while (_attempts < maxWrites && !stop.IsCancellationRequested)
         {
             if (targets() is { Count: > 0 } reachable)
             {
-                await WriteOnceAsync(reachable[(number + _tried) % reachable.Count]);
+                await WriteOnceAsync(reachable[(number + _attempts) % reachable.Count]);
             }
 
             if (pace is not null)
@@ -42,11 +41,11 @@ internal sealed class LoadWriter(WriteRecord record, Func<IReadOnlyList<ClusterM
         }
     }
 
-    private async Task WriteOnceAsync(ClusterMember member)
+    private async Task WriteOnceAsync(ProcessMember member)
     {
-        var value = (++_tried).ToString(CultureInfo.InvariantCulture);
-        var key = string.Create(CultureInfo.InvariantCulture, $"{record.Top}/w{number}/{_tried:D6}");
-        record.Try(key, value);
+        var value = (++_attempts).ToString(CultureInfo.InvariantCulture);
+        var key = string.Create(CultureInfo.InvariantCulture, $"{record.KeyDirectory}/w{number}/{_attempts:D6}");
+        record.RecordAttempt(key, value);
         try
         {
             if (!_connections.TryGetValue(member, out var connection))
@@ -54,21 +53,21 @@ internal sealed class LoadWriter(WriteRecord record, Func<IReadOnlyList<ClusterM
                 _connections[member] = connection = await RawConnection.OpenAsync(member.Options.Address, member.Options.ClientPort);
             }
 
-            using var patience = new CancellationTokenSource(Patience);
-            await using var abandon = patience.Token.Register(connection.Dispose);
+            using var timeout = new CancellationTokenSource(RequestTimeout);
+            await using var abandon = timeout.Token.Register(connection.Dispose);
             var response = await connection.ExchangeAsync(RawRequest.WithForm("PUT", $"/v2/keys{key}", $"value={value}"));
             if (response.Status == 201)
             {
-                record.Acknowledge(StoredWrite.OfAnswer(response.Body));
+                record.Acknowledge(StoredWrite.OfResponse(response.Body));
             }
             else
             {
-                record.Refuse(member, response);
+                record.RecordFailure(member, response);
             }
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
-            // Dead, dying or out of patience: whether the write happens is open.
+            // The member is down or the request timed out: the outcome of the write is unknown.
             if (_connections.Remove(member, out var broken))
             {
                 broken.Dispose();

@@ -8,29 +8,29 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
 /// <summary>
-/// Follows all events below a directory on one member, through its deaths, always from the index after the last event.
-/// Where the member no longer knows that index, a new stretch of events begins.
+/// Watches a directory on one member across its restarts, always resuming after the last event. Starts a new segment if the member has
+/// cleared that index from its history.
 /// </summary>
-internal sealed class MemberWatcher(ClusterMember member, string top)
+internal sealed class MemberWatcher(ProcessMember member, string directory)
 {
     private const int IndexCleared = 401;
 
     private static readonly TimeSpan TimeBetweenAttempts = TimeSpan.FromMilliseconds(10);
 
-    private readonly List<Stretch> _stretches = [new(From: 1, Events: [])];
+    private readonly List<Segment> _segments = [new(From: 1, Events: [])];
     private readonly List<(string Key, string? Value, long Timestamp)> _expiries = [];
     private ulong _lastIndex;
 
-    public ClusterMember Member => member;
+    public ProcessMember Member => member;
 
-    /// <summary>Everything up to here was seen.</summary>
+    /// <summary>All events up to this index have been seen.</summary>
     public ulong LastIndex => Volatile.Read(ref _lastIndex);
 
-    /// <summary>Keys that it saw expire, with what they held and when; complete only after <see cref="WatchAsync"/> ended.</summary>
+    /// <summary>The keys seen to expire, with value and time. Complete only after <see cref="WatchAsync"/> has returned.</summary>
     public IReadOnlyList<(string Key, string? Value, long Timestamp)> Expiries => _expiries;
 
-    /// <summary>How often the member no longer knew where to go on.</summary>
-    public int RestartCount => _stretches.Count - 1;
+    /// <summary>How often the member had cleared the index to resume from.</summary>
+    public int RestartCount => _segments.Count - 1;
 
     public async Task WatchAsync(CancellationToken stop)
     {
@@ -50,14 +50,14 @@ internal sealed class MemberWatcher(ClusterMember member, string top)
         }
     }
 
-    /// <summary>What it saw, a watch for each stretch; complete only after <see cref="WatchAsync"/> ended.</summary>
-    public IEnumerable<Watch> ToWatches() =>
-        _stretches.Select((stretch, number) => new Watch(
+    /// <summary>Returns the events as one watch per segment. Complete only after <see cref="WatchAsync"/> has returned.</summary>
+    public IEnumerable<RecordedWatch> ToWatches() =>
+        _segments.Select((segment, number) => new RecordedWatch(
             $"the watch on {member.Name}",
-            top,
-            stretch.From,
-            number + 1 < _stretches.Count ? stretch.Events.LastOrDefault()?.Index ?? 0 : LastIndex,
-            stretch.Events));
+            directory,
+            segment.From,
+            number + 1 < _segments.Count ? segment.Events.LastOrDefault()?.Index ?? 0 : LastIndex,
+            segment.Events));
 
     private async Task<RawConnection?> TryOpenAsync()
     {
@@ -67,11 +67,11 @@ internal sealed class MemberWatcher(ClusterMember member, string top)
         }
         catch (IOException)
         {
-            return null; // Down, or removed for good.
+            return null; // The member is down or removed.
         }
     }
 
-    // Until the connection breaks.
+    // Reads events until the connection breaks.
     private async Task FollowAsync(RawConnection connection)
     {
         try
@@ -79,58 +79,58 @@ internal sealed class MemberWatcher(ClusterMember member, string top)
             while (true)
             {
                 var response = await connection.ExchangeAsync(
-                    RawRequest.Get($"/v2/keys{top}?wait=true&recursive=true&waitIndex={_lastIndex + 1}"));
+                    RawRequest.Get($"/v2/keys{directory}?wait=true&recursive=true&waitIndex={_lastIndex + 1}"));
                 if (response.Body.Length == 0)
                 {
-                    return; // The member ends, or closed a watch that fell behind.
+                    return; // The member is stopping, or closed a watch that fell behind.
                 }
 
                 if (response.Status == 200)
                 {
-                    See(response.Body);
+                    RecordEvent(response.Body);
                 }
                 else
                 {
                     Assert.Equal(IndexCleared, JsonNode.Parse(response.Body)?["errorCode"]?.GetValue<int>());
-                    Skip((await connection.ExchangeAsync(RawRequest.Get($"/v2/keys{top}"))).EtcdIndex);
+                    SkipTo((await connection.ExchangeAsync(RawRequest.Get($"/v2/keys{directory}"))).EtcdIndex);
                 }
             }
         }
         catch (Exception end) when (end is IOException or ObjectDisposedException or TimeoutException)
         {
-            // Dead, told to stop, or silent for long (paused).
+            // The member is down or paused, or the watch was canceled.
         }
     }
 
-    private void See(string latin1Json)
+    private void RecordEvent(string latin1Json)
     {
-        var shown = JsonNode.Parse(Encoding.Latin1.GetBytes(latin1Json));
-        var change = shown?["action"] is { } action && shown["node"]?["key"] is { } key && shown["node"]?["modifiedIndex"] is { } index
+        var json = JsonNode.Parse(Encoding.Latin1.GetBytes(latin1Json));
+        var change = json?["action"] is { } action && json["node"]?["key"] is { } key && json["node"]?["modifiedIndex"] is { } index
             ? new WatchedEvent(
-                index.GetValue<ulong>(), key.GetValue<string>(), action.GetValue<string>(), ValueOf(shown))
+                index.GetValue<ulong>(), key.GetValue<string>(), action.GetValue<string>(), ValueOf(json))
             : throw new FormatException($"Not an event: {latin1Json}");
-        _stretches[^1].Events.Add(change);
+        _segments[^1].Events.Add(change);
         if (change.Action == "expire")
         {
-            _expiries.Add((change.Key, shown["prevNode"]?["value"]?.GetValue<string>(), Stopwatch.GetTimestamp()));
+            _expiries.Add((change.Key, json["prevNode"]?["value"]?.GetValue<string>(), Stopwatch.GetTimestamp()));
         }
 
         Volatile.Write(ref _lastIndex, change.Index);
     }
 
-    // An etcd reads a leader's snapshot into the events that it holds (Go's json.Unmarshal does so): a deletion may then show
-    // the value of the event that was at its place.
-    private string? ValueOf(JsonNode shown) =>
-        member.Program == Programs.Etcd && shown["action"]?.GetValue<string>() is "delete" or "compareAndDelete" or "expire"
+    // etcd unmarshals a leader's snapshot over its existing events (Go's json.Unmarshal reuses them). A delete event may then carry the
+    // value of the event that was in the same slot.
+    private string? ValueOf(JsonNode json) =>
+        member.Program == TestServers.Etcd && json["action"]?.GetValue<string>() is "delete" or "compareAndDelete" or "expire"
             ? null
-            : shown["node"]?["value"]?.GetValue<string>();
+            : json["node"]?["value"]?.GetValue<string>();
 
-    private void Skip(ulong index)
+    private void SkipTo(ulong index)
     {
-        _stretches.Add(new Stretch(From: index + 1, Events: []));
+        _segments.Add(new Segment(From: index + 1, Events: []));
         Volatile.Write(ref _lastIndex, index);
     }
 
-    /// <summary>Events without a gap that the member itself declared.</summary>
-    private sealed record Stretch(ulong From, List<WatchedEvent> Events);
+    /// <summary>Consecutive events between two gaps that the member reported.</summary>
+    private sealed record Segment(ulong From, List<WatchedEvent> Events);
 }

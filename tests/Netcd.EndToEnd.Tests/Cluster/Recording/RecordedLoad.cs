@@ -5,14 +5,14 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
-/// <summary>Writers and a watcher on every member, from the start of a scenario to the reckoning at its end.</summary>
+/// <summary>Runs writers, and a watcher on every member, from the start of a scenario to the final check.</summary>
 internal sealed class RecordedLoad : IAsyncDisposable
 {
     private const int Writers = 4;
     private const string LastKey = "/recorded/end";
 
-    // 200 writes a second at most: the history of events holds 1000, and the test shares the machine with the cluster.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    // At most 200 writes per second: the event history holds 1000, and the test shares the machine with the cluster.
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ProcessCluster _cluster;
     private readonly LoadWriter[] _writers;
@@ -31,34 +31,34 @@ internal sealed class RecordedLoad : IAsyncDisposable
         }
 
         _writing = Task.WhenAll(_writers.Select(writer =>
-            Task.Run(() => writer.WriteAsync(writesMax: int.MaxValue, Pause, _stopWriting.Token))));
+            Task.Run(() => writer.WriteAsync(maxWrites: int.MaxValue, WriteInterval, _stopWriting.Token))));
     }
 
     public WriteRecord Record { get; } = new("/recorded");
 
-    /// <summary>Starts to write to all reachable members and to watch all members.</summary>
+    /// <summary>Starts writing to all reachable members and watching all members.</summary>
     public static RecordedLoad Start(ProcessCluster cluster) => new(cluster);
 
     /// <summary>Watches one more member.</summary>
-    public void Watch(ClusterMember member)
+    public void Watch(ProcessMember member)
     {
-        var watcher = new MemberWatcher(member, Record.Top);
+        var watcher = new MemberWatcher(member, Record.KeyDirectory);
         _watching.Add(watcher, Task.Run(() => watcher.WatchAsync(_stopWatching.Token)));
     }
 
     /// <summary>Waits until more writes are acknowledged.</summary>
     public Task WaitForWritesAsync(int count)
     {
-        var enough = Record.Acknowledged.Count + count;
+        var target = Record.Acknowledged.Count + count;
         return Poll.UntilAsync(
-            $"{enough} writes are acknowledged",
-            () => Task.FromResult(Record.Acknowledged.Count >= enough || _writing.IsFaulted ? "yes" : null),
-            explain: () => $"{Record.Acknowledged.Count} are.\n{string.Join('\n', Record.Refused)}\n{_cluster.LogTails()}");
+            $"{target} writes are acknowledged",
+            () => Task.FromResult(Record.Acknowledged.Count >= target || _writing.IsFaulted ? "yes" : null),
+            explain: () => $"{Record.Acknowledged.Count} are.\n{string.Join('\n', Record.Failed)}\n{_cluster.LogTails()}");
     }
 
     /// <summary>
-    /// Ends the writing and checks every member: it holds each acknowledged write, the same as all others, and showed each
-    /// event once and in order. Gives a line to report.
+    /// Stops the writers and checks that every member has each acknowledged write, matches the others, and delivered each event once
+    /// and in order. Returns a summary line.
     /// </summary>
     public async Task<string> AssertNothingLostAsync()
     {
@@ -75,7 +75,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
         }
 
         await AssertWatchedAsync(written ?? [], last.Index);
-        return $"{Record.Acknowledged.Count} of {Record.TriedCount} writes acknowledged, {Record.Refused.Count} refused, none lost; " +
+        return $"{Record.Acknowledged.Count} of {Record.AttemptCount} writes acknowledged, {Record.Failed.Count} refused, none lost; " +
             $"{_watching.Keys.Sum(watcher => watcher.RestartCount)} watches had to start over";
     }
 
@@ -89,7 +89,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
         _stopWatching.Dispose();
     }
 
-    private static async Task<IReadOnlyList<StoredWrite>> ReadAsync(ClusterMember member, ulong index)
+    private static async Task<IReadOnlyList<StoredWrite>> ReadAsync(ProcessMember member, ulong index)
     {
         RawResponse? response = null;
         await Poll.UntilAsync(
@@ -104,7 +104,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
         var member = await _cluster.LeaderAsync();
         var response = await member.SendAsync(RawRequest.WithForm("PUT", $"/v2/keys{LastKey}", "value=end"));
         Assert.True(response.Status is 200 or 201, response.Body);
-        return StoredWrite.OfAnswer(response.Body);
+        return StoredWrite.OfResponse(response.Body);
     }
 
     private async Task AssertWatchedAsync(IReadOnlyList<StoredWrite> written, ulong lastIndex)
@@ -119,7 +119,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
 
         await _stopWatching.CancelAsync();
         await Task.WhenAll(_watching.Values);
-        var happened = written.Select(write => new WatchedEvent(write.Index, write.Key, "set", write.Value));
-        Assert.Null(WatchChecker.Check([.. _watching.Keys.SelectMany(watcher => watcher.ToWatches())], happened).Violation);
+        var expectedEvents = written.Select(write => new WatchedEvent(write.Index, write.Key, "set", write.Value));
+        Assert.Null(WatchChecker.Check([.. _watching.Keys.SelectMany(watcher => watcher.ToWatches())], expectedEvents).Violation);
     }
 }

@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
-/// <summary>A key with its value and the index of the write that made it.</summary>
+/// <summary>A key, its value and its modified index.</summary>
 internal sealed record StoredWrite(ulong Index, string Key, string Value)
 {
-    /// <summary>The one in an answer to a write, or in an event.</summary>
-    public static StoredWrite OfAnswer(string latin1Json) => OfNode(Parse(latin1Json)["node"]);
+    /// <summary>Parses the response to a write, or an event.</summary>
+    public static StoredWrite OfResponse(string latin1Json) => OfNode(Parse(latin1Json)["node"]);
 
-    /// <summary>All keys below a directory, in the order of their indexes.</summary>
+    /// <summary>Parses all keys of a directory listing, ordered by index.</summary>
     public static IReadOnlyList<StoredWrite> OfListing(string latin1Json) =>
         [.. Leaves(Parse(latin1Json)["node"]).Select(OfNode).OrderBy(write => write.Index)];
 

@@ -5,27 +5,27 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Recording;
 
-/// <summary>What writers tried below one directory and what the cluster promised them. Thread-safe.</summary>
-internal sealed class WriteRecord(string top)
+/// <summary>Records the writes attempted under one directory and those that the cluster acknowledged. Thread-safe.</summary>
+internal sealed class WriteRecord(string directory)
 {
-    private readonly ConcurrentDictionary<string, string> _tried = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _attempted = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<StoredWrite> _acknowledged = [];
-    private readonly ConcurrentQueue<string> _refused = [];
+    private readonly ConcurrentQueue<string> _failed = [];
     private readonly Lock _gate = new();
     private long _lastTimestamp = Stopwatch.GetTimestamp();
     private TimeSpan _longestPause;
 
-    /// <summary>The directory that all keys lie in.</summary>
-    public string Top { get; } = top;
+    /// <summary>The directory that contains all keys.</summary>
+    public string KeyDirectory { get; } = directory;
 
     public IReadOnlyCollection<StoredWrite> Acknowledged => _acknowledged;
 
-    /// <summary>Answers that were errors; such a write may still have happened.</summary>
-    public IReadOnlyCollection<string> Refused => _refused;
+    /// <summary>Error responses. Such a write may still have been applied.</summary>
+    public IReadOnlyCollection<string> Failed => _failed;
 
-    public int TriedCount => _tried.Count;
+    public int AttemptCount => _attempted.Count;
 
-    public void Try(string key, string value) => Assert.True(_tried.TryAdd(key, value), $"{key} is written twice.");
+    public void RecordAttempt(string key, string value) => Assert.True(_attempted.TryAdd(key, value), $"{key} is written twice.");
 
     public void Acknowledge(StoredWrite write)
     {
@@ -37,10 +37,10 @@ internal sealed class WriteRecord(string top)
         }
     }
 
-    public void Refuse(ClusterMember member, RawResponse response) =>
-        _refused.Enqueue($"{member.Name}: {response.Status} {response.Body.TrimEnd()}");
+    public void RecordFailure(ProcessMember member, RawResponse response) =>
+        _failed.Enqueue($"{member.Name}: {response.Status} {response.Body.TrimEnd()}");
 
-    /// <summary>The longest time from one acknowledgement to the next since this was last asked.</summary>
+    /// <summary>Returns the longest gap between acknowledgements since the last call, and resets it.</summary>
     public TimeSpan TakeLongestPause()
     {
         lock (_gate)
@@ -51,8 +51,8 @@ internal sealed class WriteRecord(string top)
         }
     }
 
-    /// <summary>Checks what a member holds: all that was acknowledged, as it was acknowledged, and nothing that nobody wrote.</summary>
-    public void AssertKept(ClusterMember member, IReadOnlyList<StoredWrite> stored)
+    /// <summary>Checks that a member has every acknowledged write unchanged, and no write that was never attempted.</summary>
+    public void AssertKept(ProcessMember member, IReadOnlyList<StoredWrite> stored)
     {
         var byKey = stored.ToDictionary(write => write.Key, StringComparer.Ordinal);
         foreach (var write in _acknowledged)
@@ -64,7 +64,7 @@ internal sealed class WriteRecord(string top)
         foreach (var write in stored)
         {
             Assert.True(
-                _tried.TryGetValue(write.Key, out var value) && value == write.Value,
+                _attempted.TryGetValue(write.Key, out var value) && value == write.Value,
                 $"{member.Name} has {write}, which nobody wrote.");
         }
     }

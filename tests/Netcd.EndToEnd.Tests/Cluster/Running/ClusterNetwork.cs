@@ -3,20 +3,19 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
 /// <summary>
-/// The links between members, which a test can cut: each member is reached by the others through a <see cref="PeerProxy"/>.
-/// Bytes that meet a cut wait there, as packets that are sent again and again would, until the cut is healed. A link may also
-/// be slow.
+/// The links between members, which a test can cut or delay. Peers reach each member through a <see cref="PeerProxy"/>. A cut link
+/// holds bytes until it heals, as TCP retransmission would.
 /// </summary>
 internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
-    private readonly HashSet<(ClusterMember From, ClusterMember To)> _cuts = [];
-    private readonly Dictionary<(ClusterMember From, ClusterMember To), TimeSpan> _delays = [];
+    private readonly HashSet<(ProcessMember From, ProcessMember To)> _cuts = [];
+    private readonly Dictionary<(ProcessMember From, ProcessMember To), TimeSpan> _delays = [];
     private readonly List<PeerProxy> _proxies = [];
     private TaskCompletionSource _changed = NewSignal();
 
-    /// <summary>Opens the way to a member; gives the URL that others are to call.</summary>
-    public string Connect(ClusterMember member)
+    /// <summary>Starts a proxy for a member and returns the URL that its peers should use.</summary>
+    public string Connect(ProcessMember member)
     {
         var proxy = new PeerProxy(this, member, FreePorts.Take());
         lock (_gate)
@@ -28,7 +27,7 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
     }
 
     /// <summary>Cuts a member off from all others, in both directions.</summary>
-    public void Isolate(ClusterMember member)
+    public void Isolate(ProcessMember member)
     {
         member.IsCutOff = true;
         foreach (var other in cluster.Members.Where(other => other != member))
@@ -38,8 +37,8 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops what one member says from reaching another; answers on the way back still pass.</summary>
-    public void Cut(ClusterMember from, ClusterMember to)
+    /// <summary>Blocks traffic from one member to another. The opposite direction still works.</summary>
+    public void Cut(ProcessMember from, ProcessMember to)
     {
         lock (_gate)
         {
@@ -47,8 +46,8 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         }
     }
 
-    /// <summary>Holds up what two members say to each other for so long.</summary>
-    public void Delay(ClusterMember one, ClusterMember other, TimeSpan delay)
+    /// <summary>Adds latency between two members, in both directions.</summary>
+    public void Delay(ProcessMember one, ProcessMember other, TimeSpan delay)
     {
         lock (_gate)
         {
@@ -75,8 +74,8 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         changed.SetResult();
     }
 
-    /// <summary>Returns once bytes may pass. A sender that is no member is never held up.</summary>
-    public async Task PassAsync(ClusterMember? from, ClusterMember? to, CancellationToken cancellationToken)
+    /// <summary>Completes once bytes may pass. Never delays a sender that is not a member.</summary>
+    public async Task WaitForLinkAsync(ProcessMember? from, ProcessMember? to, CancellationToken cancellationToken)
     {
         if (from is null || to is null)
         {
@@ -84,14 +83,14 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         }
 
         await Task.Delay(DelayOf(from, to), cancellationToken);
-        while (WaitFor(from, to) is { } change)
+        while (HealSignalIfCut(from, to) is { } change)
         {
             await change.WaitAsync(cancellationToken);
         }
     }
 
-    /// <summary>The member whose process holds the other end of a connection, or null.</summary>
-    public ClusterMember? FindDialer(int sourcePort, int targetPort)
+    /// <summary>Returns the member whose process owns the other end of a connection, or null.</summary>
+    public ProcessMember? FindDialer(int sourcePort, int targetPort)
     {
         var members = cluster.Members;
         var dialer = SocketOwner.Find(members.Select(member => member.ProcessId).OfType<int>(), sourcePort, targetPort);
@@ -108,7 +107,7 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TimeSpan DelayOf(ClusterMember from, ClusterMember to)
+    private TimeSpan DelayOf(ProcessMember from, ProcessMember to)
     {
         lock (_gate)
         {
@@ -116,7 +115,7 @@ internal sealed class ClusterNetwork(ProcessCluster cluster) : IAsyncDisposable
         }
     }
 
-    private Task? WaitFor(ClusterMember from, ClusterMember to)
+    private Task? HealSignalIfCut(ProcessMember from, ProcessMember to)
     {
         lock (_gate)
         {

@@ -5,8 +5,8 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
 /// <summary>
-/// A network namespace per member, on one bridge with this machine. The bridge has a namespace of its own, beyond the
-/// reach of this machine's packet filters; its ports are named like the members.
+/// One network namespace per member, bridged with the host. The bridge has its own namespace, so the host's packet filters do not
+/// apply. Its ports are named after the members.
 /// </summary>
 internal sealed class NetworkNamespaces : IAsyncDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
 
     private static readonly Dictionary<string, string> NoEnvironment = [];
 
-    // Unique per run, for namespaces of other runs may be there. It names this machine's link too: 15 letters at most.
+    // Unique per run, because namespaces of other runs may exist. Also names the host's link, so at most 15 characters.
     private readonly string _run = string.Create(CultureInfo.InvariantCulture, $"netcd-{Random.Shared.Next(0x1000000):x6}");
     private readonly byte _subnet = (byte)Random.Shared.Next(1, 255);
     private readonly IReadOnlyList<string> _members;
@@ -26,8 +26,8 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
 
     private string Switch => $"{_run}-switch";
 
-    /// <summary>Why this machine cannot have namespaces with links (rights, kernel, no <c>ip</c>), or null if it can.</summary>
-    public static async Task<string?> RefusalAsync()
+    /// <summary>Returns why this machine cannot create linked namespaces (permissions, kernel, no <c>ip</c>), or null if it can.</summary>
+    public static async Task<string?> UnsupportedReasonAsync()
     {
         if (!File.Exists(Ip))
         {
@@ -44,16 +44,16 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
         ];
         foreach (var command in commands)
         {
-            if (await TryAsync(command) is { } refusal)
+            if (await TryAsync(command) is { } failure)
             {
-                return refusal;
+                return failure;
             }
         }
 
         return null;
     }
 
-    /// <summary>Makes the namespaces of the members n1, n2, ...; disposing removes them.</summary>
+    /// <summary>Creates the namespaces for members n1, n2, ... Disposing removes them.</summary>
     public static async Task<NetworkNamespaces> CreateAsync(int members)
     {
         var namespaces = new NetworkNamespaces(members);
@@ -69,31 +69,31 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
         }
     }
 
-    /// <summary>Where a member listens, reached from this machine and from the other members.</summary>
+    /// <summary>The member's listen address, reachable from the host and the other members.</summary>
     public IPAddress AddressOf(string member) => new([10, 211, _subnet, byte.Parse(member[1..], CultureInfo.InvariantCulture)]);
 
-    /// <summary>A program as it is started inside a member's namespace; <c>ip</c> becomes that program.</summary>
+    /// <summary>Wraps a program so that it runs in a member's namespace; <c>ip</c> execs it.</summary>
     public ServerProgram Inside(string member, ServerProgram program) =>
         new(program.Name, Ip, ["netns", "exec", NamespaceOf(member), program.Path, .. program.Arguments]);
 
-    /// <summary>Sends a request with curl from within the member's own namespace; gives the body, then the status.</summary>
-    public async Task<string> CurlAsync(ClusterMember member, string target, params string[] arguments)
+    /// <summary>Sends a request with curl from inside the member's namespace. Returns the body followed by the status.</summary>
+    public async Task<string> CurlAsync(ProcessMember member, string target, params string[] arguments)
     {
         string[] curl = ["/usr/bin/curl", "--silent", "--noproxy", "*", "--write-out", "%{http_code}", .. arguments];
-        var answer = await ChildProcess.RunAsync(
+        var response = await ChildProcess.RunAsync(
             Ip, ["netns", "exec", NamespaceOf(member.Name), .. curl, $"{member.Options.ClientUrl}{target}"], NoEnvironment);
-        return answer.Output + answer.Errors;
+        return response.Output + response.Errors;
     }
 
-    /// <summary>Takes a member's link down: packets from and to it vanish, and no connection is reset.</summary>
-    public Task CutAsync(ClusterMember member)
+    /// <summary>Takes a member's link down. Packets are dropped in both directions, and no connection is reset.</summary>
+    public Task CutAsync(ProcessMember member)
     {
         member.IsCutOff = true;
         return RunAsync($"-n {Switch} link set {member.Name} down");
     }
 
     /// <summary>Undoes <see cref="CutAsync"/>.</summary>
-    public async Task HealAsync(ClusterMember member)
+    public async Task HealAsync(ProcessMember member)
     {
         await RunAsync($"-n {Switch} link set {member.Name} up");
         member.IsCutOff = false;
@@ -101,7 +101,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // What was not made yet cannot be removed, which is no failure. The links go with the namespaces.
+        // Ignore failures: a namespace may not have been created. Deleting a namespace also deletes its links.
         foreach (var name in _members.Select(NamespaceOf).Append(Switch))
         {
             await TryAsync($"netns delete {name}");
@@ -116,7 +116,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
         }
     }
 
-    // Null, or what went wrong.
+    // Returns the error, or null on success.
     private static async Task<string?> TryAsync(string command)
     {
         var run = await ChildProcess.RunAsync(Ip, command.Split(' '), NoEnvironment);
@@ -134,7 +134,7 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
         await RunAsync($"link add {_run} type veth peer name {HostPort} netns {Switch}");
         await RunAsync($"address add 10.211.{_subnet}.{HostNumber}/24 dev {_run}");
         await RunAsync($"link set {_run} up");
-        await PlugInAsync(HostPort);
+        await AttachToBridgeAsync(HostPort);
         foreach (var member in _members)
         {
             var name = NamespaceOf(member);
@@ -143,11 +143,11 @@ internal sealed class NetworkNamespaces : IAsyncDisposable
             await RunAsync($"-n {name} address add {AddressOf(member)}/24 dev {MemberLink}");
             await RunAsync($"-n {name} link set {MemberLink} up");
             await RunAsync($"-n {name} link set lo up");
-            await PlugInAsync(member);
+            await AttachToBridgeAsync(member);
         }
     }
 
-    private async Task PlugInAsync(string port)
+    private async Task AttachToBridgeAsync(string port)
     {
         await RunAsync($"-n {Switch} link set {port} master {Bridge}");
         await RunAsync($"-n {Switch} link set {port} up");

@@ -7,14 +7,14 @@ namespace Netcd.EndToEnd.Tests.Cluster.Running;
 internal sealed class PeerProxy : IAsyncDisposable
 {
     private readonly ClusterNetwork _network;
-    private readonly ClusterMember _target;
+    private readonly ProcessMember _target;
     private readonly TcpListener _listener;
     private readonly int _port;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _links = [];
     private readonly Task _accepting;
 
-    public PeerProxy(ClusterNetwork network, ClusterMember target, int port)
+    public PeerProxy(ClusterNetwork network, ProcessMember target, int port)
     {
         _network = network;
         _target = target;
@@ -41,58 +41,58 @@ internal sealed class PeerProxy : IAsyncDisposable
         {
             while (true)
             {
-                var dialed = await _listener.AcceptSocketAsync(_stop.Token);
+                var accepted = await _listener.AcceptSocketAsync(_stop.Token);
                 _links.RemoveAll(link => link.IsCompletedSuccessfully);
-                _links.Add(Task.Run(() => LinkAsync(dialed)));
+                _links.Add(Task.Run(() => LinkAsync(accepted)));
             }
         }
         catch (OperationCanceledException)
         {
-            // The cluster ends.
+            // The cluster is shutting down.
         }
     }
 
-    private async Task LinkAsync(Socket dialed)
+    private async Task LinkAsync(Socket accepted)
     {
         using var target = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using (dialed)
+        using (accepted)
         {
             try
             {
-                dialed.NoDelay = true;
-                var source = _network.FindDialer(((IPEndPoint?)dialed.RemoteEndPoint)?.Port ?? 0, _port);
-                await _network.PassAsync(source, _target, _stop.Token);
+                accepted.NoDelay = true;
+                var source = _network.FindDialer(((IPEndPoint?)accepted.RemoteEndPoint)?.Port ?? 0, _port);
+                await _network.WaitForLinkAsync(source, _target, _stop.Token);
                 await target.ConnectAsync(IPAddress.Loopback, _target.Options.PeerPort, _stop.Token);
 
-                // Whichever side ends takes the other with it.
-                await await Task.WhenAny(PumpAsync(dialed, target, source, _target), PumpAsync(target, dialed, _target, source));
+                // When either side closes, close the other.
+                await await Task.WhenAny(PumpAsync(accepted, target, source, _target), PumpAsync(target, accepted, _target, source));
             }
             catch (Exception failure) when (failure is SocketException or OperationCanceledException)
             {
-                // A side went away, or the cluster ends.
+                // One side disconnected, or the cluster is shutting down.
             }
         }
     }
 
-    private async Task PumpAsync(Socket from, Socket to, ClusterMember? sender, ClusterMember? receiver)
+    private async Task PumpAsync(Socket from, Socket to, ProcessMember? sender, ProcessMember? receiver)
     {
         var buffer = new byte[64 * 1024];
         try
         {
             while (await from.ReceiveAsync(buffer, SocketFlags.None, _stop.Token) is > 0 and var count)
             {
-                await _network.PassAsync(sender, receiver, _stop.Token);
+                await _network.WaitForLinkAsync(sender, receiver, _stop.Token);
                 for (var sent = 0; sent < count;)
                 {
                     sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), SocketFlags.None, _stop.Token);
                 }
             }
 
-            await _network.PassAsync(sender, receiver, _stop.Token); // The end of a stream does not pass a cut either.
+            await _network.WaitForLinkAsync(sender, receiver, _stop.Token); // A cut also holds back the end of the stream.
         }
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The other pump ended first.
+            // The other pump finished first.
         }
     }
 }

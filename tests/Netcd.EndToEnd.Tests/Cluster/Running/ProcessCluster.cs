@@ -5,23 +5,23 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
-/// <summary>A cluster of real processes, on the loopback address unless told otherwise, each with a directory and ports of its own.</summary>
+/// <summary>A cluster of real processes, each with its own directory and ports. Uses the loopback address by default.</summary>
 internal sealed class ProcessCluster : IAsyncDisposable
 {
-    // The servers' own defaults: shorter ones make a busy machine of two cores elect again and again.
+    // The servers' defaults. Shorter values cause repeated elections on a busy two-core machine.
     private const int HeartbeatMs = 100;
     private const int ElectionMs = 1000;
 
-    /// <summary>NETCD_E2E_LOGS names a directory that keeps what the members log.</summary>
+    /// <summary>NETCD_E2E_LOGS names a directory in which the members' logs are saved.</summary>
     private static readonly string? LogDirectory = Environment.GetEnvironmentVariable("NETCD_E2E_LOGS");
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly List<ClusterMember> _members = [];
-    private readonly List<ClusterMember> _removed = [];
-    private readonly ClusterOptions _options;
+    private readonly List<ProcessMember> _members = [];
+    private readonly List<ProcessMember> _removed = [];
+    private readonly ProcessClusterOptions _options;
     private int _lastNumber;
 
-    private ProcessCluster(ClusterOptions options)
+    private ProcessCluster(ProcessClusterOptions options)
     {
         _options = options;
         Network = options.HasCuttableLinks ? new ClusterNetwork(this) : null;
@@ -30,8 +30,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>The links between members; null unless they can be cut.</summary>
     public ClusterNetwork? Network { get; }
 
-    /// <summary>The members that were not removed, by age.</summary>
-    public IReadOnlyList<ClusterMember> Members
+    /// <summary>The members that have not been removed, oldest first.</summary>
+    public IReadOnlyList<ProcessMember> Members
     {
         get
         {
@@ -42,17 +42,17 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
     }
 
-    public IReadOnlyList<ClusterMember> Reachable => [.. Members.Where(member => member.IsReachable)];
+    public IReadOnlyList<ProcessMember> Reachable => [.. Members.Where(member => member.IsReachable)];
 
     /// <summary>Starts a new cluster and waits until every member is healthy.</summary>
-    public static async Task<ProcessCluster> StartAsync(ClusterOptions options)
+    public static async Task<ProcessCluster> StartAsync(ProcessClusterOptions options)
     {
         var cluster = new ProcessCluster(options);
         try
         {
             foreach (var program in options.Programs)
             {
-                cluster.Enlist(program);
+                cluster.CreateMember(program);
             }
 
             foreach (var member in cluster._members)
@@ -71,16 +71,16 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the members of a cluster that ran before, each on its data, and waits until all are healthy.</summary>
+    /// <summary>Restarts the members of an existing cluster from their data and waits until all are healthy.</summary>
     public static async Task<ProcessCluster> RestartAsync(ServerProgram program, IReadOnlyList<ServerOptions> members)
     {
-        var cluster = new ProcessCluster(new ClusterOptions { Programs = [] });
+        var cluster = new ProcessCluster(new ProcessClusterOptions { Programs = [] });
         try
         {
             foreach (var options in members)
             {
                 var timing = options with { HeartbeatMs = HeartbeatMs, ElectionMs = ElectionMs };
-                cluster._members.Add(new ClusterMember(program, timing));
+                cluster._members.Add(new ProcessMember(program, timing));
                 cluster._members[^1].Launch();
             }
 
@@ -94,10 +94,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until every member serves reads that a majority confirmed, and knows the cluster's version.</summary>
+    /// <summary>Waits until every member serves quorum reads and knows the cluster version.</summary>
     public Task WaitUntilHealthyAsync() => WaitUntilHealthyAsync(Poll.Deadline);
 
-    /// <summary>The same with another deadline for each member.</summary>
+    /// <summary>Waits until every member is healthy, with the given deadline for each.</summary>
     public async Task WaitUntilHealthyAsync(TimeSpan deadline)
     {
         foreach (var member in Members)
@@ -107,19 +107,19 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until all reachable members name the same reachable member as leader.</summary>
-    public Task<ClusterMember> LeaderAsync() =>
+    /// <summary>Waits until all reachable members agree on a reachable leader.</summary>
+    public Task<ProcessMember> LeaderAsync() =>
         Poll.UntilAsync("all members agree on a leader", TryFindLeaderAsync, explain: LogTails);
 
     /// <summary>All reachable members but the leader.</summary>
-    public async Task<IReadOnlyList<ClusterMember>> FollowersAsync()
+    public async Task<IReadOnlyList<ProcessMember>> FollowersAsync()
     {
         var leader = await LeaderAsync();
         return [.. Reachable.Where(member => member != leader)];
     }
 
-    /// <summary>Makes a member the leader by pausing the present one, as often as it takes.</summary>
-    public async Task MakeLeaderAsync(ClusterMember wanted)
+    /// <summary>Pauses the current leader, repeatedly, until the given member is elected.</summary>
+    public async Task MakeLeaderAsync(ProcessMember wanted)
     {
         for (var leader = await LeaderAsync(); leader != wanted; leader = await LeaderAsync())
         {
@@ -130,15 +130,15 @@ internal sealed class ProcessCluster : IAsyncDisposable
     }
 
     /// <summary>Adds a member through a running one and starts it with an empty directory.</summary>
-    public async Task<ClusterMember> AddAsync(ServerProgram program)
+    public async Task<ProcessMember> AddAsync(ServerProgram program)
     {
-        var member = Enlist(program);
+        var member = CreateMember(program);
         await AddAsync(member, Poll.Deadline);
         return member;
     }
 
-    /// <summary>Adds a member that was removed before once more: with its name and URLs, and nothing on its disk.</summary>
-    public async Task AddAgainAsync(ClusterMember removed, TimeSpan deadline)
+    /// <summary>Adds a removed member again, with the same name and URLs and an empty data directory.</summary>
+    public async Task AddAgainAsync(ProcessMember removed, TimeSpan deadline)
     {
         removed.Wipe();
         lock (_members)
@@ -150,23 +150,23 @@ internal sealed class ProcessCluster : IAsyncDisposable
         await AddAsync(removed, deadline);
     }
 
-    /// <summary>Removes a member through another one. Its process is left to end by itself.</summary>
-    public Task RemoveAsync(ClusterMember member) => RemoveAsync(member, Poll.Deadline);
+    /// <summary>Removes a member through another one. The removed process is left to exit by itself.</summary>
+    public Task RemoveAsync(ProcessMember member) => RemoveAsync(member, Poll.Deadline);
 
-    /// <summary>The same with another deadline for the cluster to agree.</summary>
-    public async Task RemoveAsync(ClusterMember member, TimeSpan deadline)
+    /// <summary>Removes a member, with the given deadline for the change to commit.</summary>
+    public async Task RemoveAsync(ProcessMember member, TimeSpan deadline)
     {
         var response = await ChangeAsync(
             $"{member.Name} is removed",
             through: () => Reachable.First(other => other != member),
             RawRequest.Create("DELETE", $"/v2/members/{member.Id}", headers: [], body: null),
             deadline);
-        Assert.True(response.Status is 204 or 410, response.Body); // 410: an attempt without an answer had worked.
+        Assert.True(response.Status is 204 or 410, response.Body); // 410: an earlier attempt succeeded, but its response was lost.
         Forget(member);
     }
 
-    /// <summary>Counts somebody as a member no longer.</summary>
-    public void Forget(ClusterMember member)
+    /// <summary>Stops tracking a member as part of the cluster.</summary>
+    public void Forget(ProcessMember member)
     {
         lock (_members)
         {
@@ -175,8 +175,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>A place for one more member: a name, ports and a directory. It is counted as a member at once.</summary>
-    public ClusterMember Enlist(ServerProgram program)
+    /// <summary>Allocates a name, ports and a directory for a new member and tracks it. Does not start it.</summary>
+    public ProcessMember CreateMember(ServerProgram program)
     {
         var name = $"n{++_lastNumber}";
         var options = new ServerOptions
@@ -189,9 +189,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
             SnapshotCount = _options.SnapshotCount,
             HasPeerTls = _options.HasPeerTls,
             SecureClientPort = _options.HasClientTls ? FreePorts.Take() : null,
-            Extra = _options.Extra,
+            Extra = _options.ExtraFlags,
         };
-        var member = new ClusterMember(_options.Namespaces?.Inside(name, program) ?? program, options);
+        var member = new ProcessMember(_options.Namespaces?.Inside(name, program) ?? program, options);
         if (Network is not null)
         {
             member.Options = options with { AdvertisedPeerUrl = Network.Connect(member) };
@@ -205,7 +205,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         return member;
     }
 
-    /// <summary>The last lines of every member's log, for the message of a failure.</summary>
+    /// <summary>Returns the last lines of every member's log, for failure messages.</summary>
     public string LogTails() => string.Concat(Members.Select(member => member.LogTail()));
 
     public async ValueTask DisposeAsync()
@@ -228,17 +228,17 @@ internal sealed class ProcessCluster : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private static string PeerUrl(ClusterMember member) => member.Options.AdvertisedPeerUrl ?? member.Options.PeerUrl;
+    private static string PeerUrl(ProcessMember member) => member.Options.AdvertisedPeerUrl ?? member.Options.PeerUrl;
 
-    private static string PeerUrlsJson(ClusterMember member) => $"{{\"peerURLs\":[\"{PeerUrl(member)}\"]}}";
+    private static string PeerUrlsJson(ProcessMember member) => $"{{\"peerURLs\":[\"{PeerUrl(member)}\"]}}";
 
-    private static async Task<JsonNode?> VersionAsync(ClusterMember member) =>
+    private static async Task<JsonNode?> VersionAsync(ProcessMember member) =>
         await member.TryReadAsync("/version") is { } version && $"{version["etcdcluster"]}" != "not_decided" ? version : null;
 
     private string InitialCluster() =>
         string.Join(',', Members.Select(member => $"{member.Name}={PeerUrl(member)}"));
 
-    private async Task AddAsync(ClusterMember member, TimeSpan deadline)
+    private async Task AddAsync(ProcessMember member, TimeSpan deadline)
     {
         var response = await ChangeAsync(
             "a member is added",
@@ -246,7 +246,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
             RawRequest.Create("POST", "/v2/members", [("Content-Type", "application/json")], PeerUrlsJson(member)),
             deadline);
         Assert.True(response.Status is 201 or 409, response.Body);
-        member.Id = response.Status == 409 // An attempt without an answer had worked.
+        member.Id = response.Status == 409 // An earlier attempt succeeded, but its response was lost.
             ? await FindIdAsync(PeerUrl(member))
             : $"{JsonNode.Parse(response.Body)?["id"]}";
         member.Options = member.Options with { InitialCluster = InitialCluster(), JoinsExisting = true };
@@ -259,20 +259,21 @@ internal sealed class ProcessCluster : IAsyncDisposable
         return $"{members["members"]?.AsArray().Single(other => $"{other?["peerURLs"]?[0]}" == peerUrl)?["id"]}";
     }
 
-    private async Task<ClusterMember?> TryFindLeaderAsync()
+    private async Task<ProcessMember?> TryFindLeaderAsync()
     {
         var members = Reachable;
-        HashSet<string> named = [];
+        HashSet<string> leaderIds = [];
         foreach (var member in members)
         {
-            named.Add($"{(await member.TryReadAsync("/v2/members/leader"))?["id"]}");
+            leaderIds.Add($"{(await member.TryReadAsync("/v2/members/leader"))?["id"]}");
         }
 
-        return named.Count == 1 ? members.SingleOrDefault(member => member.Id == named.Single()) : null;
+        return leaderIds.Count == 1 ? members.SingleOrDefault(member => member.Id == leaderIds.Single()) : null;
     }
 
-    // A change may be refused for a while: another one is pending, or members count as unhealthy (strict reconfiguration).
-    private Task<RawResponse> ChangeAsync(string what, Func<ClusterMember> through, RawRequest request, TimeSpan deadline)
+    // Retries, because a change is rejected while another is pending or while members count as unhealthy (strict reconfiguration
+    // check).
+    private Task<RawResponse> ChangeAsync(string what, Func<ProcessMember> through, RawRequest request, TimeSpan deadline)
     {
         RawResponse? last = null;
         return Poll.UntilAsync(

@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
-/// <summary>Which process holds which end of a TCP connection on this machine (proc(5), proc_net(5)).</summary>
+/// <summary>Finds the process that owns one end of a local TCP connection (proc(5), proc_net(5)).</summary>
 internal static class SocketOwner
 {
-    // Connections of programs that use IPv6 sockets for IPv4 stand in the second table.
+    // IPv4 connections on IPv6 sockets are listed in the second table.
     private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
 
     /// <summary>
-    /// The first of these processes that holds the socket that is bound to one port and connected to another; null: none.
-    /// The tables list all sockets of the machine, so they are read once.
+    /// Returns the first of the processes that owns a socket with these local and remote ports, or null. The tables list all sockets of
+    /// the machine, so they are read only once.
     /// </summary>
     public static int? Find(IEnumerable<int> processIds, int localPort, int remotePort)
     {
@@ -27,7 +27,7 @@ internal static class SocketOwner
     private static int Port(string address) =>
         int.TryParse(address[(address.LastIndexOf(':') + 1)..], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var port)
             ? port
-            : -1; // The heading of a table.
+            : -1; // The table's header row.
 
     private static IEnumerable<string> Handles(int processId)
     {
@@ -37,7 +37,7 @@ internal static class SocketOwner
         }
         catch (IOException)
         {
-            return []; // It has just ended.
+            return []; // The process has just exited.
         }
     }
 
@@ -49,7 +49,7 @@ internal static class SocketOwner
         }
         catch (IOException)
         {
-            return ""; // It was closed meanwhile.
+            return ""; // The descriptor has just been closed.
         }
     }
 }

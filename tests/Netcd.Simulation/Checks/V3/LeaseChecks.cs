@@ -2,31 +2,31 @@ using Netcd.Mvcc.Leases;
 
 namespace Netcd.Simulation.Checks.V3;
 
-/// <summary>A lease lasts for as long as a client was told, unless a client ends it.</summary>
+/// <summary>Checks that a lease lasts at least for the TTL returned to a client, unless a client revokes it.</summary>
 internal sealed class LeaseChecks
 {
-    private readonly Dictionary<long, Known> _leases = [];
+    private readonly Dictionary<long, TrackedLease> _leases = [];
     private readonly Dictionary<int, HashSet<long>> _seen = []; // By host.
 
-    /// <summary>Leases that clients may use: those that were granted and are not known to be over.</summary>
-    public List<long> Open { get; } = [];
+    /// <summary>The leases that clients may use: granted, and not known to be expired or revoked.</summary>
+    public List<long> Active { get; } = [];
 
-    /// <summary>How many ended because nobody renewed them.</summary>
-    public long Ended { get; private set; }
+    /// <summary>The number of leases that expired because no client renewed them.</summary>
+    public long Expired { get; private set; }
 
-    /// <summary>A member says that a lease lasts for so long from when it was asked.</summary>
-    /// <param name="lease">Which.</param>
-    /// <param name="askedAt">When the client asked.</param>
-    /// <param name="lasts">What it was told.</param>
-    public void OnPromise(long lease, TimeSpan askedAt, TimeSpan lasts)
+    /// <summary>Records a grant or renewal. The TTL counts from the time of the request.</summary>
+    /// <param name="lease">The lease ID.</param>
+    /// <param name="requestedAt">When the client sent the request.</param>
+    /// <param name="ttl">The TTL in the response.</param>
+    public void OnGrantOrRenewal(long lease, TimeSpan requestedAt, TimeSpan ttl)
     {
         if (!_leases.TryGetValue(lease, out var known))
         {
-            _leases.Add(lease, known = new Known());
-            Open.Add(lease);
+            _leases.Add(lease, known = new TrackedLease());
+            Active.Add(lease);
         }
 
-        var until = askedAt + lasts - (lasts / 50); // A leader's clock may run a percent too fast, and its machine's, too.
+        var until = requestedAt + ttl - (ttl / 50); // The leader's steady clock may run 1% fast, and so may its host's clock.
         known.Until = until > known.Until ? until : known.Until;
         Check(lease, known);
     }
@@ -49,39 +49,42 @@ internal sealed class LeaseChecks
         }
     }
 
-    /// <summary>A client is about to end a lease.</summary>
+    /// <summary>Records that a client is about to revoke a lease.</summary>
     public void OnRevoke(long lease)
     {
-        Open.Remove(lease);
+        Active.Remove(lease);
         if (_leases.TryGetValue(lease, out var known))
         {
             known.IsRevoked = true;
         }
     }
 
-    /// <summary>Until when a lease lasts at least, as clients were told so far.</summary>
-    public TimeSpan Until(long lease) => _leases.GetValueOrDefault(lease)?.Until ?? TimeSpan.Zero;
+    /// <summary>Returns the earliest time at which a lease may expire, according to the responses so far.</summary>
+    public TimeSpan EarliestExpiry(long lease) => _leases.GetValueOrDefault(lease)?.Until ?? TimeSpan.Zero;
 
-    /// <summary>A request for a lease came to nothing, for there is none.</summary>
+    /// <summary>Records that a request failed because the lease was not found.</summary>
     public void OnMissing(long lease, TimeSpan now) => OnEnd(lease, now);
 
-    /// <summary>A member does not renew a lease, for its time is over. It may come back if no leader gets to ending it.</summary>
-    /// <param name="lease">Which.</param>
-    /// <param name="until">Until when it was to last when a client asked.</param>
-    /// <param name="now">When it was told.</param>
-    public void OnGone(long lease, TimeSpan until, TimeSpan now)
+    /// <summary>
+    /// Checks a renewal that was rejected because the lease has expired. The lease may come back if no leader manages to revoke it.
+    /// </summary>
+    /// <param name="lease">The lease ID.</param>
+    /// <param name="until">Its earliest expiry at the time of the request.</param>
+    /// <param name="now">The time of the response.</param>
+    public void OnRenewalRejected(long lease, TimeSpan until, TimeSpan now)
     {
         if (now < until && _leases.GetValueOrDefault(lease) is not { IsRevoked: true })
         {
             throw new SimulationFailedException(
-                Rule.LeasesLast, $"lease {lease} was said to be over at {now.TotalSeconds:F3} s and was to last until {until.TotalSeconds:F3} s at least");
+                Rule.LeasesLast,
+                $"lease {lease} was said to be over at {now.TotalSeconds:F3} s and was to last until {until.TotalSeconds:F3} s at least");
         }
     }
 
     public void OnStart(int host) => _seen.Remove(host);
 
-    /// <summary>Looks which leases a member has.</summary>
-    public void Look(int host, LeaseBook leases, TimeSpan now)
+    /// <summary>Checks which leases have disappeared from a member.</summary>
+    public void Observe(int host, LeaseTable leases, TimeSpan now)
     {
         if (!_seen.TryGetValue(host, out var seen))
         {
@@ -99,27 +102,28 @@ internal sealed class LeaseChecks
 
     private void OnEnd(long lease, TimeSpan now)
     {
-        Open.Remove(lease);
+        Active.Remove(lease);
         if (!_leases.TryGetValue(lease, out var known))
         {
-            _leases.Add(lease, known = new Known()); // The client that asked for it has no answer yet.
+            _leases.Add(lease, known = new TrackedLease()); // The client that requested it has no response yet.
         }
 
         if (known.EndedAt is null)
         {
             known.EndedAt = now;
-            Ended += known.IsRevoked ? 0 : 1;
+            Expired += known.IsRevoked ? 0 : 1;
             Check(lease, known);
         }
     }
 
-    private static void Check(long lease, Known known)
+    private static void Check(long lease, TrackedLease known)
     {
         if (!known.IsRevoked && known.EndedAt < known.Until)
         {
             throw new SimulationFailedException(
                 Rule.LeasesLast,
-                $"lease {lease} ended at {known.EndedAt.Value.TotalSeconds:F3} s and was to last until {known.Until.TotalSeconds:F3} s at least");
+                $"lease {lease} ended at {known.EndedAt.Value.TotalSeconds:F3} s and was to last until {known.Until.TotalSeconds:F3} s "
+                    + $"at least");
         }
 
         if (!known.IsRevoked && known.EndedAt < known.RenewedUntil)
@@ -131,7 +135,7 @@ internal sealed class LeaseChecks
         }
     }
 
-    private sealed class Known
+    private sealed class TrackedLease
     {
         public TimeSpan Until { get; set; }
 

@@ -9,197 +9,208 @@ using TxnRequest = Netcd.Api.V3.Messages.TxnRequest;
 
 namespace Netcd.Simulation.Checks.V3;
 
-/// <summary>Each check of the v3 API against a few changes made by hand: what is right passes, and one wrong thing is found.</summary>
+/// <summary>Runs each v3 check on a few hand-made changes: correct input passes, and a single violation is detected.</summary>
 public sealed class V3CheckTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly RevisionStore _keys = new();
-    private readonly TrueRevisions _history = new();
+    private readonly MvccStore _keys = new();
+    private readonly V3ReferenceHistory _history = new();
     private readonly LeaseChecks _leases = new();
     private readonly RevisionChecks _members;
-    private readonly AnswerChecks _answers;
+    private readonly V3ResponseChecks _responses;
     private readonly V3WatchChecks _watch;
 
     public V3CheckTests()
     {
         _members = new RevisionChecks(_history);
-        _answers = new AnswerChecks(_history);
+        _responses = new V3ResponseChecks(_history);
         _watch = new V3WatchChecks(_history, "w", prefix: "");
-        Happens(Put("a", "1")); // Revision 2.
-        Happens(Put("a", "2"));
-        Happens(new Mvcc.Requests.TxnRequest(Compares: [], Success: [Put("b", "1"), Delete("a")], Failure: []));
+        ApplyAndRecord(Put("a", "1")); // Revision 2.
+        ApplyAndRecord(Put("a", "2"));
+        ApplyAndRecord(new Mvcc.Requests.TxnRequest(Compares: [], Success: [Put("b", "1"), Delete("a")], Failure: []));
     }
 
     [Fact]
-    public void A_member_with_another_change_in_a_revision_is_found()
+    public void A_member_with_a_different_change_at_a_revision_is_detected()
     {
-        var other = new RevisionStore();
+        var other = new MvccStore();
         other.Apply(Put("a", "1"));
-        _members.Look(host: 1, "n1", other);
+        _members.Observe(host: 1, "n1", other);
         other.Apply(Put("a", "3"));
 
-        AssertFound(Rule.SameEvents, () => _members.Look(host: 1, "n1", other));
+        AssertViolation(Rule.SameEvents, () => _members.Observe(host: 1, "n1", other));
     }
 
     [Fact]
-    public void A_copy_of_a_directory_without_the_last_revision_is_found()
+    public void A_directory_copy_without_the_last_revision_is_detected()
     {
-        var look = _members.LookAtCopyOf(host: 0, "n0");
-        look(_keys);
+        var check = _members.CreateCopyCheck(host: 0, "n0");
+        check(_keys);
 
-        AssertFound(Rule.AnswersAreInTheDirectory, () => look(new RevisionStore()));
+        AssertViolation(Rule.AnswersAreInTheDirectory, () => check(new MvccStore()));
     }
 
     [Fact]
-    public void A_write_that_is_acknowledged_where_something_else_happened_is_found()
+    public void A_write_response_that_contradicts_the_history_is_detected()
     {
-        var (put, answer) = (Asked("a", "2"), new PutResponse { Header = At(3), PrevKv = Key("a", "1", 2, 2, 1) });
-        _answers.OnPut(put, answer, known: 2);
+        var (put, response) = (ClientPut("a", "2"), new PutResponse { Header = At(3), PrevKv = Key("a", "1", 2, 2, 1) });
+        _responses.OnPut(put, response, known: 2);
 
-        AssertFound(Rule.TrueRevisions, () => _answers.OnPut(put, answer, known: 3));
-        AssertFound(Rule.TrueRevisions, () => _answers.OnPut(Asked("a", "3"), answer, known: 2));
-        AssertFound(Rule.TrueRevisions, () => _answers.OnPut(put, new PutResponse { Header = At(3) }, known: 2));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnPut(put, response, known: 3));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnPut(ClientPut("a", "3"), response, known: 2));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnPut(put, new PutResponse { Header = At(3) }, known: 2));
     }
 
     [Fact]
-    public void A_wrong_or_old_range_is_found()
+    public void A_wrong_or_stale_range_is_detected()
     {
         var (range, found) = (new RangeRequest { Key = Text("a") }, new RangeResponse { Header = At(3), Kvs = { Key("a", "2", 2, 3, 2) } });
-        _answers.OnRange(range, found, known: 3);
-        _answers.OnRange(new RangeRequest { Key = Text("a"), Serializable = true }, found, known: 4);
-        _answers.OnRange(new RangeRequest { Key = Text("a"), Revision = 4 }, new RangeResponse { Header = At(4) }, known: 4);
+        _responses.OnRange(range, found, known: 3);
+        _responses.OnRange(new RangeRequest { Key = Text("a"), Serializable = true }, found, known: 4);
+        _responses.OnRange(new RangeRequest { Key = Text("a"), Revision = 4 }, new RangeResponse { Header = At(4) }, known: 4);
 
-        AssertFound(Rule.TrueRevisions, () => _answers.OnRange(range, found, known: 4));
-        AssertFound(Rule.TrueRevisions, () => _answers.OnRange(range, new RangeResponse { Header = At(3) }, known: 3));
-        AssertFound(Rule.TrueRevisions, () => _answers.OnRange(new RangeRequest { Key = Text("a"), Revision = 2 }, found, known: 3));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnRange(range, found, known: 4));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnRange(range, new RangeResponse { Header = At(3) }, known: 3));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnRange(new RangeRequest { Key = Text("a"), Revision = 2 }, found, known: 3));
     }
 
     [Fact]
-    public void A_condition_that_was_judged_wrongly_is_found()
+    public void A_wrongly_evaluated_comparison_is_detected()
     {
         var txn = new TxnRequest
         {
-            Compare = { new Netcd.Api.V3.Messages.Compare { Key = Text("a"), Target = Netcd.Api.V3.Messages.Compare.Types.CompareTarget.Mod, ModRevision = 3 } },
+            Compare =
+            {
+                new Netcd.Api.V3.Messages.Compare
+                {
+                    Key = Text("a"),
+                    Target = Netcd.Api.V3.Messages.Compare.Types.CompareTarget.Mod,
+                    ModRevision = 3,
+                },
+            },
         };
-        _answers.OnAnswer(txn, new TxnResponse { Header = At(3), Succeeded = true }, known: 3);
+        _responses.OnTxn(txn, new TxnResponse { Header = At(3), Succeeded = true }, known: 3);
 
-        AssertFound(Rule.TrueRevisions, () => _answers.OnAnswer(txn, new TxnResponse { Header = At(3) }, known: 3));
-        AssertFound(Rule.TrueRevisions, () => _answers.OnAnswer(txn, new TxnResponse { Header = At(4), Succeeded = true }, known: 3));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnTxn(txn, new TxnResponse { Header = At(3) }, known: 3));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnTxn(txn, new TxnResponse { Header = At(4), Succeeded = true }, known: 3));
     }
 
     [Fact]
-    public void A_revision_that_is_refused_though_it_is_there_is_found()
+    public void A_rejection_of_an_available_revision_is_detected()
     {
         var compacted = new Status(StatusCode.OutOfRange, "required revision has been compacted");
-        AssertFound(Rule.TrueRevisions, () => _answers.OnRefused(asked: 3, compacted));
+        AssertViolation(Rule.TrueRevisions, () => _responses.OnRejected(requested: 3, compacted));
 
-        _history.NoteCompaction(3);
-        _answers.OnRefused(asked: 3, compacted);
-        AssertFound(Rule.TrueRevisions, () => _answers.OnRefused(asked: 3, new Status(StatusCode.OutOfRange, "it is a future revision")));
+        _history.RecordCompaction(3);
+        _responses.OnRejected(requested: 3, compacted);
+        AssertViolation(
+            Rule.TrueRevisions, () => _responses.OnRejected(requested: 3, new Status(StatusCode.OutOfRange, "it is a future revision")));
     }
 
     [Fact]
-    public void A_told_revision_that_is_not_there_in_the_end_is_found()
+    public void An_acknowledged_revision_missing_at_the_end_is_detected()
     {
-        _answers.OnTold(4);
-        _answers.AtEnd(4);
+        _responses.OnReceived(4);
+        _responses.AtEnd(4);
 
-        AssertFound(Rule.NoLostWrite, () => _answers.AtEnd(3));
+        AssertViolation(Rule.NoLostWrite, () => _responses.AtEnd(3));
     }
 
     [Fact]
-    public void A_watch_that_is_told_of_everything_passes()
+    public void A_watch_that_receives_every_event_passes()
     {
-        _watch.OnAnswer(Told(3, Is("a", "1", 2, 2, 1), Is("a", "2", 2, 3, 2)));
-        _watch.OnAnswer(Told(4, Is("b", "1", 4, 4, 1), Gone("a", 4)));
-        _watch.OnAnswer(Told(4));
+        _watch.OnResponse(WatchResponseAt(3, PutEvent("a", "1", 2, 2, 1), PutEvent("a", "2", 2, 3, 2)));
+        _watch.OnResponse(WatchResponseAt(4, PutEvent("b", "1", 4, 4, 1), DeleteEvent("a", 4)));
+        _watch.OnResponse(WatchResponseAt(4));
 
         Assert.Null(_watch.Missed(_history.Last));
     }
 
     [Fact]
-    public void What_a_watch_is_told_with_gaps_twice_or_wrongly_is_found()
+    public void A_missing_duplicate_or_wrong_watch_event_is_detected()
     {
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnAnswer(Told(3, Is("a", "2", 2, 3, 2))));
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnAnswer(Told(2, Is("a", "9", 2, 2, 1))));
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnAnswer(Told(2)));
-        _watch.OnAnswer(Told(2, Is("a", "1", 2, 2, 1)));
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnAnswer(Told(2, Is("a", "1", 2, 2, 1))));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnResponse(WatchResponseAt(3, PutEvent("a", "2", 2, 3, 2))));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnResponse(WatchResponseAt(2, PutEvent("a", "9", 2, 2, 1))));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnResponse(WatchResponseAt(2)));
+        _watch.OnResponse(WatchResponseAt(2, PutEvent("a", "1", 2, 2, 1)));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnResponse(WatchResponseAt(2, PutEvent("a", "1", 2, 2, 1))));
     }
 
     [Fact]
-    public void A_transaction_that_a_watch_is_told_in_parts_is_found()
+    public void A_transaction_split_across_watch_responses_is_detected()
     {
-        _watch.OnAnswer(Told(3, Is("a", "1", 2, 2, 1), Is("a", "2", 2, 3, 2)));
+        _watch.OnResponse(WatchResponseAt(3, PutEvent("a", "1", 2, 2, 1), PutEvent("a", "2", 2, 3, 2)));
 
-        AssertFound(Rule.WholeRevisions, () => _watch.OnAnswer(Told(4, Is("b", "1", 4, 4, 1))));
+        AssertViolation(Rule.WholeRevisions, () => _watch.OnResponse(WatchResponseAt(4, PutEvent("b", "1", 4, 4, 1))));
     }
 
     [Fact]
-    public void A_watch_that_is_refused_what_is_not_compacted_is_found()
+    public void A_watch_canceled_for_an_uncompacted_revision_is_detected()
     {
-        AssertFound(Rule.WatchedInOrder, () => _watch.OnCompacted(compacted: 1, current: 4));
+        AssertViolation(Rule.WatchedInOrder, () => _watch.OnCompacted(compacted: 1, current: 4));
 
         _watch.OnCompacted(compacted: 3, current: 4);
         Assert.Equal(5, _watch.Next);
     }
 
     [Fact]
-    public void A_lease_that_ends_before_its_time_is_found()
+    public void A_lease_that_expires_early_is_detected()
     {
         _keys.Grant(id: 7, ttlSeconds: 10);
-        _leases.OnPromise(lease: 7, askedAt: Second, lasts: 10 * Second);
-        _leases.Look(host: 0, _keys.Leases, now: Second);
+        _leases.OnGrantOrRenewal(lease: 7, requestedAt: Second, ttl: 10 * Second);
+        _leases.Observe(host: 0, _keys.Leases, now: Second);
         _keys.Revoke(id: 7);
 
-        AssertFound(Rule.LeasesLast, () => _leases.Look(host: 0, _keys.Leases, now: 10 * Second));
+        AssertViolation(Rule.LeasesLast, () => _leases.Observe(host: 0, _keys.Leases, now: 10 * Second));
     }
 
     [Fact]
-    public void A_lease_that_is_renewed_after_its_end_or_not_before_it_is_found()
+    public void A_renewal_accepted_after_expiry_or_rejected_before_it_is_detected()
     {
-        _leases.OnPromise(lease: 7, askedAt: Second, lasts: 10 * Second);
-        AssertFound(Rule.LeasesLast, () => _leases.OnGone(lease: 7, _leases.Until(7), now: 10 * Second));
-        _leases.OnGone(lease: 7, _leases.Until(7), now: 11 * Second);
+        _leases.OnGrantOrRenewal(lease: 7, requestedAt: Second, ttl: 10 * Second);
+        AssertViolation(Rule.LeasesLast, () => _leases.OnRenewalRejected(lease: 7, _leases.EarliestExpiry(7), now: 10 * Second));
+        _leases.OnRenewalRejected(lease: 7, _leases.EarliestExpiry(7), now: 11 * Second);
         _leases.OnMissing(lease: 7, now: 11 * Second);
 
-        AssertFound(Rule.LeasesLast, () => _leases.OnPromise(lease: 7, askedAt: 10 * Second, lasts: 10 * Second));
+        AssertViolation(Rule.LeasesLast, () => _leases.OnGrantOrRenewal(lease: 7, requestedAt: 10 * Second, ttl: 10 * Second));
     }
 
     [Fact]
-    public void A_lease_may_end_when_a_client_ends_it()
+    public void A_revoked_lease_may_end_early()
     {
-        _leases.OnPromise(lease: 7, askedAt: Second, lasts: 10 * Second);
+        _leases.OnGrantOrRenewal(lease: 7, requestedAt: Second, ttl: 10 * Second);
         _leases.OnRevoke(lease: 7);
         _leases.OnMissing(lease: 7, now: 2 * Second);
 
-        Assert.Empty(_leases.Open);
-        Assert.Equal(0, _leases.Ended);
+        Assert.Empty(_leases.Active);
+        Assert.Equal(0, _leases.Expired);
     }
 
-    private static void AssertFound(Rule rule, Action look) => Assert.Equal(rule, Assert.Throws<SimulationFailedException>(look).Rule);
+    private static void AssertViolation(Rule rule, Action check) =>
+        Assert.Equal(rule, Assert.Throws<SimulationFailedException>(check).Rule);
 
-    private void Happens(KeyRequest request)
+    private void ApplyAndRecord(MvccRequest request)
     {
         _keys.Apply(request);
-        _members.Look(host: 0, "n0", _keys);
+        _members.Observe(host: 0, "n0", _keys);
     }
 
     private static Mvcc.Requests.PutRequest Put(string key, string value) => new() { Key = Text(key).Memory, Value = Text(value).Memory };
 
     private static Mvcc.Requests.DeleteRangeRequest Delete(string key) => new(KeyRange.Of(Text(key).Memory), WithPrevious: false);
 
-    private static PutRequest Asked(string key, string value) => new() { Key = Text(key), Value = Text(value), PrevKv = true };
+    private static PutRequest ClientPut(string key, string value) => new() { Key = Text(key), Value = Text(value), PrevKv = true };
 
     private static ResponseHeader At(long revision) => new() { Revision = revision };
 
-    private static WatchResponse Told(long revision, params Event[] events) => new() { Header = At(revision), Events = { events } };
+    private static WatchResponse WatchResponseAt(long revision, params Event[] events) =>
+        new() { Header = At(revision), Events = { events } };
 
-    private static Event Is(string key, string value, long created, long modified, long version) =>
+    private static Event PutEvent(string key, string value, long created, long modified, long version) =>
         new() { Kv = Key(key, value, created, modified, version) };
 
-    private static Event Gone(string key, long revision) =>
+    private static Event DeleteEvent(string key, long revision) =>
         new() { Type = Event.Types.EventType.Delete, Kv = new KeyValue { Key = Text(key), ModRevision = revision } };
 
     private static KeyValue Key(string key, string value, long created, long modified, long version) => new()

@@ -3,7 +3,7 @@ using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Checks.V3;
 
-/// <summary>Everything that is looked at of the v3 API.</summary>
+/// <summary>All invariant checks of the v3 API.</summary>
 internal sealed class V3Checks
 {
     private readonly RevisionChecks _members;
@@ -12,12 +12,12 @@ internal sealed class V3Checks
     public V3Checks()
     {
         _members = new RevisionChecks(History);
-        Answers = new AnswerChecks(History);
+        Responses = new V3ResponseChecks(History);
     }
 
-    public TrueRevisions History { get; } = new();
+    public V3ReferenceHistory History { get; } = new();
 
-    public AnswerChecks Answers { get; }
+    public V3ResponseChecks Responses { get; }
 
     public LeaseChecks Leases { get; } = new();
 
@@ -28,37 +28,43 @@ internal sealed class V3Checks
         Leases.OnStart(host.Number);
     }
 
-    /// <summary>Looks at what a member holds, before anybody reads it.</summary>
-    public void Look(Host host, Member member, TimeSpan now)
+    /// <summary>Checks a member's state before any reader sees it.</summary>
+    public void Observe(Host host, Member member, TimeSpan now)
     {
-        var applied = host.Process!.Driver!.Node.AppliedIndex; // It runs.
+        var applied = host.Process!.Driver!.Node.AppliedIndex; // The member is running.
         if (member.V3.IsServed && _applied.GetValueOrDefault(host.Number) != applied)
         {
             _applied[host.Number] = applied;
-            _members.Look(host.Number, host.Name, member.V3.Revisions);
-            Leases.Look(host.Number, member.V3.Revisions.Leases, now);
+            _members.Observe(host.Number, host.Name, member.V3.Revisions);
+            Leases.Observe(host.Number, member.V3.Revisions.Leases, now);
         }
     }
 
-    /// <summary>Looks at a member that goes on alone with a copy of a directory.</summary>
-    public Action<Member> LookAtCopyOf(Host host)
+    /// <summary>Creates the check for a forced new cluster started from a copy of a directory.</summary>
+    public Action<Member> CreateCopyCheck(Host host)
     {
-        var look = _members.LookAtCopyOf(host.Number, host.Name);
-        return alone => look(alone.V3.Revisions);
+        var check = _members.CreateCopyCheck(host.Number, host.Name);
+        return copy => check(copy.V3.Revisions);
     }
 
-    /// <summary>In the end all members are equal: the same revision, compaction and leases. That changes are, was seen all the time.</summary>
+    /// <summary>
+    /// Checks that all members end with the same revision, compacted revision and leases. The changes themselves were compared
+    /// throughout the run.
+    /// </summary>
     public void AtEnd(IReadOnlyCollection<Host> hosts)
     {
-        foreach (var states in hosts.Select(host => (host.Name, State: StateOf(host.Member!.V3.Revisions))).GroupBy(host => host.State).Skip(1))
+        foreach (var states in
+            hosts.Select(host => (host.Name, State: StateOf(host.Member!.V3.Revisions))).GroupBy(host => host.State).Skip(1))
         {
             throw new SimulationFailedException(
-                Rule.EqualStores, $"in the end {states.First().Name} is at {states.Key}, and {hosts.First().Name} at {StateOf(hosts.First().Member!.V3.Revisions)}");
+                Rule.EqualStores, $"in the end {states.First().Name} is "
+                    + $"at {states.Key}, and {hosts.First().Name} at {StateOf(hosts.First().Member!.V3.Revisions)}");
         }
 
-        Answers.AtEnd(hosts.First().Member!.V3.Revisions.CurrentRevision);
+        Responses.AtEnd(hosts.First().Member!.V3.Revisions.CurrentRevision);
     }
 
-    private static string StateOf(Mvcc.RevisionReader keys) =>
-        $"revision {keys.CurrentRevision}, compacted at {keys.CompactedRevision}, with the leases [{string.Join(", ", keys.Leases.List())}]";
+    private static string StateOf(Mvcc.MvccReader keys) =>
+        $"revision {keys.CurrentRevision}, compacted at {keys.CompactedRevision}, with the "
+            + $"leases [{string.Join(", ", keys.Leases.List())}]";
 }

@@ -2,18 +2,20 @@ using Netcd.Api.V3.Messages;
 
 namespace Netcd.Simulation.Checks.V3;
 
-/// <summary>What a watch of the v3 API is told must be all that happened to its keys, in order, and each revision at once.</summary>
-/// <param name="history">What happened.</param>
-/// <param name="name">Who watches.</param>
-/// <param name="prefix">What.</param>
-internal sealed class V3WatchChecks(TrueRevisions history, string name, string prefix)
+/// <summary>Checks that a v3 watch receives every change of its keys, in order, with each revision in one response.</summary>
+/// <param name="history">The reference history.</param>
+/// <param name="name">The watcher's name.</param>
+/// <param name="prefix">The watched prefix.</param>
+internal sealed class V3WatchChecks(V3ReferenceHistory history, string name, string prefix)
 {
-    /// <summary>The revision from which on the next change is wanted.</summary>
+    /// <summary>The revision from which the next change is expected.</summary>
     public long Next { get; private set; } = 1;
 
     public long Count { get; private set; }
 
-    /// <summary>A member ended the watch, for what comes next is compacted; the client begins anew from what is there now.</summary>
+    /// <summary>
+    /// Handles a watch that was canceled because its next revision is compacted. The client restarts from the current revision.
+    /// </summary>
     public void OnCompacted(long compacted, long current)
     {
         if (compacted <= Next)
@@ -25,28 +27,28 @@ internal sealed class V3WatchChecks(TrueRevisions history, string name, string p
         Next = Math.Max(Next, current + 1);
     }
 
-    public void OnAnswer(WatchResponse answer)
+    public void OnResponse(WatchResponse response)
     {
-        for (var i = 0; i < answer.Events.Count;)
+        for (var i = 0; i < response.Events.Count;)
         {
-            var revision = answer.Events[i].Kv.ModRevision;
-            var events = answer.Events.Skip(i).TakeWhile(told => told.Kv.ModRevision == revision).ToArray();
+            var revision = response.Events[i].Kv.ModRevision;
+            var events = response.Events.Skip(i).TakeWhile(watchEvent => watchEvent.Kv.ModRevision == revision).ToArray();
             OnRevision(revision, events);
             i += events.Length;
         }
 
-        if (answer.Events.Count == 0 && !answer.Created) // It says that there is nothing to tell up to now.
+        if (response.Events.Count == 0 && !response.Created) // A progress notification: no events up to this revision.
         {
-            RequireNoneMissed(answer.Header.Revision);
+            RequireNoneMissed(response.Header.Revision);
         }
     }
 
-    /// <summary>The first change up to a revision that the watch has yet to be told of; null if there is none.</summary>
-    public KeyPrint? Missed(long upTo)
+    /// <summary>Returns the first change up to a revision that the watch has not received, or null if there is none.</summary>
+    public V3KeyState? Missed(long upTo)
     {
         for (var revision = Next; revision <= upTo; revision++)
         {
-            if (Wanted(revision).FirstOrDefault() is { } missed)
+            if (ExpectedAt(revision).FirstOrDefault() is { } missed)
             {
                 return missed;
             }
@@ -61,28 +63,31 @@ internal sealed class V3WatchChecks(TrueRevisions history, string name, string p
         if (revision < Next)
         {
             throw new SimulationFailedException(
-                Rule.WatchedInOrder, $"{name} was told of {TrueRevisions.Text(events.Select(KeyPrint.Of))} after revision {Next - 1}");
+                Rule.WatchedInOrder,
+                $"{name} was told of {V3ReferenceHistory.Text(events.Select(V3KeyState.Of))} after revision {Next - 1}");
         }
 
         RequireNoneMissed(revision - 1);
-        var (told, wanted) = (events.Select(KeyPrint.Of).ToArray(), Wanted(revision).ToArray());
-        if (!told.SequenceEqual(wanted))
+        var (received, expected) = (events.Select(V3KeyState.Of).ToArray(), ExpectedAt(revision).ToArray());
+        if (!received.SequenceEqual(expected))
         {
             throw new SimulationFailedException(
-                told.Except(wanted).Any() ? Rule.WatchedInOrder : Rule.WholeRevisions,
-                $"{name} was told of {TrueRevisions.Text(told)}, but what happened in revision {revision} is {TrueRevisions.Text(wanted)}");
+                received.Except(expected).Any() ? Rule.WatchedInOrder : Rule.WholeRevisions,
+                $"{name} was told of {V3ReferenceHistory.Text(received)}, but what happened in "
+                    + $"revision {revision} is {V3ReferenceHistory.Text(expected)}");
         }
 
-        if (Array.Find(events, one => one.PrevKv is { } previous && KeyPrint.Of(previous) != Before(one)) is { } wrong)
+        if (Array.Find(events, one => one.PrevKv is { } previous && V3KeyState.Of(previous) != Before(one)) is { } wrong)
         {
             throw new SimulationFailedException(
-                Rule.WatchedInOrder, $"{name} was told of {KeyPrint.Of(wrong.PrevKv)} before {KeyPrint.Of(wrong)}, where {Before(wrong)} was");
+                Rule.WatchedInOrder,
+                $"{name} was told of {V3KeyState.Of(wrong.PrevKv)} before {V3KeyState.Of(wrong)}, where {Before(wrong)} was");
         }
 
         Next = revision + 1;
     }
 
-    private KeyPrint? Before(Event told) => history.Find(told.Kv.Key.ToStringUtf8(), told.Kv.ModRevision - 1);
+    private V3KeyState? Before(Event watchEvent) => history.Find(watchEvent.Kv.Key.ToStringUtf8(), watchEvent.Kv.ModRevision - 1);
 
     private void RequireNoneMissed(long upTo)
     {
@@ -92,6 +97,6 @@ internal sealed class V3WatchChecks(TrueRevisions history, string name, string p
         }
     }
 
-    private IEnumerable<KeyPrint> Wanted(long revision) =>
+    private IEnumerable<V3KeyState> ExpectedAt(long revision) =>
         history.At(revision).Where(change => change.Key.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -13,8 +13,8 @@ internal static class RevokedLeaseProbe
         {
             if (host is { Member: { } member, Process: { } process })
             {
-                var calls = new V3Calls(member);
-                process.Begin(() => Task.WhenAll(
+                var calls = new InProcessV3Api(member);
+                process.Spawn(() => Task.WhenAll(
                     CheckAsync(lease, "LeaseKeepAlive", IsRenewedAsync(calls, lease)),
                     CheckAsync(lease, "LeaseTimeToLive", HasTimeLeftAsync(calls, lease)),
                     CheckAsync(lease, "LeaseLeases", IsListedAsync(calls, lease))));
@@ -34,12 +34,12 @@ internal static class RevokedLeaseProbe
         }
     }
 
-    private static async Task<bool> IsRenewedAsync(V3Calls calls, long lease) =>
+    private static async Task<bool> IsRenewedAsync(InProcessV3Api calls, long lease) =>
         (await calls.CallAsync<LeaseKeepAliveResponse>(new LeaseKeepAliveRequest { ID = lease }, CancellationToken.None)).TTL > 0;
 
-    private static async Task<bool> HasTimeLeftAsync(V3Calls calls, long lease) =>
+    private static async Task<bool> HasTimeLeftAsync(InProcessV3Api calls, long lease) =>
         (await calls.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = lease }, CancellationToken.None)).TTL >= 0;
 
-    private static async Task<bool> IsListedAsync(V3Calls calls, long lease) =>
+    private static async Task<bool> IsListedAsync(InProcessV3Api calls, long lease) =>
         (await calls.CallAsync<LeaseLeasesResponse>(new LeaseLeasesRequest(), CancellationToken.None)).Leases.Any(l => l.ID == lease);
 }

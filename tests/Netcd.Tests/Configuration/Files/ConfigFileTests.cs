@@ -12,10 +12,10 @@ public sealed class ConfigFileTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>A text, the flags that it sets.</summary>
-    public static TheoryData<string, string> Read => new()
+    /// <summary>File content, and the flags that it sets.</summary>
+    public static TheoryData<string, string> Accepted => new()
     {
-        // As etcd 3.4 reads them.
+        // Parsed as in etcd 3.4.
         { "name: n1 # the first", "name=n1" },
         { "name:\tn1", "name=n1" },
         { "Name: n1", "name=n1" },
@@ -33,7 +33,7 @@ public sealed class ConfigFileTests : IDisposable
         { "", "" },
         { "# nothing", "" },
 
-        // What etcd refuses, but what can mean only one thing.
+        // Rejected by etcd, but unambiguous.
         { "name: 0123", "name=0123" },
         { "initial-cluster-token: 767704", "initial-cluster-token=767704" },
         { "snapshot-count: '5'", "snapshot-count=5" },
@@ -43,7 +43,7 @@ public sealed class ConfigFileTests : IDisposable
         { "log-outputs: [stdout, stderr]", "log-outputs=stdout,stderr" },
         { "listen-client-urls:\n- http://a:1\n- http://b:1", "listen-client-urls=http://a:1,http://b:1" },
 
-        // What etcd 3.4 has no key for.
+        // Settings for which etcd 3.4 has no key.
         {
             "peer-transport-security: {allowed-cn: n, crl-file: c, skip-client-san-verification: true}",
             "experimental-peer-skip-client-san-verification=true peer-cert-allowed-cn=n peer-crl-file=c"
@@ -51,8 +51,8 @@ public sealed class ConfigFileTests : IDisposable
         { "dialect: 2.3", "dialect=2.3" },
     };
 
-    [Theory, MemberData(nameof(Read))]
-    public void It_says_the_same_as_flags(string text, string expected)
+    [Theory, MemberData(nameof(Accepted))]
+    public void A_file_sets_the_equivalent_flags(string text, string expected)
     {
         var file = FileWith(text);
 
@@ -60,8 +60,8 @@ public sealed class ConfigFileTests : IDisposable
         Assert.Equal(expected, SetBy(file));
     }
 
-    /// <summary>A text, what is wrong with it.</summary>
-    public static TheoryData<string, string[]> Refused => new()
+    /// <summary>File content, and its errors.</summary>
+    public static TheoryData<string, string[]> Rejected => new()
     {
         {
             "heartbeat-interval: soon\nname: n\nlog-level: loud",
@@ -78,10 +78,10 @@ public sealed class ConfigFileTests : IDisposable
         },
         {
             "client-transport-security: yes",
-            ["FILE:1: client-transport-security has no value of its own (write its keys below it, indented by blanks)"]
+            ["FILE:1: client-transport-security has no value of its own (write its keys below it, indented with spaces)"]
         },
         { "name: {a: b}", ["FILE:1: invalid value for name: expected one value or a list of values"] },
-        { "name: n1\nclient-transport-security:\n\tcert-file: a", ["FILE:3: a tab in the indentation (YAML takes blanks only)"] },
+        { "name: n1\nclient-transport-security:\n\tcert-file: a", ["FILE:3: a tab in the indentation (YAML allows only spaces)"] },
         {
             "ETCD_NAME=n1\nETCD_DATA_DIR=/var/lib/etcd",
             ["FILE:1: a variable, not YAML (write name: value, or load the file with EnvironmentFile= of systemd)"]
@@ -96,21 +96,22 @@ public sealed class ConfigFileTests : IDisposable
         },
         {
             "data-dir: /var/lib/etcd\nname: {{ inventory_hostname }}",
-            ["FILE:2: a template (have it filled in by what it was written for)"]
+            ["FILE:2: a template (render it first with the tool it was written for)"]
         },
         { "name: n1\ncors: *", ["FILE:2: a * without quotes (write '*')"] },
-        { "name: *n", ["FILE:1: not YAML: no anchor &n stands above *n (check the indentation and the quotes)"] },
+        { "name: *n", ["FILE:1: not YAML: no anchor &n is defined before *n (check the indentation and the quotes)"] },
     };
 
-    [Theory, MemberData(nameof(Refused))]
-    public void Everything_that_is_wrong_is_told_with_its_line(string text, string[] problems) =>
-        Assert.Equal(problems, FileWith(text).Problems.Select(Anonymous));
+    [Theory, MemberData(nameof(Rejected))]
+    public void Every_error_is_reported_with_its_line_number(string text, string[] problems) =>
+        Assert.Equal(problems, FileWith(text).Problems.Select(MaskPath));
 
-    /// <summary>A text, what etcd would not say about it.</summary>
-    public static TheoryData<string, string> Odd => new()
+    /// <summary>File content, and a warning that etcd would not give.</summary>
+    public static TheoryData<string, string> Suspicious => new()
     {
         { "advertise-client-url: a", "FILE:1: unknown key advertise-client-url - ignoring (did you mean advertise-client-urls?)" },
-        { "initial_advertise_peer_urls: a", "FILE:1: unknown key initial_advertise_peer_urls - ignoring (write initial-advertise-peer-urls)" },
+        { "initial_advertise_peer_urls: a",
+            "FILE:1: unknown key initial_advertise_peer_urls - ignoring (write initial-advertise-peer-urls)" },
         { "cert-file: a", "FILE:1: unknown key cert-file - ignoring (write cert-file in the section client-transport-security)" },
         {
             "peer-transport-security:\n  peer-client-cert-auth: true",
@@ -122,18 +123,18 @@ public sealed class ConfigFileTests : IDisposable
         },
         { "client-transport-security:\n  name: a", "FILE:2: unknown key name - ignoring (write name without indentation)" },
         {
-            // Blanks of a web page.
+            // Non-breaking spaces copied from a web page.
             "client-transport-security:\n  key-file: a\n\u00A0\u00A0cert-file: a\n",
             "FILE:3: unknown key \u00A0\u00A0cert-file - ignoring (write cert-file in the section client-transport-security)"
         },
         { "config-file: a", "FILE:1: unknown key config-file - ignoring" },
-        { "name: a\nname: b", "FILE:2: name stands here once more; the last one counts" },
-        { "name: a\n---\nname: b", "FILE:2: what follows is not read, since --- begins another document" },
+        { "name: a\nname: b", "FILE:2: name is set again here; the last value is used" },
+        { "name: a\n---\nname: b", "FILE:2: the rest of the file is ignored, since --- begins another document" },
     };
 
-    [Theory, MemberData(nameof(Odd))]
-    public void What_has_no_effect_is_told_with_the_nearest_name(string text, string oddity) =>
-        Assert.Equal(oddity, Anonymous(Assert.Single(FileWith(text).Oddities)));
+    [Theory, MemberData(nameof(Suspicious))]
+    public void An_ignored_key_is_reported_with_the_closest_name(string text, string warning) =>
+        Assert.Equal(warning, MaskPath(Assert.Single(FileWith(text).Warnings)));
 
     public static TheoryData<string, byte[]> Encodings => new()
     {
@@ -143,7 +144,7 @@ public sealed class ConfigFileTests : IDisposable
     };
 
     [Theory, MemberData(nameof(Encodings))]
-    public void Editors_of_Windows_may_have_saved_it(string encoding, byte[] content)
+    public void Encodings_of_Windows_editors_are_accepted(string encoding, byte[] content)
     {
         var path = _directory.Child("etcd.yml");
         File.WriteAllBytes(path, content);
@@ -152,14 +153,14 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
-    public void Another_encoding_matters_in_values_only()
+    public void Invalid_UTF8_is_an_error_only_in_values()
     {
         var path = _directory.Child("etcd.yml");
         File.WriteAllBytes(path, Encoding.Latin1.GetBytes("# é\ndata-dir: /é\n"));
 
         Assert.Equal(
-            ["FILE:2: invalid value \"/\uFFFD\" for data-dir: the value is not in UTF-8 (save the file so)"],
-            ConfigFileReader.Read(path, "--config-file").Problems.Select(Anonymous));
+            ["FILE:2: invalid value \"/\uFFFD\" for data-dir: the value is not in UTF-8 (save the file as UTF-8)"],
+            ConfigFileReader.Read(path, "--config-file").Problems.Select(MaskPath));
     }
 
     [Fact]
@@ -174,7 +175,7 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
-    public void Flags_and_variables_beside_it_are_ignored_and_told()
+    public void Other_flags_and_variables_are_ignored_and_logged()
     {
         var path = _directory.Child("etcd.yml");
         File.WriteAllText(path, "name: file\n");
@@ -198,11 +199,11 @@ public sealed class ConfigFileTests : IDisposable
                 "--wal-dir is ignored, since the settings come from FILE (write wal-dir there)",
                 "ETCD_DATA_DIR is ignored, since the settings come from FILE (write data-dir there)",
             ],
-            run.Notes.Select(note => Anonymous(note.Text)));
+            run.Notes.Select(note => MaskPath(note.Text)));
     }
 
     [Fact]
-    public void Settings_that_do_not_fit_together_are_named_with_their_lines()
+    public void Conflicting_settings_are_reported_with_their_line_numbers()
     {
         var path = _directory.Child("etcd.yml");
         File.WriteAllText(path, "name: n1\nelection-timeout: 100\ninitial-cluster: n2=http://localhost:2380\nnmae: n2\n");
@@ -215,10 +216,10 @@ public sealed class ConfigFileTests : IDisposable
                 + "initial-cluster (FILE:3), or start with a name (FILE:1) that it lists)",
                 "FILE:4: unknown key nmae - ignoring (did you mean name?)",
             ],
-            ProblemsOf("--config-file", path).Select(Anonymous));
+            ProblemsOf("--config-file", path).Select(MaskPath));
     }
 
-    private static IReadOnlyList<string> ProblemsOf(params string[] arguments) => Assert.IsType<CommandLine.Refused>(
+    private static IReadOnlyList<string> ProblemsOf(params string[] arguments) => Assert.IsType<CommandLine.Invalid>(
         CommandLine.Read(arguments, new Dictionary<string, string>(), memberExists: _ => false)).Problems;
 
     private static string SetBy(FlagSource file) => string.Join(
@@ -232,5 +233,5 @@ public sealed class ConfigFileTests : IDisposable
         return ConfigFileReader.Read(path, "--config-file");
     }
 
-    private string Anonymous(string text) => text.Replace(_directory.Child("etcd.yml"), "FILE");
+    private string MaskPath(string text) => text.Replace(_directory.Child("etcd.yml"), "FILE");
 }

@@ -6,15 +6,15 @@ using Netcd.TestKit.Certificates;
 namespace Netcd.Tests.Configuration.Files;
 
 /// <summary>
-/// Configuration files with the settings that the samples of etcd, its packages and the templates of Ansible, Puppet, Juju,
-/// Helm and Kubernetes have.
+/// Tests configuration files with the settings found in etcd's samples and packages, and in the templates of Ansible, Puppet, Juju,
+/// Helm and Kubernetes.
 /// </summary>
 public sealed partial class PublishedFileTests : IDisposable
 {
     private static readonly string Folder =
         Path.Combine(SourceTree.Root, "tests", "Netcd.Tests", "Configuration", "Files", "Published");
 
-    /// <summary>What a line of a file gets besides the start, by the name of the file.</summary>
+    /// <summary>The expected warnings, by file name.</summary>
     private static readonly Dictionary<string, string[]> Warnings = new()
     {
         ["boot-servers"] =
@@ -34,8 +34,8 @@ public sealed partial class PublishedFileTests : IDisposable
         ["misspelt-key"] =
         [
             "FILE:7: unknown key advertise-client-url - ignoring (did you mean advertise-client-urls?)",
-            "listen-client-urls (FILE:5) is set without advertise-client-urls: other clients than those of this "
-            + "machine are led to http://localhost:2379 (give the URLs that they reach this member by)",
+            "listen-client-urls (FILE:5) is set without advertise-client-urls: clients on other "
+            + "machines are directed to http://localhost:2379 (give the URLs that they reach this member by)",
         ],
         ["rke2-with-options-of-3.5"] =
         [
@@ -90,12 +90,12 @@ public sealed partial class PublishedFileTests : IDisposable
 
         var read = CommandLine.Read(["--config-file", file], new Dictionary<string, string>(), memberExists: _ => false);
 
-        Assert.Equal([], read is CommandLine.Refused refused ? refused.Syntax.Concat(refused.Problems) : []);
+        Assert.Equal([], read is CommandLine.Invalid refused ? refused.Syntax.Concat(refused.Problems) : []);
         Assert.Equal(
             Warnings.GetValueOrDefault(name, []),
             Assert.IsType<CommandLine.RunServer>(read).Notes
                 .Where(note => note.Level == LogLevel.Warning && note.Text.Contains(file, StringComparison.Ordinal)
-                    && !note.Text.StartsWith("The scheme of", StringComparison.Ordinal)) // Etcd warns of http beside https, too.
+                    && !note.Text.StartsWith("The scheme of", StringComparison.Ordinal)) // etcd also warns about http mixed with https.
                 .Select(note => note.Text.Replace(file, "FILE")));
     }
 

@@ -6,26 +6,26 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 
-/// <summary>The v3 API as JSON: bytes are base64, numbers are text, and what is zero or empty is left out.</summary>
+/// <summary>Builds and parses v3 gateway JSON: bytes are base64, numbers are strings, and default values are omitted.</summary>
 internal static class V3Json
 {
-    /// <summary>The first key behind all of <see cref="V3Keys.Top"/>.</summary>
-    private const string End = V3Keys.Top + "0";
+    /// <summary>The exclusive end of the range of keys under <see cref="V3ChaosKeys.Prefix"/>.</summary>
+    private const string RangeEnd = V3ChaosKeys.Prefix + "0";
 
     public static RawRequest Request(string method, JsonObject message) =>
         RawRequest.Create("POST", $"/v3/{method}", [("Content-Type", "application/json")], message.ToJsonString());
 
-    /// <summary>Reads all keys that one member has, whatever others have.</summary>
+    /// <summary>Builds a serializable read of all keys, which returns one member's local state.</summary>
     public static RawRequest ReadAll() => Request(
-        "kv/range", new JsonObject { ["key"] = Encode(V3Keys.Top), ["range_end"] = Encode(End), ["serializable"] = true });
+        "kv/range", new JsonObject { ["key"] = Encode(V3ChaosKeys.Prefix), ["range_end"] = Encode(RangeEnd), ["serializable"] = true });
 
     /// <summary>Watches all keys.</summary>
     public static RawRequest WatchAll(ulong fromRevision) => Request("watch", new JsonObject
     {
         ["create_request"] = new JsonObject
         {
-            ["key"] = Encode(V3Keys.Top),
-            ["range_end"] = Encode(End),
+            ["key"] = Encode(V3ChaosKeys.Prefix),
+            ["range_end"] = Encode(RangeEnd),
             ["start_revision"] = fromRevision,
             ["prev_kv"] = true,
         },
@@ -44,15 +44,15 @@ internal static class V3Json
     public static JsonNode Parse(string latin1Json) =>
         JsonNode.Parse(Encoding.Latin1.GetBytes(latin1Json)) ?? throw new FormatException($"Not an answer: {latin1Json}");
 
-    public static ulong RevisionOf(JsonNode? answer) => Number(answer?["header"]?["revision"]);
+    public static ulong RevisionOf(JsonNode? response) => Number(response?["header"]?["revision"]);
 
     public static ulong Number(JsonNode? number) =>
         number is null ? 0 : ulong.Parse(number.GetValue<string>(), CultureInfo.InvariantCulture);
 
-    /// <summary>What an answer says of a key; null: that there is none.</summary>
+    /// <summary>Converts a key-value from a response. Null means that the key is absent.</summary>
     public static KeyState StateOf(JsonNode? found) => found is null
         ? KeyState.Absent
-        : new KeyState(IsPresent: true, Text(found["value"]), V3Keys.IndexOf(Text(found["key"]), Number(found["mod_revision"])));
+        : new KeyState(IsPresent: true, Text(found["value"]), V3ChaosKeys.IndexOf(Text(found["key"]), Number(found["mod_revision"])));
 
     public static string Text(JsonNode? base64) =>
         base64 is null ? "" : Encoding.UTF8.GetString(Convert.FromBase64String(base64.GetValue<string>()));

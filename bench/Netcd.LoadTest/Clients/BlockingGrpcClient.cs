@@ -1,0 +1,77 @@
+using System.Net;
+using System.Net.Sockets;
+using Netcd.LoadTest.Grpc;
+
+namespace Netcd.LoadTest.Clients;
+
+/// <summary>A synchronous v3 gRPC client, for setup and for fixed-rate writes.</summary>
+internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
+{
+    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly byte[] _buffer = new byte[64 * 1024];
+    private readonly GrpcSession _session;
+    private int _responseBytes;
+    private bool _isComplete;
+
+    /// <exception cref="SocketException">The connection was refused.</exception>
+    public BlockingGrpcClient(IPEndPoint server, GrpcCallTemplate template)
+    {
+        _session = new GrpcSession(template, this);
+        _socket.NoDelay = true;
+        _socket.Connect(server);
+    }
+
+    /// <summary>Makes one call on a new connection.</summary>
+    /// <returns>The same as <see cref="Call"/>.</returns>
+    public static int CallOnce(IPEndPoint server, GrpcCallTemplate template, int key = 0)
+    {
+        using var caller = new BlockingGrpcClient(server, template);
+        return caller.Call(key);
+    }
+
+    public bool TryPut(int key)
+    {
+        try
+        {
+            return Call(key) > 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    /// <returns>The length of the response in bytes, or 0 if the call failed.</returns>
+    public int Call(int key)
+    {
+        (_responseBytes, _isComplete) = (0, false);
+        _session.Begin(key);
+        while (true)
+        {
+            _socket.Send(_session.Output);
+            _session.ClearOutput();
+            if (_isComplete)
+            {
+                return _responseBytes;
+            }
+
+            var received = _socket.Receive(_buffer);
+            if (received == 0)
+            {
+                return 0;
+            }
+
+            _session.Feed(_buffer.AsSpan(0, received));
+        }
+    }
+
+    public void Dispose() => _socket.Dispose();
+
+    void IGrpcStreamHandler.OnData(int stream, ReadOnlySpan<byte> chunk) => _responseBytes += chunk.Length;
+
+    void IGrpcStreamHandler.OnEnd(int stream, bool isReset)
+    {
+        _isComplete = true;
+        _responseBytes = isReset ? 0 : _responseBytes;
+    }
+}

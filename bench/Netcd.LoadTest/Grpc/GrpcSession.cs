@@ -1,0 +1,146 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace Netcd.LoadTest.Grpc;
+
+/// <summary>The client side of an HTTP/2 connection, without socket I/O. It advertises maximum flow-control windows.</summary>
+/// <remarks>Handles only what gRPC servers send. Headers are not decoded: a failed call is one without a response message.</remarks>
+internal sealed class GrpcSession(GrpcCallTemplate template, IGrpcStreamHandler handler)
+{
+    private const int HeaderBytes = 9;
+    private const int PingBytes = 8;
+    private const int WindowBytes = int.MaxValue;
+    private const byte Ack = 1;
+    private const byte EndStream = 1;
+
+    private readonly ArrayBufferWriter<byte> _output = new();
+    private readonly byte[] _header = new byte[HeaderBytes];
+    private readonly byte[] _ping = new byte[PingBytes];
+    private int _headerLength;
+    private int _remaining;
+    private int _lastStream = -1;
+    private int _consumedBytes; // Since the last WINDOW_UPDATE.
+
+    private enum FrameType : byte
+    {
+        Data = 0,
+        Headers = 1,
+        Reset = 3,
+        Settings = 4,
+        Ping = 6,
+        WindowUpdate = 8,
+    }
+
+    /// <summary>The bytes waiting to be sent.</summary>
+    public ReadOnlySpan<byte> Output => _output.WrittenSpan;
+
+    /// <summary>Clears the output after it has been sent.</summary>
+    public void ClearOutput() => _output.ResetWrittenCount();
+
+    /// <summary>Starts a call. The first call also writes the connection preface.</summary>
+    /// <returns>The stream ID.</returns>
+    public int Begin(int key)
+    {
+        if (_lastStream < 0)
+        {
+            _output.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
+            WriteHeader(FrameType.Settings, flags: 0, length: 6);
+            _output.Write<byte>([0, 4]); // SETTINGS_INITIAL_WINDOW_SIZE, for each stream.
+            WriteInt32(WindowBytes);
+            WriteHeader(FrameType.WindowUpdate, flags: 0, length: sizeof(int));
+            WriteInt32(WindowBytes - ushort.MaxValue); // The connection's window starts at 65,535.
+        }
+
+        _lastStream += 2;
+        template.Write(_output, _lastStream, key);
+        return _lastStream;
+    }
+
+    /// <summary>Adds a message to a stream.</summary>
+    public void Write(int stream, ReadOnlySpan<byte> message) => GrpcCallTemplate.WriteMessage(_output, stream, message);
+
+    /// <summary>Processes received bytes.</summary>
+    public void Feed(ReadOnlySpan<byte> bytes)
+    {
+        while (true)
+        {
+            if (_headerLength < HeaderBytes)
+            {
+                var more = bytes[..Math.Min(HeaderBytes - _headerLength, bytes.Length)];
+                more.CopyTo(_header.AsSpan(_headerLength));
+                _headerLength += more.Length;
+                bytes = bytes[more.Length..];
+                if (_headerLength < HeaderBytes)
+                {
+                    return;
+                }
+
+                _remaining = BinaryPrimitives.ReadInt32BigEndian(_header) >>> 8;
+            }
+
+            var chunk = bytes[..Math.Min(_remaining, bytes.Length)];
+            OnPayload(chunk);
+            _remaining -= chunk.Length;
+            bytes = bytes[chunk.Length..];
+            if (_remaining > 0)
+            {
+                return;
+            }
+
+            _headerLength = 0;
+            OnFrameEnd();
+        }
+    }
+
+    private FrameType Type => (FrameType)_header[3];
+
+    private int Stream => BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5));
+
+    private void OnPayload(ReadOnlySpan<byte> chunk)
+    {
+        if (Type == FrameType.Ping)
+        {
+            chunk.CopyTo(_ping.AsSpan(PingBytes - _remaining));
+        }
+        else if (Type == FrameType.Data && !chunk.IsEmpty)
+        {
+            handler.OnData(Stream, chunk);
+            _consumedBytes += chunk.Length;
+            if (_consumedBytes > WindowBytes / 2)
+            {
+                WriteHeader(FrameType.WindowUpdate, flags: 0, length: sizeof(int));
+                WriteInt32(_consumedBytes);
+                _consumedBytes = 0;
+            }
+        }
+    }
+
+    private void OnFrameEnd()
+    {
+        switch (Type)
+        {
+            case FrameType.Data or FrameType.Headers when (_header[4] & EndStream) != 0:
+                handler.OnEnd(Stream, isReset: false);
+                break;
+            case FrameType.Reset:
+                handler.OnEnd(Stream, isReset: true);
+                break;
+            case FrameType.Settings when _header[4] != Ack:
+                WriteHeader(FrameType.Settings, Ack, length: 0);
+                break;
+            case FrameType.Ping when _header[4] != Ack:
+                WriteHeader(FrameType.Ping, Ack, PingBytes);
+                _output.Write(_ping);
+                break;
+        }
+    }
+
+    /// <summary>Writes the header of a connection-level frame (stream 0).</summary>
+    private void WriteHeader(FrameType type, byte flags, byte length) => _output.Write<byte>([0, 0, length, (byte)type, flags, 0, 0, 0, 0]);
+
+    private void WriteInt32(int number)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(_output.GetSpan(sizeof(int)), number);
+        _output.Advance(sizeof(int));
+    }
+}

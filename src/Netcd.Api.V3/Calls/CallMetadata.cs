@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using System.Net;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>The metadata of a call: the client's address, credentials, deadline and leader requirement. Immutable.</summary>
+internal sealed record CallMetadata
+{
+    /// <summary>etcd's name for the header that is <c>true</c> if the client requires a leader.</summary>
+    public const string LeaderHeader = "hasleader";
+
+    /// <summary>Whether the call should fail instead of waiting when there is no leader.</summary>
+    public bool RequiresLeader { get; init; }
+
+    /// <summary>The client's deadline, in UTC.</summary>
+    public DateTime Deadline { get; init; } = DateTime.MaxValue;
+
+    public bool IsPastDeadline => Deadline != DateTime.MaxValue && Deadline <= DateTime.UtcNow;
+
+    /// <summary>The client's address.</summary>
+    public EndPoint? Remote { get; init; }
+
+    /// <summary>The common names of the verified client certificate and of the CAs in its chain. Some may be empty.</summary>
+    public ImmutableArray<string> CommonNames { get; init; } = [];
+
+    /// <summary>The common name of the client certificate itself; null if there is none.</summary>
+    public string? CommonName => CommonNames is [{ Length: > 0 } own, ..] ? own : null;
+
+    /// <summary>
+    /// Reads the client's credentials: HTTP Basic credentials or a token, or an empty array if there are none. Valid only during the
+    /// call. The caller must zero the bytes after use.
+    /// </summary>
+    public required Func<byte[]> ReadCredentials { get; init; }
+}

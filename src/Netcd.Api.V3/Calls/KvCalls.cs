@@ -1,0 +1,77 @@
+using Google.Protobuf;
+using Netcd.Api.V3.Responses;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>The handlers of the KV service. Thread-safe.</summary>
+/// <remarks>A rejected request throws an <see cref="Grpc.Core.RpcException"/> with etcd's code and message.</remarks>
+internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftRequests raft, V3Quota quota, V3Options options)
+{
+    public async ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        return await ReadAsync(request, request.IsSerializable, call);
+    }
+
+    public async ValueTask<V3Result> PutAsync(PutRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        return await raft.ProposeAsync(EntryKind.Put, call);
+    }
+
+    public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        return await raft.ProposeAsync(EntryKind.DeleteRange, call);
+    }
+
+    public async ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call)
+    {
+        await KvWorkEstimate.ToCheck(request);
+        KvRequestValidator.Check(request, options.TxnOpsMax);
+        if (!member.V3.Revisions.IsWithinScanLimit(request))
+        {
+            throw RpcErrors.TxnScansTooMuch();
+        }
+
+        var result = request.IsReadOnly
+            ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
+            : await WriteAsync(request, call);
+        return result is V3Result.Txn { IsTooLarge: true } ? throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly) : result;
+
+        static bool IsSerializable(MvccRequest operation) => operation is RangeRequest { IsSerializable: true };
+    }
+
+    public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
+    {
+        var compacted = await raft.ProposeAsync<V3Result.Compacted>(EntryKind.Compaction, request, call);
+        return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
+    }
+
+    private async ValueTask<V3Result> WriteAsync(TxnRequest request, V3Call call)
+    {
+        using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        return await raft.ProposeAsync(EntryKind.Txn, call);
+    }
+
+    /// <summary>Executes a range or a read-only transaction, without a log entry.</summary>
+    private async ValueTask<V3Result> ReadAsync(MvccRequest request, bool isSerializable, V3Call call)
+    {
+        if (!isSerializable)
+        {
+            await raft.WaitForReadIndexAsync(call);
+        }
+
+        var store = member.V3.Revisions;
+        await KvWorkEstimate.ForRead(store, request);
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var result = RaftRequests.Unwrap<V3Result>(request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request));
+        member.V3.MvccCounters.Count(result);
+        return result;
+    }
+}

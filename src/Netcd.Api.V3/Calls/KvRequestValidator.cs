@@ -1,0 +1,91 @@
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>Validates key requests as etcd does, in its order. It also rejects those that would crash an etcd that applies them.</summary>
+internal static class KvRequestValidator
+{
+    public static void Check(RangeRequest request)
+    {
+        RequireKey(request.Keys.Key);
+        if (request.Order is < SortOrder.None or > SortOrder.Descending || request.Target is < SortTarget.Key or > SortTarget.Value)
+        {
+            throw RpcErrors.InvalidSort();
+        }
+    }
+
+    public static void Check(PutRequest request)
+    {
+        RequireKey(request.Key);
+        if (request.IgnoreValue && !request.Value.IsEmpty)
+        {
+            throw RpcErrors.ValueProvided();
+        }
+
+        if (request.IgnoreLease && request.Lease != 0)
+        {
+            throw RpcErrors.LeaseProvided();
+        }
+    }
+
+    public static void Check(DeleteRangeRequest request) => RequireKey(request.Keys.Key);
+
+    /// <param name="request">A transaction.</param>
+    /// <param name="operationsMax">The limit for each of its lists (<c>--max-txn-ops</c>).</param>
+    public static void Check(TxnRequest request, int operationsMax)
+    {
+        CheckLists(request, operationsMax);
+        if (DuplicateKeyCheck.HasDuplicate(request))
+        {
+            throw RpcErrors.DuplicateKey();
+        }
+    }
+
+    private static void CheckLists(TxnRequest request, int operationsMax)
+    {
+        var longest = Math.Max(request.Compares.Length, Math.Max(request.Success.Length, request.Failure.Length));
+        if (longest > operationsMax)
+        {
+            throw RpcErrors.TooManyOperations();
+        }
+
+        foreach (var compare in request.Compares)
+        {
+            RequireKey(compare.Keys.Key);
+        }
+
+        foreach (var operation in request.Success.Concat(request.Failure))
+        {
+            CheckOperation(operation, operationsMax - longest);
+        }
+    }
+
+    private static void CheckOperation(MvccRequest operation, int operationsMax)
+    {
+        switch (operation)
+        {
+            case RangeRequest range:
+                Check(range);
+                break;
+            case PutRequest put:
+                Check(put);
+                break;
+            case DeleteRangeRequest delete:
+                Check(delete);
+                break;
+            case TxnRequest nested:
+                CheckLists(nested, operationsMax);
+                break;
+            default:
+                throw RpcErrors.KeyNotFound(); // etcd's error for an empty operation.
+        }
+    }
+
+    private static void RequireKey(ReadOnlyMemory<byte> key)
+    {
+        if (key.IsEmpty)
+        {
+            throw RpcErrors.EmptyKey();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Net;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
+using Netcd.Api.V3.Watching;
+using Netcd.Server;
+using Netcd.Server.Auth;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>Wires the handlers of one member to the method table and the dispatcher. Thread-safe.</summary>
+internal sealed class V3Handlers
+{
+    /// <param name="member">The member that serves the calls.</param>
+    /// <param name="options">The limits of the API.</param>
+    /// <param name="writeAudit">Writes a line of the audit log; null if there is none.</param>
+    /// <param name="logRefusedLogin">Logs the address, user name and status of a failed login.</param>
+    public V3Handlers(
+        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logRefusedLogin)
+    {
+        var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, options), new V3Quota(member));
+        Keys = new KvCalls(member, headers, raft, quota, options);
+        Watches = new WatchCalls(member, headers, options);
+        Leases = new LeaseCalls(member, headers, raft, quota);
+        Cluster = new ClusterCalls(member, headers, raft);
+        Maintenance = new MaintenanceCalls(member, headers, raft);
+        Backups = new BackupCalls(member);
+        Users = new AuthCalls(member, headers, raft, options, logRefusedLogin);
+        Methods = new MethodTable(this, headers, member.V3.CallCounters);
+        Dispatcher = new CallDispatcher(
+            member, Users, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
+    }
+
+    public MethodTable Methods { get; }
+
+    public CallDispatcher Dispatcher { get; }
+
+    public KvCalls Keys { get; }
+
+    public WatchCalls Watches { get; }
+
+    public LeaseCalls Leases { get; }
+
+    public ClusterCalls Cluster { get; }
+
+    public MaintenanceCalls Maintenance { get; }
+
+    public BackupCalls Backups { get; }
+
+    public AuthCalls Users { get; }
+}

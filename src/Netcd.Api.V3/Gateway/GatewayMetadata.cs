@@ -1,0 +1,29 @@
+using System.Text;
+using Grpc.Core;
+using Netcd.Api.V3.Calls;
+using Netcd.Http;
+
+namespace Netcd.Api.V3.Gateway;
+
+/// <summary>Reads the HTTP headers that stand for gRPC metadata.</summary>
+internal static class GatewayMetadata
+{
+    private static readonly byte[] LeaderHeader = Encoding.ASCII.GetBytes($"Grpc-Metadata-{CallMetadata.LeaderHeader}");
+
+    /// <returns>False if the timeout is malformed.</returns>
+    public static bool TryRead(HttpExchange exchange, out CallMetadata origin, out Status problem)
+    {
+        var timeout = Encoding.UTF8.GetString(exchange.Header("Grpc-Timeout"u8));
+        var isValid = CallDeadline.TryParse(timeout, out var deadline);
+        problem = isValid ? Status.DefaultSuccess : new Status(StatusCode.InvalidArgument, $"invalid grpc-timeout: {timeout}");
+        origin = new CallMetadata
+        {
+            RequiresLeader = exchange.Header(LeaderHeader).SequenceEqual("true"u8),
+            Deadline = deadline,
+            Remote = exchange.RemoteEndPoint,
+            CommonNames = exchange.ClientCommonNames,
+            ReadCredentials = () => exchange.Header("Authorization"u8).ToArray(),
+        };
+        return isValid;
+    }
+}

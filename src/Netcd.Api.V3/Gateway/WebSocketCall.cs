@@ -1,0 +1,158 @@
+using System.Buffers;
+using System.Net.WebSockets;
+using Grpc.Core;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Responses;
+using Netcd.Http;
+
+namespace Netcd.Api.V3.Gateway;
+
+/// <summary>One call over a WebSocket. A client message has one or more requests, a server message one response.</summary>
+/// <param name="socket">The connection, which closes with the call.</param>
+/// <param name="method">The method that is called.</param>
+/// <param name="bytesMax">The limits for a client message as JSON, and for a request as protobuf.</param>
+/// <param name="closed">Canceled when the client closes the connection.</param>
+/// <param name="memory">Accounts for the current client message.</param>
+internal sealed class WebSocketCall(
+    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory)
+    : ICallTransport
+{
+    private const int ReceiveBytes = 4096;
+
+    private GatewayRequests? _requests;
+    private bool _isInResponse;
+
+    /// <summary>Upgrades the connection and serves the call. Without a method, the client gets "Not Found".</summary>
+    public static async ValueTask RunAsync(HttpExchange exchange, V3Method? method, CallDispatcher dispatcher, (int, int) bytesMax)
+    {
+        var isValid = GatewayMetadata.TryRead(exchange, out var origin, out var problem);
+        using var closed = CancellationTokenSource.CreateLinkedTokenSource(exchange.Aborted);
+        using var timer = CallDeadline.StartTimer(origin, closed.Token);
+        await using var stream = await exchange.SwitchProtocolAsync();
+        using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
+        using var memory = dispatcher.Memory.Reserve();
+        try
+        {
+            var lastMessage = new ArrayBufferWriter<byte>();
+            if (method is null)
+            {
+                lastMessage.Write("Not Found"u8);
+            }
+            else if ((isValid
+                ? await new WebSocketCall(socket, method, bytesMax, closed, memory).RunAsync(dispatcher, origin, timer)
+                : problem) is { } error)
+            {
+                GatewayErrors.WriteRefusal(lastMessage, error);
+            }
+
+            if (lastMessage.WrittenCount > 0)
+            {
+                await socket.SendAsync(lastMessage.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, closed.Token);
+            }
+        }
+        catch (Exception error) when (error is WebSocketException or IOException or OperationCanceledException)
+        {
+            // The client is gone, or the server is stopping.
+        }
+    }
+
+    public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (_requests?.Next() is { } request)
+            {
+                return request;
+            }
+
+            try
+            {
+                await ReceiveMessageAsync(cancellationToken);
+            }
+            catch (GatewayException)
+            {
+                return null; // As over HTTP, malformed JSON ends the requests of a stream.
+            }
+        }
+    }
+
+    public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        _isInResponse = true;
+        await JsonResponseWriter.WriteAsync(method, response, output, () => SendFrameAsync(endOfMessage: false));
+        await SendFrameAsync(endOfMessage: true);
+        _isInResponse = false;
+        await SocketThread.LeaveAsync();
+
+        async ValueTask SendFrameAsync(bool endOfMessage)
+        {
+            await socket.SendAsync(output.WrittenMemory, WebSocketMessageType.Text, endOfMessage, cancellationToken);
+            output.ResetWrittenCount();
+        }
+    }
+
+    public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Returns the error to send as the last message, if any.</summary>
+    private async Task<Status?> RunAsync(CallDispatcher dispatcher, CallMetadata origin, CancellationTokenSource? timer)
+    {
+        try
+        {
+            await ReceiveMessageAsync(closed.Token); // The call begins with the first message.
+            await dispatcher.RunAsync(new V3Call(method, origin, this, timer?.Token ?? closed.Token));
+            return null;
+        }
+        catch (GatewayException malformed)
+        {
+            return GatewayRequests.StatusOf(malformed, method);
+        }
+        catch (RpcException failure) when (!_isInResponse)
+        {
+            return failure.Status;
+        }
+        catch (RpcException)
+        {
+            return null; // Nothing can follow half a message.
+        }
+        catch (OperationCanceledException) when (!closed.IsCancellationRequested && !_isInResponse)
+        {
+            return CallDeadline.Exceeded;
+        }
+    }
+
+    /// <exception cref="OperationCanceledException">The client has closed the connection, or its message is too large.</exception>
+    private async Task ReceiveMessageAsync(CancellationToken cancellationToken)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        for (var isComplete = false; !isComplete;)
+        {
+            var frame = await TryReceiveFrameAsync(json.GetMemory(ReceiveBytes), cancellationToken);
+            if (frame is not { MessageType: not WebSocketMessageType.Close } data || json.WrittenCount + data.Count > bytesMax.Json)
+            {
+                await closed.CancelAsync();
+                throw new OperationCanceledException(closed.Token);
+            }
+
+            json.Advance(data.Count);
+            memory.Resize(2L * json.Capacity);
+            isComplete = data.EndOfMessage;
+        }
+
+        await SocketThread.LeaveAsync();
+        _requests = new GatewayRequests(method, json.WrittenSpan, bytesMax.Protobuf, memory);
+    }
+
+    private async ValueTask<ValueWebSocketReceiveResult?> TryReceiveFrameAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await socket.ReceiveAsync(buffer, cancellationToken);
+        }
+        catch (Exception gone) when (gone is WebSocketException or IOException)
+        {
+            return null;
+        }
+    }
+}

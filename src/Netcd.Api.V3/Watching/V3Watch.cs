@@ -1,0 +1,44 @@
+using Netcd.Api.V3.Messages;
+using Netcd.Mvcc.History;
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Api.V3.Watching;
+
+/// <summary>One watch on a v3 watch stream.</summary>
+/// <param name="id">The watch ID that the client uses.</param>
+/// <param name="keys">The watched key range.</param>
+/// <param name="request">The client's create request.</param>
+internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request)
+{
+    private readonly bool _filtersPuts = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Noput);
+    private readonly bool _filtersDeletions = request.Filters.Contains(WatchCreateRequest.Types.FilterType.Nodelete);
+
+    public long Id => id;
+
+    public KeyRange Keys => keys;
+
+    /// <summary>
+    /// The lowest revision that may still be sent. Advances only while the watch is unsynced: synced watches share their stream's
+    /// position.
+    /// </summary>
+    public long NextRevision { get; set; }
+
+    /// <summary>Whether the watch is still catching up from history, and so must not receive live changes.</summary>
+    public bool IsUnsynced { get; set; }
+
+    public bool WithPrevious { get; } = request.PrevKv;
+
+    /// <summary>Whether a large response may be split into fragments.</summary>
+    public bool AllowsFragments { get; } = request.Fragment;
+
+    /// <summary>Whether the client requested periodic progress notifications.</summary>
+    public bool WantsProgress { get; } = request.ProgressNotify;
+
+    /// <summary>Whether events were sent since the last progress check.</summary>
+    public bool HasSentEvents { get; set; }
+
+    /// <summary>The changes to send next, all from one revision.</summary>
+    public List<MvccChange> Changes { get; } = [];
+
+    public bool Accepts(bool isDeletion) => isDeletion ? !_filtersDeletions : !_filtersPuts;
+}

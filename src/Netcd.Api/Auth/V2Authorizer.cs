@@ -1,0 +1,208 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Netcd.Api.Audit;
+using Netcd.Api.Keys;
+using Netcd.Http;
+using Netcd.Http.Requests;
+using Netcd.Server;
+using Netcd.Server.Auth;
+
+namespace Netcd.Api.Auth;
+
+/// <summary>Authorizes v2 requests by their credentials and the current users and roles. Thread-safe.</summary>
+/// <remarks>Completes synchronously while authentication is off, for requests without credentials, and for cached passwords.</remarks>
+internal sealed class V2Authorizer(Member member, bool useCertificateAuth, ILogger logger)
+{
+    private const int StackBytesMax = 512;
+
+    private readonly FailedLoginLogger _failedLogins = new(member.Clock, logger);
+
+    /// <summary>Whether authentication is enabled.</summary>
+    public bool IsAuthEnabled => member.AuthRecords.IsEnabled;
+
+    /// <summary>Authorizes a request to a root-only endpoint.</summary>
+    public ValueTask<AccessDecision> CheckRootAsync(HttpExchange exchange)
+    {
+        if (!IsAuthEnabled)
+        {
+            return new ValueTask<AccessDecision>(AccessDecision.Granted);
+        }
+
+        var identifying = IdentifyAsync(exchange);
+        return identifying.IsCompletedSuccessfully
+            ? new ValueTask<AccessDecision>(RootAccess(exchange, identifying.Result))
+            : RootAccessAsync(exchange, identifying);
+    }
+
+    /// <summary>
+    /// Authorizes a root-only change. Waits for the read index and checks again if users or roles have changed, so that a lagging
+    /// member does not honor revoked permissions.
+    /// </summary>
+    public async ValueTask<AccessDecision> CheckRootForChangeAsync(HttpExchange exchange)
+    {
+        var authVersion = member.AuthRecords.Version;
+        var decision = await CheckRootAsync(exchange);
+        return decision == AccessDecision.Granted
+            && await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is null // If this fails, so does the change itself.
+            && !member.AuthRecords.IsUnchangedSince(authVersion)
+                ? await CheckRootAsync(exchange)
+                : decision;
+    }
+
+    /// <summary>Authorizes a request for keys. Call it only if <see cref="IsAuthEnabled"/>.</summary>
+    public ValueTask<AccessDecision> CheckKeyAsync(HttpExchange exchange, bool recursive)
+    {
+        var identifying = IdentifyAsync(exchange);
+        return identifying.IsCompletedSuccessfully
+            ? new ValueTask<AccessDecision>(KeyAccess(exchange, recursive, identifying.Result))
+            : KeyAccessAsync(exchange, recursive, identifying);
+    }
+
+    private static async ValueTask<AccessDecision> RootAccessAsync(HttpExchange exchange, ValueTask<Caller> identifying) =>
+        RootAccess(exchange, await identifying);
+
+    private async ValueTask<AccessDecision> KeyAccessAsync(
+        HttpExchange exchange, bool recursive, ValueTask<Caller> identifying) =>
+        KeyAccess(exchange, recursive, await identifying);
+
+    private static AccessDecision RootAccess(HttpExchange exchange, Caller caller)
+    {
+        AuditUser(exchange, caller);
+        return caller.Status == LoginStatus.TooMany ? AccessDecision.Busy
+            : caller.User is { IsRoot: true } ? AccessDecision.Granted
+            : AccessDecision.Denied;
+    }
+
+    private AccessDecision KeyAccess(HttpExchange exchange, bool recursive, Caller caller)
+    {
+        AuditUser(exchange, caller);
+        if (caller.Status == LoginStatus.TooMany)
+        {
+            return AccessDecision.Busy;
+        }
+
+        var key = exchange.Path[V2KeysEndpoint.Prefix.Length..];
+        var isWrite = exchange.Method is not (RequestMethod.Get or RequestMethod.Head);
+        var isAllowed = caller.IsAnonymous
+            ? member.AuthRecords.FindRole("guest"u8) is { } guest && guest.Allows(key, recursive: false, isWrite)
+            : caller.User is { } user && IsAllowed(user, key, recursive, isWrite);
+        return isAllowed ? AccessDecision.Granted : AccessDecision.Denied;
+    }
+
+    private bool IsAllowed(AuthUser user, ReadOnlySpan<byte> key, bool recursive, bool isWrite)
+    {
+        if (user.Roles.IsDefault)
+        {
+            return false;
+        }
+
+        Span<byte> buffer = stackalloc byte[StackBytesMax];
+        foreach (var name in user.Roles)
+        {
+            var role = Encoding.UTF8.TryGetBytes(name, buffer, out var bytes)
+                ? member.AuthRecords.FindRole(buffer[..bytes])
+                : member.AuthRecords.FindRole(Encoding.UTF8.GetBytes(name));
+            if (role is not null && role.Allows(key, recursive, isWrite))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private ValueTask<Caller> IdentifyAsync(HttpExchange exchange)
+    {
+        var header = exchange.Header("Authorization"u8);
+        if (header.IsEmpty)
+        {
+            return new ValueTask<Caller>(
+                useCertificateAuth && member.AuthRecords.FindFirstUser(exchange.ClientCommonNames) is { } user
+                    ? Caller.Of(user)
+                    : Caller.Anonymous);
+        }
+
+        var large = header.Length > StackBytesMax ? GC.AllocateUninitializedArray<byte>(header.Length, pinned: true) : [];
+        var buffer = header.Length > StackBytesMax ? large : stackalloc byte[StackBytesMax];
+        try
+        {
+            if (!BasicCredentials.TryRead(header, buffer, out var name, out var password))
+            {
+                _failedLogins.LogFailure(exchange.RemoteEndPoint, name: default, LoginStatus.Refused);
+                return new ValueTask<Caller>(Caller.Refused);
+            }
+
+            var login = member.Passwords.CheckAsync(name, password, exchange, OriginOf, CancellationOf);
+            if (!login.IsCompletedSuccessfully)
+            {
+                return CompleteLoginAsync(exchange, name.ToArray(), login);
+            }
+
+            var caller = Caller.Of(login.Result);
+            if (caller.User is null)
+            {
+                RecordFailedLogin(exchange, name, caller.Status);
+            }
+
+            return new ValueTask<Caller>(caller);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(buffer);
+        }
+    }
+
+    private async ValueTask<Caller> CompleteLoginAsync(HttpExchange exchange, byte[] name, ValueTask<LoginResult> login)
+    {
+        try
+        {
+            var caller = Caller.Of(await login);
+            if (caller.User is null)
+            {
+                RecordFailedLogin(exchange, name, caller.Status);
+            }
+
+            return caller;
+        }
+        catch (OperationCanceledException)
+        {
+            // Audit it although the client has disconnected: an attacker who guesses passwords need not wait for responses.
+            AuditRejectedUser(exchange, name);
+            throw;
+        }
+    }
+
+    private void RecordFailedLogin(HttpExchange exchange, ReadOnlySpan<byte> name, LoginStatus status)
+    {
+        _failedLogins.LogFailure(exchange.RemoteEndPoint, name, status);
+        AuditRejectedUser(exchange, name);
+    }
+
+    private static void AuditRejectedUser(HttpExchange exchange, ReadOnlySpan<byte> name)
+    {
+        if (AuditEntry.Of(exchange) is { } entry)
+        {
+            entry.RefusedUser = Encoding.UTF8.GetString(name);
+        }
+    }
+
+    /// <summary>
+    /// Returns the token that cancels a password check. Only reads are canceled: a client that sends a write and disconnects still
+    /// wants it applied.
+    /// </summary>
+    private static CancellationToken CancellationOf(HttpExchange exchange) =>
+        exchange.Method is RequestMethod.Get or RequestMethod.Head ? exchange.Aborted : CancellationToken.None;
+
+    private static LoginOrigin OriginOf(HttpExchange exchange) =>
+        exchange.RemoteEndPoint is IPEndPoint from ? LoginOrigin.Of(from.Address) : default;
+
+    private static void AuditUser(HttpExchange exchange, Caller caller)
+    {
+        if (AuditEntry.Of(exchange) is { } entry && caller.User is { } user)
+        {
+            entry.User = user.Name;
+        }
+    }
+}

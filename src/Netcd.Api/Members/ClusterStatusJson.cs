@@ -1,0 +1,121 @@
+using System.Buffers;
+using System.Globalization;
+using Netcd.GoText;
+using Netcd.Raft;
+using Netcd.Server;
+using Netcd.Server.Membership;
+
+namespace Netcd.Api.Members;
+
+/// <summary>Writes the body of <c>/netcd/members</c>.</summary>
+internal static class ClusterStatusJson
+{
+    public static void Write(IBufferWriter<byte> output, ClusterStatus status)
+    {
+        var json = new GoJsonWriter(output);
+        json.Raw("{\"answeredBy\":"u8);
+        json.Text(status.ReportedBy.ToString());
+        json.Raw(",\"leader\":"u8);
+        json.Text(status.Leader == MemberId.None ? "" : status.Leader.ToString());
+        json.Raw(",\"term\":"u8);
+        json.Number(status.Term);
+        json.Raw(",\"commitIndex\":"u8);
+        json.Number(status.CommitIndex);
+        json.Raw(",\"voters\":"u8);
+        json.Number((long)status.VoterCount);
+        json.Raw(",\"quorum\":"u8);
+        json.Number((long)status.Quorum);
+        json.Raw(",\"reachableVoters\":"u8);
+        json.Number((long)status.ReachableVoterCount);
+        json.Raw(",\"mayLose\":"u8);
+        json.Number((long)status.MayLose);
+        if (status.V3Revision is { } revision)
+        {
+            json.Raw(",\"v3Revision\":"u8);
+            json.Number(revision);
+        }
+
+        if (status.V3LeasesGranted)
+        {
+            json.Raw(",\"v3LeasesGranted\":true"u8);
+        }
+
+        json.Raw(",\"members\":["u8);
+        var separator = ""u8;
+        foreach (var member in status.Members)
+        {
+            json.Raw(separator);
+            separator = ","u8;
+            Write(ref json, member);
+        }
+
+        json.Raw("]}\n"u8);
+        json.Flush();
+    }
+
+    /// <summary>Copies a status, which may be the leader's, and adds <c>self</c>: the member that got the request.</summary>
+    public static void WriteWithSelf(IBufferWriter<byte> output, ReadOnlySpan<byte> status, Member member)
+    {
+        output.Write(status.TrimEnd((byte)'\n')[..^1]);
+        var json = new GoJsonWriter(output);
+        json.Raw(",\"self\":{\"id\":"u8);
+        json.Text(member.Id.ToString());
+        json.Raw(",\"netcdVersion\":"u8);
+        json.Text(member.Build.Version);
+        json.Raw(",\"commit\":"u8);
+        json.Text(member.Build.Commit);
+        json.Raw(",\"servesV3\":"u8);
+        json.Raw(member.V3.IsServed ? "true}}\n"u8 : "false}}\n"u8);
+        json.Flush();
+    }
+
+    private static void Write(ref GoJsonWriter json, MemberStatus status)
+    {
+        json.Raw("{\"id\":"u8);
+        json.Text(status.Member.Id.ToString());
+        json.Raw(",\"name\":"u8);
+        json.Text(status.Member.Name);
+        json.Raw(",\"peerURLs\":"u8);
+        json.Texts(status.Member.PeerUrls);
+        json.Raw(",\"role\":"u8);
+        json.Text(status.Member.IsLearner ? "learner" : "voter");
+        json.Raw(",\"isLeader\":"u8);
+        json.Raw(status.IsLeader ? "true"u8 : "false"u8);
+        json.Raw(",\"started\":"u8);
+        json.Raw(status.Member.IsStarted ? "true"u8 : "false"u8);
+        json.Raw(",\"match\":"u8);
+        WriteNumberOrNull(ref json, status.Match);
+        json.Raw(",\"lag\":"u8);
+        WriteNumberOrNull(ref json, status.Lag);
+        json.Raw(",\"state\":"u8);
+        WriteTextOrNull(ref json, status.State);
+        json.Raw(",\"reachableSince\":"u8);
+        WriteTextOrNull(
+            ref json, status.ReachableSince?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+        json.Raw("}"u8);
+    }
+
+    private static void WriteNumberOrNull(ref GoJsonWriter json, ulong? value)
+    {
+        if (value is { } number)
+        {
+            json.Number(number);
+        }
+        else
+        {
+            json.Raw("null"u8);
+        }
+    }
+
+    private static void WriteTextOrNull(ref GoJsonWriter json, string? text)
+    {
+        if (text is null)
+        {
+            json.Raw("null"u8);
+        }
+        else
+        {
+            json.Text(text);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+namespace Netcd.Client.Connections;
+
+/// <summary>An HTTP request that can be sent to any member.</summary>
+/// <param name="Method">GET, PUT, POST or DELETE.</param>
+/// <param name="Target">The escaped path and query.</param>
+internal sealed record ClusterRequest(HttpMethod Method, string Target)
+{
+    public const string Form = "application/x-www-form-urlencoded";
+    public const string Json = "application/json";
+
+    /// <summary>The body; null if there is none.</summary>
+    /// <remarks>
+    /// A write always has a body, even if it is empty. The connection pool silently retries a request without a body when a reused
+    /// connection closes before the response, and a repeated DELETE fails with "key not found".
+    /// </remarks>
+    public ReadOnlyMemory<byte>? Content { get; init; } =
+        Method == HttpMethod.Get ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
+
+    public string ContentType { get; init; } = Form;
+
+    public bool IsWrite => Method != HttpMethod.Get;
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Text;
+
+namespace Netcd.Ctl.CommandLine;
+
+/// <summary>Accesses this process's command line as the kernel stores it, where every user can read it.</summary>
+internal static class ProcessCommandLine
+{
+    private const string CommandLineFile = "/proc/self/cmdline";
+    private const int ArgStartField = 48; // The 1-based position of arg_start in /proc/self/stat; see proc(5).
+
+    private static readonly string[] FlagsWithPassword = ["username", "u", "to-username"];
+
+    /// <summary>Returns the name that the program was invoked as, with its path.</summary>
+    public static string InvokedAs() => File.Exists(CommandLineFile)
+        ? File.ReadAllText(CommandLineFile).Split('\0')[0]
+        : Environment.GetCommandLineArgs()[0];
+
+    /// <summary>
+    /// Returns the arguments with invalid UTF-8 bytes preserved. <paramref name="decoded"/> holds them as .NET decoded them.
+    /// </summary>
+    public static string[] WithRawBytes(string[] decoded)
+    {
+        if (!File.Exists(CommandLineFile) || !decoded.Any(word => word.Contains('\ufffd', StringComparison.Ordinal)))
+        {
+            return decoded;
+        }
+
+        var words = new List<string>();
+        var rest = File.ReadAllBytes(CommandLineFile).AsSpan();
+        while (rest.IndexOf((byte)0) is var end and >= 0)
+        {
+            words.Add(ArgumentBytes.Decode(rest[..end]));
+            rest = rest[(end + 1)..];
+        }
+
+        return [.. words.TakeLast(decoded.Length)];
+    }
+
+    /// <summary>Overwrites the passwords in the command line, so that process listings do not show them.</summary>
+    /// <remarks>
+    /// The only way is to write to the memory that the kernel reads them from. If that is denied, the command still works.
+    /// </remarks>
+    public static void HidePasswords()
+    {
+        try
+        {
+            var line = File.ReadAllBytes(CommandLineFile);
+            var ranges = PasswordsIn(line).ToArray();
+            if (ranges.Length == 0)
+            {
+                return;
+            }
+
+            // The program name, in parentheses, may contain spaces.
+            var status = File.ReadAllText("/proc/self/stat");
+            var begin = long.Parse(
+                status[(status.LastIndexOf(')') + 2)..].Split(' ')[ArgStartField - 3], CultureInfo.InvariantCulture);
+            using var memory = File.OpenHandle("/proc/self/mem", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            foreach (var range in ranges)
+            {
+                RandomAccess.Write(
+                    memory, Enumerable.Repeat((byte)'x', range.End.Value - range.Start.Value).ToArray(), begin + range.Start.Value);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException or NotSupportedException)
+        {
+        }
+    }
+
+    /// <summary>Finds the passwords: the text after the colon in the value of a name:password flag, or in the name of a new user.</summary>
+    internal static IEnumerable<Range> PasswordsIn(byte[] line)
+    {
+        var (begin, previous) = (0, "");
+        while (begin < line.Length)
+        {
+            var end = Array.IndexOf(line, (byte)0, begin);
+            end = end < 0 ? line.Length : end;
+            var word = Encoding.Latin1.GetString(line, begin, end - begin);
+            var equals = word.StartsWith('-') ? word.IndexOf('=', StringComparison.Ordinal) : -1;
+            var isValue = IsFlagWithPassword(previous) || (equals > 0 && IsFlagWithPassword(word[..equals])) || previous == "add";
+            var colon = isValue ? word.IndexOf(':', Math.Max(equals, 0)) : -1;
+            if (colon >= 0)
+            {
+                yield return (begin + colon + 1)..end;
+            }
+
+            (begin, previous) = (end + 1, word);
+        }
+    }
+
+    private static bool IsFlagWithPassword(string word) =>
+        word.StartsWith('-') && FlagsWithPassword.Contains(word.TrimStart('-'));
+}

@@ -1,0 +1,121 @@
+using Netcd.Client;
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>A client for the cluster that the flags specify, and the command's total timeout.</summary>
+internal sealed class ClusterSession : IDisposable
+{
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24); // The limit of the system's timers.
+
+    private readonly Invocation _call;
+    private readonly CancellationTokenSource _totalTimeout;
+
+    private ClusterSession(Invocation call, NetcdClient client)
+    {
+        _call = call;
+        Client = client;
+        _totalTimeout = new CancellationTokenSource(TotalTimeout(call));
+    }
+
+    public NetcdClient Client { get; }
+
+    /// <summary>Canceled when <c>--total-timeout</c> expires.</summary>
+    public CancellationToken TimeoutToken => _totalTimeout.Token;
+
+    /// <summary>
+    /// Creates a client and switches it to the URLs that the members advertise, unless <c>--no-sync</c> or a Unix socket is given.
+    /// </summary>
+    public static async Task<ClusterSession> OpenAsync(Invocation call)
+    {
+        var cluster = OpenWithoutSync(call);
+        try
+        {
+            // A user who specifies a Unix socket may have no other route to the member.
+            if (!call.Global.Switch("no-sync") && cluster.Client.Endpoints.All(endpoint => endpoint.Scheme is "http" or "https"))
+            {
+                await cluster.SyncAsync().ConfigureAwait(false);
+            }
+
+            cluster.Debug($"Cluster-Endpoints: {string.Join(", ", cluster.Endpoints)}");
+            return cluster;
+        }
+        catch
+        {
+            cluster.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Creates a client that keeps the URLs it was given.</summary>
+    public static ClusterSession OpenWithoutSync(Invocation call) => new(call, new NetcdClient(OptionsOf(call)));
+
+    /// <summary>Builds the client options from the flags. To reach a single member, replace the endpoints.</summary>
+    public static NetcdClientOptions OptionsOf(Invocation call)
+    {
+        var timeout = TimeoutOf(call);
+        var options = new NetcdClientOptions
+        {
+            Endpoints = EndpointList.Of(call),
+            RequestTimeout = timeout,
+            ConnectTimeout = timeout,
+            Proxy = EnvironmentProxy.Find(call),
+            Wrap = call.Global.Switch("debug") ? sockets => new CurlPrinter(sockets, call.Console.Errors) : null,
+        };
+        options = CertificateFlags.AddTo(options, call);
+        return Credentials.OfCommand(call) is (var name, var password) ? options with { UserName = name, Password = password } : options;
+    }
+
+    /// <summary>Returns the timeout for one member: <c>--timeout</c>.</summary>
+    public static TimeSpan TimeoutOf(Invocation call) =>
+        call.Global.Duration("timeout") is { Ticks: > 0 } given && given < MaxTimeout ? given : MaxTimeout;
+
+    public void Dispose()
+    {
+        _totalTimeout.Dispose();
+        Client.Dispose();
+    }
+
+    private IEnumerable<string> Endpoints => Client.Endpoints.Select(endpoint => endpoint.OriginalString);
+
+    private static TimeSpan TotalTimeout(Invocation call) =>
+        TimeSpan.FromTicks(Math.Clamp(call.Global.Duration("total-timeout").Ticks, 0, MaxTimeout.Ticks));
+
+    private async Task SyncAsync()
+    {
+        Debug($"start to sync cluster using endpoints({string.Join(',', Endpoints)})");
+        try
+        {
+            var members = await Client.Members.ListAsync(TimeoutToken).ConfigureAwait(false);
+            Uri[] advertised = [.. members.SelectMany(member => member.Endpoints)];
+            if (advertised.Length == 0)
+            {
+                throw new CommandException(
+                    ExitCode.ServerError,
+                    "etcd cluster has no published client endpoints.\n" +
+                    $"Try '--no-sync' if you want to access non-published client endpoints({string.Join(',', Endpoints)}).\n" +
+                    "Error:  client: no endpoints available");
+            }
+
+            Client.Endpoints = advertised;
+        }
+        catch (Exception problem) when (FailureMessages.IsFinal(problem))
+        {
+            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(_call, problem));
+        }
+        catch (NetcdException)
+        {
+            // A member responded, if only with an error. The command itself will report it.
+        }
+
+        Debug($"got endpoints({string.Join(',', Endpoints)}) after sync");
+    }
+
+    private void Debug(string line)
+    {
+        if (_call.Global.Switch("debug"))
+        {
+            _call.Console.Errors.WriteLine(line);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using Netcd.Client;
+using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Diagnosis;
+
+/// <summary>The <c>bench</c> command, which measures a cluster's throughput and latency.</summary>
+internal static class BenchCommand
+{
+    private const string Parent = "/netcdctl-bench";
+
+    private static readonly (string Name, double Share)[] Percentiles =
+        [("median", 0.5), ("90%", 0.9), ("99%", 0.99), ("99.9%", 0.999), ("slowest", 1)];
+
+    public static Command Command { get; } = new("bench", "measure writes and reads, below a key that is removed again")
+    {
+        Arguments = " ",
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            new(FlagKind.Number, "clients", "how many make requests at the same time", "16"),
+            new(FlagKind.Number, "seconds", "how long to write, and then to read", "5"),
+            new(FlagKind.Number, "size", "how many bytes a value has", "100"),
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        using var interrupted = new CtrlCHandler(); // Handle Ctrl-C, so that the keys are still removed.
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        var keys = cluster.Client.Keys;
+        var value = new string('x', (int)Math.Clamp(call.Flags.Number("size"), 0, 1_000_000));
+        var folder = $"{Parent}/{Guid.NewGuid():n}"; // Unique, so that concurrent runs do not remove each other's keys.
+        (string Name, Func<string, Task> Request)[] kinds =
+        [
+            ("writes", key => keys.SetAsync(key, value)),
+            ("reads", key => keys.GetAsync(key)),
+            ("quorum reads", key => keys.GetAsync(key, new ReadOptions { Quorum = true })),
+        ];
+        try
+        {
+            foreach (var (name, request) in kinds.TakeWhile(_ => !interrupted.Token.IsCancellationRequested))
+            {
+                Print(call, name, await MeasureAsync(call, folder, request, interrupted.Token).ConfigureAwait(false));
+                await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
+            }
+
+            return ExitCode.Success;
+        }
+        catch (NetcdException problem)
+        {
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+        }
+        finally
+        {
+            await RemoveAsync(keys, folder).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<BenchSamples> MeasureAsync(
+        Invocation call, string folder, Func<string, Task> request, CancellationToken interrupted)
+    {
+        var duration = TimeSpan.FromSeconds(Math.Clamp(call.Flags.Number("seconds"), 1, 3600));
+        var clients = (int)Math.Clamp(call.Flags.Number("clients"), 1, 10_000);
+        var times = new ConcurrentBag<List<double>>();
+        var clock = Stopwatch.StartNew();
+        await Task.WhenAll(Enumerable.Range(0, clients).Select(async client =>
+        {
+            var own = new List<double>();
+            do
+            {
+                var begin = clock.Elapsed;
+                await request($"{folder}/{client}").ConfigureAwait(false);
+                own.Add((clock.Elapsed - begin).TotalMilliseconds);
+            }
+            while (clock.Elapsed < duration && !interrupted.IsCancellationRequested);
+
+            times.Add(own);
+        })).ConfigureAwait(false);
+        return new BenchSamples([.. times.SelectMany(own => own).Order()], clock.Elapsed);
+    }
+
+    private static void Print(Invocation call, string name, BenchSamples measured)
+    {
+        if (call.WantsJson)
+        {
+            JsonLine.Print(call.Console.Output, json =>
+            {
+                json.WriteString("kind", name);
+                json.WriteNumber("perSecond", Math.Round(measured.PerSecond, 1));
+                json.WriteStartObject("milliseconds");
+                foreach (var (label, share) in Percentiles)
+                {
+                    json.WriteNumber(label, Math.Round(measured.MillisecondsAt(share), 3));
+                }
+
+                json.WriteEndObject();
+            });
+            return;
+        }
+
+        var times = Percentiles.Select(percentile =>
+            string.Create(CultureInfo.InvariantCulture, $"{percentile.Name} {measured.MillisecondsAt(percentile.Share):0.00} ms"));
+        call.Console.Output.WriteLine($"{name,-12} {measured.PerSecond,9:0} a second   {string.Join("   ", times)}");
+    }
+
+    private static async Task RemoveAsync(KeysClient keys, string folder)
+    {
+        try
+        {
+            await keys.DeleteAsync(folder, new DeleteOptions { Recursive = true }).ConfigureAwait(false);
+            await keys.DeleteAsync(Parent, new DeleteOptions { Directory = true }).ConfigureAwait(false);
+        }
+        catch (NetcdException)
+        {
+            // Nothing was written, another run is still active, or the cluster is down. In that case, the earlier error matters more.
+        }
+    }
+
+    /// <summary>The request latencies in ascending order, and the total duration.</summary>
+    private sealed record BenchSamples(double[] Milliseconds, TimeSpan Time)
+    {
+        public double PerSecond => Milliseconds.Length / Time.TotalSeconds;
+
+        public double MillisecondsAt(double quantile) => Milliseconds[(int)((Milliseconds.Length - 1) * quantile)];
+    }
+}

@@ -1,0 +1,67 @@
+using System.Net;
+using System.Net.Sockets;
+using Netcd.Client;
+
+namespace Netcd.Ctl.Diagnosis;
+
+/// <summary>Explains why a client URL does not respond, and suggests a fix.</summary>
+internal static class EndpointDiagnosis
+{
+    public static async Task<Finding> ExplainAsync(NetcdClientOptions options, Uri url, NetcdException problem)
+    {
+        var failure = (problem as ClusterUnavailableException)?.Failures[^1];
+        var text = $"{url.OriginalString} does not answer as a member does: {(failure?.Reason ?? problem.Message).TrimEnd('.')}";
+        return new Finding(FindingLevel.Fault, text, await AdviseAsync(options, url, failure?.Exception ?? problem).ConfigureAwait(false));
+    }
+
+    private static async Task<string> AdviseAsync(NetcdClientOptions options, Uri url, Exception problem)
+    {
+        if (url.Scheme is "unix" or "unixs")
+        {
+            return "Look whether the member runs, and whether it has this file in its --listen-client-urls, which are relative to where "
+                + "it was started.";
+        }
+
+        switch (problem)
+        {
+            case NetcdException { StatusCode: HttpStatusCode.NotFound }:
+                return "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2, and 3.6 has none. netcd has it unless --enable-v2=false.";
+            case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
+                return "Nothing listens there. Start the member, or look at its --listen-client-urls.";
+            case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:
+                return "The name is unknown on this machine. Look at the spelling, /etc/hosts and DNS.";
+            case OperationCanceledException { InnerException: TimeoutException }:
+                return "No machine answers there. Look whether it runs, whether its address is right, and for a firewall between.";
+        }
+
+        var certificate = await PresentedCertificate.FetchAsync(options, url).ConfigureAwait(false);
+        if (url.Scheme == "https" && certificate is null && await RespondsWithoutTlsAsync(options, url).ConfigureAwait(false))
+        {
+            return $"It speaks no TLS. Use http://{url.Authority}";
+        }
+
+        return (url.Scheme, certificate, problem) switch
+        {
+            ("http", { }, _) => $"It speaks TLS. Use https://{url.Authority}",
+            ("https", { } presented, _) => presented.Advise(url),
+            (_, null, OperationCanceledException) =>
+                "Something takes the connection and stays silent. Look for a firewall between, or a member that is stopped or out of "
+                    + "memory.",
+            _ => "Look whether it is the client URL of a member.",
+        };
+    }
+
+    private static async Task<bool> RespondsWithoutTlsAsync(NetcdClientOptions options, Uri url)
+    {
+        try
+        {
+            using var client = new NetcdClient(options with { Endpoints = [new Uri($"http://{url.Authority}")], UserName = null });
+            await client.Statistics.GetVersionAsync().ConfigureAwait(false);
+            return true;
+        }
+        catch (NetcdException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+
+namespace Netcd.Ctl.Diagnosis;
+
+/// <summary>The values that <c>doctor</c> reads from a member's metrics. Each is null if the member does not export it.</summary>
+internal sealed record MemberHealthMetrics
+{
+    /// <summary>The average duration of a WAL fsync.</summary>
+    public double? SyncSeconds { get; private init; }
+
+    public bool? HasLeader { get; private init; }
+
+    /// <summary>Whether the member is a learner that is still catching up.</summary>
+    public bool? IsLearner { get; private init; }
+
+    /// <summary>Whether its disk is full. Only netcd reports this, and it resumes when there is space.</summary>
+    public bool? IsDiskFull { get; private init; }
+
+    /// <summary>The free space on its disk; netcd only.</summary>
+    public double? FreeBytes { get; private init; }
+
+    /// <summary>The size of its data directory; netcd only.</summary>
+    public double? UsedBytes { get; private init; }
+
+    /// <param name="metrics">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
+    public static MemberHealthMetrics Parse(string metrics)
+    {
+        var lines = metrics.Split('\n');
+        double? Number(string name) =>
+            lines.FirstOrDefault(line => line.StartsWith($"{name} ", StringComparison.Ordinal)) is { } line
+                && double.TryParse(line[name.Length..], NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : null;
+        bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
+
+        var isDiskFull = Flag("netcd_server_refuses_writes");
+
+        // Older netcd versions export these under names that etcd uses for v3 keys.
+        var used = isDiskFull is null ? null : Number("netcd_data_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes");
+        return new MemberHealthMetrics
+        {
+            SyncSeconds = Number(
+                "etcd_disk_wal_fsync_duration_seconds_sum") / Number("etcd_disk_wal_fsync_duration_seconds_count") is { } seconds
+                && double.IsFinite(seconds) ? seconds : null,
+            HasLeader = Flag("etcd_server_has_leader"),
+            IsLearner = Flag("etcd_server_is_learner"),
+            IsDiskFull = isDiskFull,
+            FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
+            UsedBytes = used,
+        };
+    }
+}

@@ -1,0 +1,198 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Disk;
+using Netcd.Disk.Reading;
+using Netcd.Raft.Log;
+using Netcd.Store;
+using Netcd.Store.Persistence;
+using Netcd.Wire;
+
+namespace Netcd.Ctl.Recovery;
+
+/// <summary>
+/// The <c>verify</c> command: reads a whole data directory, and reports the location and remedy of each fault. It changes nothing.
+/// </summary>
+internal static class VerifyCommand
+{
+    private const string RestoreOrRejoin =
+        "Restore a backup (netcdctl restore) or, if the other members are healthy, remove this one from the cluster and add it again "
+            + "with an "
+        + "empty directory.";
+
+    public static Task<int> RunAsync(Invocation call)
+    {
+        var options = SourceDirectory.Of(call);
+        var reader = SourceDirectory.ReaderOf(call, options);
+        var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var log) + CheckBackend(call, reader, log);
+        var result = faults == 0
+            ? $"{options.Path} is whole."
+            : $"{options.Path} has {(faults == 1 ? "a fault" : $"{faults} faults")}. Nothing was changed.";
+        ResultPrinter.Print(call, result, json =>
+        {
+            json.WriteString("directory", options.Path);
+            json.WriteNumber("faults", faults);
+        });
+        return Task.FromResult(faults == 0 ? ExitCode.Success : ExitCode.ClusterNotHealthy);
+    }
+
+    private static int CheckSnapshots(Invocation call, DirectoryReader reader)
+    {
+        const string Advice =
+            "At startup, netcd skips it and uses an older one. If the log below is whole, nothing is lost: move the file away, and "
+                + "check the device.";
+        var faults = 0;
+        foreach (var file in reader.SnapshotFiles)
+        {
+            try
+            {
+                var snapshot = reader.ReadSnapshot(file);
+                var store = V2Store.Load(snapshot.OpenData());
+                ResultPrinter.Print(
+                    call, $"{file}: whole, snapshot {snapshot.Metadata.Id} of the store at index {store.CurrentIndex}", json =>
+                {
+                    json.WriteString("file", file);
+                    json.WriteString("snapshot", $"{snapshot.Metadata.Id}");
+                    json.WriteNumber("index", store.CurrentIndex);
+                });
+            }
+            catch (SnapshotCorruptException damage)
+            {
+                faults += Report(call, damage.File, damage.Offset, damage.Problem, Advice);
+            }
+            catch (V2StoreFormatException damage)
+            {
+                faults += Report(
+                    call, file, offset: null, $"its checksum is right, but it is not one of a store: {damage.Message}", Advice);
+            }
+            catch (IOException failure)
+            {
+                faults += Report(call, file, offset: null, failure.Message, Advice);
+            }
+        }
+
+        return faults;
+    }
+
+    /// <param name="call">The command, whose output takes the result.</param>
+    /// <param name="reader">Reads the data directory.</param>
+    /// <param name="options">The paths of the data directory.</param>
+    /// <param name="log">The snapshot and entries that a start would use; null if they cannot be read.</param>
+    private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out Disk.RecoveredState? log)
+    {
+        log = null;
+        try
+        {
+            var stored = reader.Read();
+            var (content, faults) = (stored.Content, 0);
+            log = content;
+            var start = content.Snapshot?.Id ?? EntryId.Zero;
+            foreach (var entry in content.Entries)
+            {
+                faults += CheckEntry(call, reader, entry);
+            }
+
+            if (stored.Torn is { } torn)
+            {
+                var wal = options.WalPath is null ? "" : $" --wal-dir {options.WalPath}";
+                faults += Report(
+                    call, torn.File, torn.Offset, torn.Problem!, // Always set for a torn write.
+                    "A crash cut off this write, which was never acknowledged. netcd repairs it when it starts; for etcd, run: "
+                    + $"netcdctl repair --data-dir {options.Path}{wal}");
+            }
+
+            var summary = $"{reader.Wal}: member {content.Metadata.Member} of "
+                + $"cluster {content.Metadata.Cluster}, {content.Entries.Count} entries after "
+                + $"snapshot {start}, committed up to {content.State.Commit}";
+            ResultPrinter.Print(call, summary, json =>
+            {
+                json.WriteString("file", reader.Wal);
+                json.WriteString("member", $"{content.Metadata.Member}");
+                json.WriteString("cluster", $"{content.Metadata.Cluster}");
+                json.WriteNumber("entries", content.Entries.Count);
+                json.WriteNumber("commit", content.State.Commit);
+            });
+            return faults;
+        }
+        catch (IOException problem)
+        {
+            return Report(call, problem);
+        }
+    }
+
+    private static int CheckEntry(Invocation call, DirectoryReader reader, Entry entry)
+    {
+        try
+        {
+            _ = EntryFormatter.Format(entry);
+            return 0;
+        }
+        catch (WireFormatException malformed)
+        {
+            return Report(
+                call, reader.Wal, offset: null, $"the checksum of entry {entry.Id} is right, but it holds no request: {malformed.Message}",
+                RestoreOrRejoin);
+        }
+    }
+
+    private static int CheckBackend(Invocation call, DirectoryReader reader, Disk.RecoveredState? log)
+    {
+        var start = log?.Snapshot?.Id ?? EntryId.Zero;
+        try
+        {
+            if (reader.CheckBackend() is not { } index)
+            {
+                return 0;
+            }
+
+            // Read the log again: a running member may have appended to it and rewritten its db meanwhile.
+            if (index > log?.LastIndex && reader.Read().Content.LastIndex is var last && index > last)
+            {
+                return Report(call, DataDirectoryException.BackendAheadOfLog(reader.Backend, index, last));
+            }
+
+            if (index < start.Index)
+            {
+                return Report(
+                    call, reader.Backend, offset: null,
+                    $"its v3 keys are those of entry {index}, and the log begins behind snapshot {start}, so what was written between "
+                        + $"them is lost",
+                    RestoreOrRejoin);
+            }
+
+            ResultPrinter.Print(call, $"{reader.Backend}: whole, v3 keys up to entry {index}", json =>
+            {
+                json.WriteString("file", reader.Backend);
+                json.WriteNumber("index", index);
+            });
+            return 0;
+        }
+        catch (IOException problem)
+        {
+            return Report(call, problem);
+        }
+    }
+
+    private static int Report(Invocation call, IOException problem) => problem switch
+    {
+        WalCorruptException damage => Report(call, damage.File, damage.Offset, damage.Problem, RestoreOrRejoin),
+        DataDirectoryException damage => Report(call, damage.Path, offset: null, $"it {damage.Problem}", damage.Advice),
+        DiskFailedException failure =>
+            Report(call, failure.File, failure.Offset, $"{failure.Operation} failed, {failure.Cause}", RestoreOrRejoin),
+        _ => throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}"),
+    };
+
+    private static int Report(Invocation call, string file, long? offset, string problem, string advice)
+    {
+        ResultPrinter.Print(call, $"{file}{(offset is null ? "" : $", byte {offset}")}: {problem}.\n  {advice}", json =>
+        {
+            json.WriteString("file", file);
+            if (offset is { } position)
+            {
+                json.WriteNumber("offset", position);
+            }
+
+            json.WriteString("problem", problem);
+            json.WriteString("advice", advice);
+        });
+        return 1;
+    }
+}

@@ -1,0 +1,141 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Netcd.Client;
+using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Keys;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Subtrees;
+
+/// <summary>The <c>edit</c> command: opens a value in an editor, and saves it only if the key has not changed in the meantime.</summary>
+internal static class EditCommand
+{
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        var key = KeyInvocation.KeyOf(call);
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        var before = await FindAsync(call, cluster, key).ConfigureAwait(false);
+        if (before is { IsDirectory: true })
+        {
+            throw new CommandException(ExitCode.BadArguments, $"{key}: is a directory");
+        }
+
+        if (before?.Value?.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal) == true)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"{key} has bytes that are not valid UTF-8, which the API does not show. Write it from a file: netcdctl set {key} < FILE");
+        }
+
+        var folder = Directory.CreateTempSubdirectory("netcdctl-"); // Readable only by its owner.
+        var file = Path.Combine(folder.FullName, "value");
+        await File.WriteAllTextAsync(file, before?.Value ?? "").ConfigureAwait(false);
+        try
+        {
+            await OpenEditorAsync(call, file).ConfigureAwait(false);
+        }
+        catch (CommandException)
+        {
+            folder.Delete(recursive: true);
+            throw;
+        }
+
+        var edited = TrimEditorNewline(await ReadAsync(file).ConfigureAwait(false), before?.Value ?? "");
+        if (edited == (before?.Value ?? ""))
+        {
+            folder.Delete(recursive: true);
+            call.Console.Errors.WriteLine(before is null ? $"{key} was not created: it would be empty." : $"{key} is as it was.");
+            return ExitCode.Success;
+        }
+
+        foreach (var line in LineDiff.Between(before?.Value ?? "", edited))
+        {
+            call.Console.Output.WriteLine(call.Console.Colorize(line, line[0] == '+' ? TerminalColor.Good : TerminalColor.Bad));
+        }
+
+        await call.Console.Output.FlushAsync().ConfigureAwait(false);
+        await SaveAsync(call, cluster, key, before, edited, file).ConfigureAwait(false);
+        folder.Delete(recursive: true);
+        return ExitCode.Success;
+    }
+
+    private static async Task SaveAsync(
+        Invocation call, ClusterSession cluster, string key, KeyNode? before, string edited, string file)
+    {
+        var options = before is null
+            ? new WriteOptions { PreviousExists = false }
+            : new WriteOptions { PreviousIndex = before.ModifiedIndex, TimeToLive = before.TimeToLive };
+        try
+        {
+            await cluster.Client.Keys.SetAsync(key, edited, options).ConfigureAwait(false);
+        }
+        catch (NetcdException problem)
+        {
+            throw new CommandException(
+                ExitCode.ServerError,
+                $"{FailureMessages.Describe(call, problem)}\n"
+                    + $"{(problem.MayBeDone ? "It may have been saved anyway" : "Nothing was saved")}. What you wrote is in {file}.");
+        }
+    }
+
+    private static async Task<KeyNode?> FindAsync(Invocation call, ClusterSession cluster, string key)
+    {
+        try
+        {
+            return (await cluster.Client.Keys.GetAsync(key, new ReadOptions { Quorum = true }, cluster.TimeoutToken).ConfigureAwait(false))
+                .Node;
+        }
+        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
+        {
+            return null;
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+        }
+    }
+
+    private static async Task OpenEditorAsync(Invocation call, string file)
+    {
+        var editor = new[] { call.Variable("VISUAL"), call.Variable("EDITOR"), "vi" }.First(name => name.Length > 0);
+        try
+        {
+            // Run it through a shell, because the variable may include options: "code --wait".
+            using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"{editor} \"$1\"", "sh", file]));
+            await process!.WaitForExitAsync().ConfigureAwait(false);
+            if (process.ExitCode != 0)
+            {
+                throw new CommandException(
+                    ExitCode.BadArguments,
+                    $"The editor {editor} ended with exit code {process.ExitCode}; nothing was saved. Set EDITOR to choose another.");
+            }
+        }
+        catch (Win32Exception problem)
+        {
+            throw new CommandException(ExitCode.BadArguments, $"The editor {editor} can't be started: {problem.Message}");
+        }
+    }
+
+    /// <summary>Reads the file as strict UTF-8. Other ways of reading would drop a BOM and replace invalid bytes.</summary>
+    private static async Task<string> ReadAsync(string file)
+    {
+        try
+        {
+            return new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true)
+                .GetString(await File.ReadAllBytesAsync(file).ConfigureAwait(false));
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"The editor wrote bytes that are no UTF-8; let it write UTF-8. Nothing was saved. What you wrote is in {file}.");
+        }
+    }
+
+    /// <summary>Removes the trailing newline that editors add, unless the original value had one.</summary>
+    private static string TrimEditorNewline(string edited, string before) =>
+        edited.EndsWith('\n') && !before.EndsWith('\n') ? edited[..^1] : edited;
+}

@@ -1,0 +1,114 @@
+using Netcd.Client;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Keys;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Recovery;
+
+namespace Netcd.Ctl.Subtrees;
+
+/// <summary>
+/// The <c>import</c> command: writes the keys of a file that differ from the cluster's. Rerunning it after a failure resumes where it
+/// stopped.
+/// </summary>
+internal static class ImportCommand
+{
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        if (call.Flags.IsGiven("snap"))
+        {
+            return await SnapshotImport.RunAsync(call).ConfigureAwait(false);
+        }
+
+        var clients = ClientsOf(call);
+        var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required")).ConfigureAwait(false);
+        var top = KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        var subtree = new Subtree(cluster.Client, top);
+        var existing = await ExportCommand.ReadAsync(call, subtree, cluster.TimeoutToken).ConfigureAwait(false);
+        var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
+        if (call.Flags.Switch("dry-run"))
+        {
+            ChangePrinter.Print(call, changes, top);
+            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {top}.");
+            return ExitCode.Success;
+        }
+
+        await ApplyAsync(call, subtree, changes, clients).ConfigureAwait(false);
+        call.Console.Errors.WriteLine(
+            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made "
+                + $"to {top}; {Pluralizer.Of(wanted.Count, "key is", "keys are")} as in the file.");
+        return ExitCode.Success;
+    }
+
+    /// <summary>Returns the number of concurrent writers: <c>-c</c>.</summary>
+    /// <exception cref="CommandException">The number is less than 1.</exception>
+    public static int ClientsOf(Invocation call) => call.Flags.Number("c") is >= 1 and <= int.MaxValue and var clients
+        ? (int)clients
+        : throw new CommandException(ExitCode.BadArguments, $"Error:  -c {call.Flags.Text("c")}: at least one client has to write");
+
+    /// <summary>
+    /// Applies the changes and shows the progress: key deletions in parallel, then directory changes in order, then key writes in
+    /// parallel.
+    /// </summary>
+    /// <exception cref="CommandException">A change failed. The message says how many were applied.</exception>
+    public static async Task ApplyAsync(Invocation call, Subtree subtree, IReadOnlyList<SubtreeChange> changes, int clients)
+    {
+        using var progress = new ProgressLine(call.Console, changes.Count);
+        var (progressGate, done, failed) = (new Lock(), 0, default(SubtreeChange));
+        try
+        {
+            foreach (var (phase, parallelism) in new[]
+            {
+                (changes.Where(change => change.IsValueDeletion), clients),
+                (changes.Where(change => !change.IsValueDeletion && !change.IsValueWrite), 1),
+                (changes.Where(change => change.IsValueWrite), clients),
+            })
+            {
+                await Parallel.ForEachAsync(phase, new ParallelOptions { MaxDegreeOfParallelism = parallelism }, async (change, _) =>
+                {
+                    try
+                    {
+                        await subtree.ApplyAsync(change, CancellationToken.None).ConfigureAwait(false);
+                    }
+                    catch (NetcdException)
+                    {
+                        Interlocked.CompareExchange(ref failed, change, comparand: null);
+                        throw;
+                    }
+
+                    lock (progressGate)
+                    {
+                        progress.Show(++done);
+                    }
+                }).ConfigureAwait(false);
+            }
+        }
+        catch (NetcdException problem)
+        {
+            throw new CommandException(
+                ExitCode.ServerError,
+                $"{done} of {changes.Count} changes are "
+                    + $"made; {failed?.Describe(subtree.Top)} failed.\n{FailureMessages.Describe(call, problem)}")
+            {
+                IsTransient = FailureMessages.IsTransient(problem),
+            };
+        }
+    }
+
+    private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file)
+    {
+        try
+        {
+            call.Console.IsInputConsumed = file == "-";
+            using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
+            using var content = new MemoryStream();
+            await input.CopyToAsync(content).ConfigureAwait(false);
+            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)));
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
+        {
+            throw new CommandException(ExitCode.BadArguments, $"{file} can't be imported: {problem.Message}");
+        }
+    }
+}

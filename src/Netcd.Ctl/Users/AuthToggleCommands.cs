@@ -1,0 +1,45 @@
+using Netcd.Client;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+
+namespace Netcd.Ctl.Users;
+
+/// <summary>The <c>auth</c> commands, which enable and disable authentication.</summary>
+internal static class AuthToggleCommands
+{
+    public static Command Group { get; } = new("auth", "overall auth controls")
+    {
+        Subcommands =
+        [
+            new("enable", "enable auth access controls") { Arguments = " ", Run = call => SetEnabledAsync(call, enable: true) },
+            new("disable", "disable auth access controls") { Arguments = " ", Run = call => SetEnabledAsync(call, enable: false) },
+        ],
+    };
+
+    private static Task<int> SetEnabledAsync(Invocation call, bool enable)
+    {
+        AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
+        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        {
+            await (enable ? client.Auth.EnableAsync(token) : client.Auth.DisableAsync(token)).ConfigureAwait(false);
+            AdminCommandRunner.Confirm(call, enable ? "Authentication Enabled" : "Authentication Disabled");
+            if (enable && await ServesV3Async(client, token).ConfigureAwait(false))
+            {
+                await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
+                call.Console.Errors.WriteLine($"Warning: {OpenV3Warning.Problem}. {OpenV3Warning.Remedy}");
+            }
+        });
+    }
+
+    private static async Task<bool> ServesV3Async(NetcdClient client, CancellationToken timeout)
+    {
+        try
+        {
+            return await client.Statistics.GetNetcdInfoAsync(timeout).ConfigureAwait(false) is { ServesV3: true };
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            return false; // Authentication is on, so the command must not fail.
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+
+namespace Netcd.Disk.Backend;
+
+/// <summary>
+/// The CRC-32C checksums that netcd appends after the last page of a file with v3 keys. bbolt has no page checksums, and ignores what
+/// follows its last page until it needs the space.
+/// </summary>
+internal static class BackendChecksums
+{
+    /// <summary>The size of the block that each checksum covers.</summary>
+    public const int BlockBytes = 64 * 1024;
+
+    private const ulong Magic = 0x736d_7573_6463_746e; // "ntcdsums"
+    private const int HeaderBytes = sizeof(ulong) + sizeof(uint); // The magic number, then the checksum of the checksums.
+    private const int BlocksPerRead = 16;
+
+    /// <summary>Writes the checksums, padded to a page boundary.</summary>
+    public static void Write(IBufferWriter<byte> output, IReadOnlyList<uint> checksums)
+    {
+        var bytes = BytesFor(checksums.Count);
+        var target = output.GetSpan(bytes)[..bytes];
+        target.Clear();
+        for (var i = 0; i < checksums.Count; i++)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(target[(HeaderBytes + (i * sizeof(uint)))..], checksums[i]);
+        }
+
+        BinaryPrimitives.WriteUInt64LittleEndian(target, Magic);
+        BinaryPrimitives.WriteUInt32LittleEndian(target[sizeof(ulong)..], Crc32C.Update(0, target[HeaderBytes..]));
+        output.Advance(bytes);
+    }
+
+    /// <summary>
+    /// Verifies a file against its checksums. Skips a file that another program has modified, because they no longer apply.
+    /// </summary>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
+    public static void Verify(IFile file, BoltReader reader)
+    {
+        if (!reader.IsUnmodified || file.Length == reader.EndOffset)
+        {
+            return;
+        }
+
+        if (file.Length < reader.EndOffset)
+        {
+            throw Corrupt(file, $"ends at byte {file.Length} of {reader.EndOffset}");
+        }
+
+        var checksums = ReadChecksums(file, reader.EndOffset);
+        var buffer = new byte[(int)Math.Min(BlocksPerRead * BlockBytes, reader.EndOffset)];
+        for (long offset = 0; offset < reader.EndOffset; offset += buffer.Length)
+        {
+            var read = buffer.AsSpan(0, file.Read(offset, buffer.AsSpan(0, (int)Math.Min(buffer.Length, reader.EndOffset - offset))));
+            for (var start = 0; start < read.Length; start += BlockBytes)
+            {
+                var block = read[start..Math.Min(start + BlockBytes, read.Length)];
+                var position = offset + start;
+                if (Crc32C.Update(0, block) != BinaryPrimitives.ReadUInt32LittleEndian(
+                    checksums.AsSpan((int)(position / BlockBytes) * sizeof(uint))))
+                {
+                    throw Corrupt(
+                        file, $"is damaged between byte {position} and byte {position + block.Length}: the checksum does not match");
+                }
+            }
+        }
+    }
+
+    /// <summary>Truncates the checksums before the file is modified.</summary>
+    public static void Remove(IFile file, BoltReader reader)
+    {
+        if (reader.IsUnmodified && file.Length > reader.EndOffset)
+        {
+            file.SetLength(reader.EndOffset);
+        }
+    }
+
+    private static byte[] ReadChecksums(IFile file, long offset)
+    {
+        var stored = new byte[BytesFor((int)((offset + BlockBytes - 1) / BlockBytes))];
+        var count = file.Read(offset, stored);
+        var sums = stored[HeaderBytes..];
+        return count == stored.Length && BinaryPrimitives.ReadUInt64LittleEndian(stored) == Magic
+            && BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(sizeof(ulong))) == Crc32C.Update(0, sums)
+            ? sums
+            : throw Corrupt(file, $"is damaged between byte {offset} and byte {offset + stored.Length}: its checksums are not whole");
+    }
+
+    private static int BytesFor(int count) =>
+        (HeaderBytes + (count * sizeof(uint)) + BoltLayout.PageBytes - 1) / BoltLayout.PageBytes * BoltLayout.PageBytes;
+
+    private static DataDirectoryException Corrupt(IFile file, string problem) => new(file.Path, problem,
+        "Check the device. Then restore a backup, or start the member with --rejoin and the URL of another one. If there never were v3 "
+            + "keys, moving the file away is enough.");
+}

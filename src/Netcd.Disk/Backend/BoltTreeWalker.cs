@@ -1,0 +1,103 @@
+using System.Buffers.Binary;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend;
+
+/// <summary>Visits all key-value pairs of a bbolt tree, reading one page at a time.</summary>
+internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+{
+    private byte[] _node = new byte[reader.PageBytes];
+    private long _nodes;
+
+    /// <param name="nodeOffset">The top of the tree.</param>
+    /// <param name="depth">The number of pages above it. A cycle must not overflow the stack.</param>
+    public void Read(long nodeOffset, int depth = 0)
+    {
+        if (++_nodes > (file.Length / reader.PageBytes) + 1 || depth > BoltReader.DepthMax)
+        {
+            throw reader.Malformed($"the page at byte {nodeOffset} is in its tree twice");
+        }
+
+        var node = ReadNode(nodeOffset);
+        var count = BinaryPrimitives.ReadUInt16LittleEndian(node[10..]);
+        if (node.Length < BoltLayout.PageHeaderBytes + (count * BoltLayout.ElementBytes))
+        {
+            throw reader.Malformed($"the page at byte {nodeOffset} has {count} elements");
+        }
+
+        switch (BinaryPrimitives.ReadUInt16LittleEndian(node[8..]))
+        {
+            case BoltLayout.LeafFlag:
+                ReadLeaf(node, count, nodeOffset);
+                break;
+            case BoltLayout.BranchFlag:
+                foreach (var page in ChildrenOf(node, count))
+                {
+                    Read(reader.Offset(page), depth + 1); // This overwrites the node buffer.
+                }
+
+                break;
+            case var flags:
+                throw reader.Malformed($"the page at byte {nodeOffset} has flags {flags:x}");
+        }
+    }
+
+    private static ulong[] ChildrenOf(ReadOnlySpan<byte> node, int count)
+    {
+        var pages = new ulong[count];
+        for (var i = 0; i < count; i++)
+        {
+            pages[i] = BinaryPrimitives.ReadUInt64LittleEndian(node[(StartOf(i) + 8)..]);
+        }
+
+        return pages;
+    }
+
+    private static int StartOf(int element) => BoltLayout.PageHeaderBytes + (element * BoltLayout.ElementBytes);
+
+    private void ReadLeaf(ReadOnlySpan<byte> node, int count, long nodeOffset)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var element = node.Slice(StartOf(i), BoltLayout.ElementBytes);
+            var start = StartOf(i) + (long)BinaryPrimitives.ReadUInt32LittleEndian(element[4..]);
+            var keyBytes = BinaryPrimitives.ReadUInt32LittleEndian(element[8..]);
+            var valueBytes = BinaryPrimitives.ReadUInt32LittleEndian(element[12..]);
+            if (start + keyBytes + valueBytes > node.Length)
+            {
+                throw reader.Malformed($"element {i} of the page at byte {nodeOffset} passes its end");
+            }
+
+            visit(node.Slice((int)start, (int)keyBytes), node.Slice((int)(start + keyBytes), (int)valueBytes));
+        }
+    }
+
+    /// <summary>Reads a page with its overflow pages. For an inline bucket, it also reads some of the bytes that follow.</summary>
+    private ReadOnlySpan<byte> ReadNode(long offset)
+    {
+        var bytes = file.Read(offset, _node.AsSpan(0, reader.PageBytes));
+        if (bytes < BoltLayout.PageHeaderBytes)
+        {
+            throw reader.Malformed($"it ends before byte {offset + BoltLayout.PageHeaderBytes}");
+        }
+
+        var nodeBytes = (1L + BinaryPrimitives.ReadUInt32LittleEndian(_node.AsSpan(12))) * reader.PageBytes;
+        if (nodeBytes == reader.PageBytes)
+        {
+            return _node.AsSpan(0, bytes);
+        }
+
+        if (nodeBytes > Math.Min(file.Length - offset, Array.MaxLength))
+        {
+            throw reader.Malformed($"the page at byte {offset} passes the end of the file");
+        }
+
+        if (_node.Length < nodeBytes)
+        {
+            _node = new byte[nodeBytes];
+        }
+
+        file.Read(offset, _node.AsSpan(0, (int)nodeBytes));
+        return _node.AsSpan(0, (int)nodeBytes);
+    }
+}

@@ -1,0 +1,90 @@
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+using Netcd.Wire;
+
+namespace Netcd.Disk;
+
+/// <summary>A data directory that no server has open. Reads which member it belongs to, and moves it aside without losing data.</summary>
+public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOptions options)
+{
+    /// <summary>The infix, followed by a timestamp, in the names of directories that were moved aside.</summary>
+    internal const string MovedAsideInfix = ".before-rejoin-";
+
+    private readonly DirectoryLayout _layout = new(fileSystem, options);
+
+    /// <summary>Reads the member and cluster IDs from the WAL. Returns null if there is no WAL, or its metadata is unreadable.</summary>
+    /// <exception cref="DataDirectoryException">The operating system failed the read.</exception>
+    public WalMetadata? ReadIdentity()
+    {
+        if (!fileSystem.DirectoryExists(_layout.Wal))
+        {
+            return null;
+        }
+
+        try
+        {
+            var newest = fileSystem.List(_layout.Wal).LastOrDefault(name => SegmentName.Parse(name) is not null);
+            return newest is null ? null : ReadMetadata(Path.Combine(_layout.Wal, newest));
+        }
+        catch (DiskFailedException failure)
+        {
+            throw new DataDirectoryException(failure, _layout.FlagOf(failure.File));
+        }
+    }
+
+    /// <summary>Renames the member's directories so that a new member can start here. Returns the new paths.</summary>
+    /// <exception cref="DataDirectoryException">The directory is in use, or the operating system failed an operation.</exception>
+    public IReadOnlyList<string> MoveAside(DateTimeOffset now)
+    {
+        var moved = new List<string>();
+        try
+        {
+            if (!fileSystem.DirectoryExists(_layout.Member))
+            {
+                return moved;
+            }
+
+            using var directoryLock = fileSystem.TryLockDirectory(_layout.Member)
+                ?? throw DataDirectoryException.LockedElsewhere(_layout.Member, _layout.FlagOf(_layout.Member));
+            string[] directories = options.WalPath is null ? [_layout.Member] : [_layout.Wal, _layout.Member];
+            foreach (var directory in directories.Where(IsNonEmpty))
+            {
+                var aside = $"{directory.TrimEnd('/')}{MovedAsideInfix}{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
+                fileSystem.Rename(directory, aside);
+                fileSystem.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(aside))!);
+                moved.Add(aside);
+            }
+
+            return moved;
+        }
+        catch (DiskFailedException failure)
+        {
+            throw new DataDirectoryException(failure, _layout.FlagOf(failure.File));
+        }
+    }
+
+    private bool IsNonEmpty(string directory) =>
+        fileSystem.DirectoryExists(directory) && fileSystem.List(directory).Count > 0;
+
+    private WalMetadata? ReadMetadata(string path)
+    {
+        using var file = fileSystem.Open(path, FileOpenMode.Read);
+        var reader = new SegmentReader(file, crc: null);
+        while (reader.Next())
+        {
+            if (reader.Type == RecordType.Metadata)
+            {
+                try
+                {
+                    return WalMetadataCodec.Decode(reader.Data);
+                }
+                catch (WireFormatException)
+                {
+                    return null;
+                }
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,22 @@
+using Netcd.Raft.Log;
+
+namespace Netcd.Disk;
+
+/// <summary>The state that an existing member recovers at startup.</summary>
+/// <param name="Metadata">The member and cluster IDs.</param>
+/// <param name="Snapshot">The newest usable snapshot; null if the log starts at index 1.</param>
+/// <param name="OpenSnapshotData">
+/// Reads the snapshot's verified data in chunks, each valid until the next one is read. Null if there is no snapshot.
+/// </param>
+/// <param name="State">The latest hard state.</param>
+/// <param name="Entries">The entries after the snapshot, without gaps.</param>
+public sealed record RecoveredState(
+    WalMetadata Metadata,
+    SnapshotMetadata? Snapshot,
+    Func<IEnumerable<ReadOnlyMemory<byte>>>? OpenSnapshotData,
+    HardState State,
+    IReadOnlyList<Entry> Entries)
+{
+    /// <summary>The index of the last entry, or of the snapshot if no entry follows it.</summary>
+    public ulong LastIndex => (Snapshot?.Id.Index ?? 0) + (ulong)Entries.Count;
+}

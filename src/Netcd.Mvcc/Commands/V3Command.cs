@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Requests;
+using Netcd.Wire;
+
+namespace Netcd.Mvcc.Commands;
+
+/// <summary>A v3 command in a Raft log entry.</summary>
+public abstract record V3Command
+{
+    private V3Command()
+    {
+    }
+
+    /// <summary>Lets the proposing member find the request's waiter.</summary>
+    public ulong RequestId { get; init; }
+
+    /// <summary>A range, put, delete or transaction.</summary>
+    public sealed record Keys(MvccRequest Request) : V3Command;
+
+    /// <summary>Compacts the history before a revision.</summary>
+    public sealed record Compaction(long Revision) : V3Command;
+
+    /// <summary>Grants a lease. Its ID was chosen before the proposal.</summary>
+    public sealed record Grant(long Lease, long TtlSeconds) : V3Command;
+
+    public sealed record Revocation(long Lease) : V3Command;
+
+    /// <summary>Records the remaining TTLs of leases.</summary>
+    public sealed record Checkpoint(ImmutableArray<(long Lease, long RemainingTtlSeconds)> Leases) : V3Command;
+
+    /// <summary>Lists, activates or deactivates alarms.</summary>
+    public sealed record AlarmCommand(AlarmAction Action, Alarm Alarm) : V3Command;
+
+    /// <summary>A request of a known kind whose body cannot be decoded. It is never proposed, and is a no-op in an older log.</summary>
+    public sealed record Malformed(EntryKind Field, string Reason) : V3Command;
+}
+
+/// <summary>The action of an alarm request.</summary>
+public enum AlarmAction
+{
+    Get,
+    Activate,
+    Deactivate,
+}

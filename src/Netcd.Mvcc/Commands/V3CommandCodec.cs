@@ -1,0 +1,111 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Requests;
+using Netcd.Wire;
+
+namespace Netcd.Mvcc.Commands;
+
+/// <summary>Encodes and decodes the log entry of a v3 request (etcd's InternalRaftRequest).</summary>
+public static class V3CommandCodec
+{
+    /// <summary>Encodes the data of a log entry.</summary>
+    /// <param name="requestId">Lets the proposing member find the request's waiter.</param>
+    /// <param name="field">The type of request.</param>
+    /// <param name="request">The serialized v3 request.</param>
+    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request) =>
+        EntryEnvelope.Encode(field, request, new EntryHeader(requestId));
+
+    /// <summary>Encodes an entry that revokes a lease.</summary>
+    public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease) =>
+        EncodeNumber(requestId, EntryKind.LeaseRevoke, lease);
+
+    /// <summary>Encodes an entry that compacts old revisions.</summary>
+    public static ReadOnlyMemory<byte> EncodeCompaction(ulong requestId, long revision) =>
+        EncodeNumber(requestId, EntryKind.Compaction, revision);
+
+    /// <summary>Decodes an entry. Returns null if it is not for this store: v2 keys, the cluster, users, or an unknown kind.</summary>
+    /// <exception cref="WireFormatException">
+    /// The envelope is malformed. A malformed body is a <see cref="V3Command.Malformed"/>.
+    /// </exception>
+    public static V3Command? Decode(ReadOnlyMemory<byte> data) => Decode(EntryEnvelope.Decode(data));
+
+    /// <summary>Decodes the body of an entry. Returns null if it is not for this store. Never throws.</summary>
+    public static V3Command? Decode(EntryEnvelope entry) => entry.Kind is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint
+        ? DecodeBody(entry.Kind, entry.Body) with { RequestId = entry.Header.RequestId }
+        : null;
+
+    /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
+    public static V3Command DecodeBody(EntryKind field, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return field switch
+            {
+                EntryKind.Range => new V3Command.Keys(MvccRequestCodec.DecodeRange(body)),
+                EntryKind.Put => new V3Command.Keys(MvccRequestCodec.DecodePut(body)),
+                EntryKind.DeleteRange => new V3Command.Keys(MvccRequestCodec.DecodeDeleteRange(body)),
+                EntryKind.Txn => new V3Command.Keys(MvccRequestCodec.DecodeTxn(body)),
+                EntryKind.Compaction => new V3Command.Compaction(ReadVarints(body.Span, fields: 1)[0]),
+                EntryKind.LeaseGrant when ReadVarints(body.Span, fields: 2) is [var ttlSeconds, var id] =>
+                    new V3Command.Grant(id, ttlSeconds),
+                EntryKind.LeaseRevoke => new V3Command.Revocation(ReadVarints(body.Span, fields: 1)[0]),
+                EntryKind.Alarm when ReadVarints(body.Span, fields: 3) is [var action, var member, var kind] =>
+                    new V3Command.AlarmCommand((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
+                EntryKind.LeaseCheckpoint => new V3Command.Checkpoint(DecodeCheckpoints(body.Span)),
+                _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Not a request of the v3 store."),
+            };
+        }
+        catch (WireFormatException malformed)
+        {
+            return new V3Command.Malformed(field, malformed.Message);
+        }
+    }
+
+    private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, EntryKind field, long number)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        new ProtoWriter(request).Varint(field: 1, (ulong)number);
+        return Encode(requestId, field, request.WrittenSpan);
+    }
+
+    private static ImmutableArray<(long Lease, long RemainingTtlSeconds)> DecodeCheckpoints(ReadOnlySpan<byte> data)
+    {
+        var leases = ImmutableArray.CreateBuilder<(long, long)>();
+        var reader = new ProtoReader(data);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+            {
+                var lease = ReadVarints(reader.Bytes(), fields: 2);
+                leases.Add((lease[0], lease[1]));
+            }
+            else
+            {
+                reader.Skip();
+            }
+        }
+
+        return leases.ToImmutable();
+    }
+
+    /// <summary>Reads the first fields of a message as varints. A missing field is 0.</summary>
+    private static long[] ReadVarints(ReadOnlySpan<byte> data, int fields)
+    {
+        var numbers = new long[fields];
+        var reader = new ProtoReader(data);
+        while (reader.Next())
+        {
+            if (reader.Field <= fields)
+            {
+                numbers[reader.Field - 1] = (long)reader.Varint();
+            }
+            else
+            {
+                reader.Skip();
+            }
+        }
+
+        return numbers;
+    }
+}

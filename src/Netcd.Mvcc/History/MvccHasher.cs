@@ -1,0 +1,42 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Records;
+
+namespace Netcd.Mvcc.History;
+
+/// <summary>Hashes records as etcd's <c>HashKV</c> does: the bucket name, then each key and value in the bucket.</summary>
+internal struct MvccHasher
+{
+    private uint _crc;
+
+    public MvccHasher()
+    {
+        _crc = uint.MaxValue;
+        Add("key"u8);
+    }
+
+    public readonly uint Result => ~_crc;
+
+    public void Add(KeyRecord record)
+    {
+        Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
+        Add(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)]);
+        Add(record.Stored);
+    }
+
+    private void Add(ReadOnlySpan<byte> data)
+    {
+        var words = MemoryMarshal.Cast<byte, ulong>(data);
+        foreach (var word in words)
+        {
+            _crc = BitOperations.Crc32C(_crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+        }
+
+        foreach (var last in data[(words.Length * sizeof(ulong))..])
+        {
+            _crc = BitOperations.Crc32C(_crc, last);
+        }
+    }
+}

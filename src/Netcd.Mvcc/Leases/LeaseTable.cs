@@ -1,0 +1,142 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Netcd.Mvcc.Leases;
+
+/// <summary>All leases and their attached keys.</summary>
+/// <remarks>
+/// Written by the driver thread, readable from any thread. The lock is held only to access one lease or to copy the list.
+/// </remarks>
+public sealed class LeaseTable
+{
+    /// <summary>A lease here, in the leader's clocks and in a snapshot, with the slack of the tables.</summary>
+    private const long LeaseMemoryBytes = 400;
+
+    /// <summary>A tree node and an array header.</summary>
+    private const long KeyOverheadBytes = 96;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<long, Entry> _leases = [];
+    private long _memoryBytes;
+
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _leases.Count;
+            }
+        }
+    }
+
+    /// <summary>An estimate of the memory of all leases and of their copies of keys.</summary>
+    internal long MemoryBytes => Volatile.Read(ref _memoryBytes);
+
+    public bool TryFind(long id, [NotNullWhen(true)] out Lease? lease)
+    {
+        lock (_gate)
+        {
+            lease = _leases.GetValueOrDefault(id)?.Lease;
+            return lease is not null;
+        }
+    }
+
+    /// <summary>Lists all leases, sorted by ID.</summary>
+    public IReadOnlyList<Lease> List() => [.. Copy().OrderBy(static lease => lease.Id)];
+
+    public int CountKeysOf(long id)
+    {
+        lock (_gate)
+        {
+            return _leases.GetValueOrDefault(id)?.Keys?.Count ?? 0;
+        }
+    }
+
+    /// <summary>Returns the keys attached to a lease in byte order, or none if the lease does not exist.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(long id)
+    {
+        lock (_gate)
+        {
+            return [.. _leases.GetValueOrDefault(id)?.Keys ?? []];
+        }
+    }
+
+    internal void Add(Lease lease)
+    {
+        lock (_gate)
+        {
+            _leases.Add(lease.Id, new Entry(lease));
+            _memoryBytes += LeaseMemoryBytes;
+        }
+    }
+
+    internal void Remove(long id)
+    {
+        lock (_gate)
+        {
+            if (_leases.Remove(id, out var entry))
+            {
+                _memoryBytes -= LeaseMemoryBytes + (entry.Keys?.Sum(static key => KeyOverheadBytes + key.Length) ?? 0);
+            }
+        }
+    }
+
+    internal void Checkpoint(long id, long remainingTtlSeconds)
+    {
+        lock (_gate)
+        {
+            if (_leases.GetValueOrDefault(id) is { } entry)
+            {
+                entry.Lease = entry.Lease with { RemainingTtlSeconds = remainingTtlSeconds };
+            }
+        }
+    }
+
+    /// <summary>Detaches a key from one lease and attaches it to another. ID 0 or an unknown ID means no lease.</summary>
+    internal void Move(ReadOnlySpan<byte> key, long from, long to)
+    {
+        if (from == to)
+        {
+            return;
+        }
+
+        var copy = key.ToArray();
+        lock (_gate)
+        {
+            if (_leases.GetValueOrDefault(from)?.Keys?.Remove(copy) == true)
+            {
+                _memoryBytes -= KeyOverheadBytes + copy.Length;
+            }
+
+            if (_leases.GetValueOrDefault(to) is { } entry)
+            {
+                (entry.Keys ??= new SortedSet<ReadOnlyMemory<byte>>(KeyComparer.Instance)).Add(copy);
+                _memoryBytes += KeyOverheadBytes + copy.Length;
+            }
+        }
+    }
+
+    /// <summary>Returns a snapshot of all leases, in no particular order.</summary>
+    internal Lease[] Copy()
+    {
+        lock (_gate)
+        {
+            return [.. _leases.Values.Select(static entry => entry.Lease)];
+        }
+    }
+
+    private sealed class Entry(Lease lease)
+    {
+        public Lease Lease { get; set; } = lease;
+
+        /// <summary>Allocated with the first key, since most leases that expire unused have none.</summary>
+        public SortedSet<ReadOnlyMemory<byte>>? Keys { get; set; }
+    }
+
+    private sealed class KeyComparer : IComparer<ReadOnlyMemory<byte>>
+    {
+        public static readonly KeyComparer Instance = new();
+
+        public int Compare(ReadOnlyMemory<byte> x, ReadOnlyMemory<byte> y) => x.Span.SequenceCompareTo(y.Span);
+    }
+}

@@ -1,0 +1,118 @@
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.History;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Watching;
+
+namespace Netcd.Mvcc;
+
+/// <summary>Read access to the v3 keys at all revisions since the last compaction.</summary>
+/// <remarks>
+/// Thread-safe. Each read sees one consistent revision. Reads and writes never block each other, and results are immutable.
+/// </remarks>
+public class MvccReader
+{
+    private MvccState _data;
+
+    private protected MvccReader(MvccState data) => _data = data;
+
+    /// <summary>The revision of the last change. 1 before the first change.</summary>
+    public long CurrentRevision => Data.CurrentRevision;
+
+    /// <summary>The oldest readable revision, or -1 before the first compaction.</summary>
+    public long CompactedRevision => Data.CompactedRevision;
+
+    /// <summary>The number of reads in progress.</summary>
+    public int OpenReads => Data.Reads.Count;
+
+    public LeaseTable Leases => Data.Leases;
+
+    public AlarmStore Alarms => Data.Alarms;
+
+    internal ChangePublisher Feeds { get; } = new();
+
+    internal MvccState Data
+    {
+        get => Volatile.Read(ref _data);
+        private protected set => Volatile.Write(ref _data, value);
+    }
+
+    /// <summary>Returns the store's size, in constant time.</summary>
+    public MvccSize ReadSize() => Data.Size;
+
+    /// <summary>Returns an upper bound on the number of keys that a range read scans. Much faster than the read.</summary>
+    public long CountAtMost(KeyRange keys) => keys.IsOneKey ? 1 : Data.Index.CountAtMost(keys);
+
+    /// <summary>Reads keys.</summary>
+    public V3Result Range(RangeRequest request)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        return MvccView.Of(data).Range(request);
+    }
+
+    /// <summary>Executes a read-only transaction.</summary>
+    public V3Result Read(TxnRequest request)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        var plan = TxnPlan.Create(request, view.Evaluate);
+        if (plan.FindError(view.FindError) is { } error)
+        {
+            return new V3Result.Rejected(error);
+        }
+
+        var budget = new TxnBudget(data.Index);
+        var result = plan.Run(range => budget.Read(view, (RangeRequest)range), () => view.Current);
+        return budget.IsExceeded ? result with { IsTooLarge = true } : result;
+    }
+
+    /// <summary>Whether the compares and deletes of a transaction, which every member executes, cover few enough keys.</summary>
+    public bool IsWithinScanLimit(TxnRequest request) => new TxnBudget(Data.Index).TryChargeWrites(request);
+
+    /// <summary>Reads the change history of a key range.</summary>
+    /// <param name="keys">The key range.</param>
+    /// <param name="from">The first revision.</param>
+    /// <param name="revisionsMax">The maximum number of revisions with changes to return.</param>
+    /// <param name="withPrevious">Whether to include each key's previous value.</param>
+    /// <returns>Null if part of the history was compacted.</returns>
+    public MvccChangeBatch? ReadChanges(KeyRange keys, long from, int revisionsMax, bool withPrevious)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        return from < view.Compacted ? null : new HistoryScan(data, view, keys, from, revisionsMax, withPrevious).Run();
+    }
+
+    /// <summary>Hashes all readable records up to a revision.</summary>
+    /// <param name="revision">The revision, or 0 for the current one.</param>
+    /// <param name="error">The reason, if there is no hash.</param>
+    /// <returns>Null if the revision is compacted or in the future.</returns>
+    public MvccHash? Hash(long revision, out V3Error error)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        error = revision > view.Current ? V3Error.FutureRevision : V3Error.Compacted;
+        if (revision > 0 && (revision > view.Current || revision < view.Compacted))
+        {
+            return null;
+        }
+
+        var at = revision == 0 ? view.Current : revision;
+        var hasKeys = view.HasKeys(at);
+        var hasher = new MvccHasher();
+        foreach (var record in new RecordCursor(data.Log.Blocks, from: 0, at))
+        {
+            // etcd omits the records that a compaction at this revision would remove, unless it would remove all of them.
+            if (record.Main > view.Compacted || (record.IsNewestAt(view.Compacted) && (!hasKeys || record.IsNewestAt(at))))
+            {
+                hasher.Add(record);
+            }
+        }
+
+        return new MvccHash(hasher.Result, view.Compacted, view.Current);
+    }
+}

@@ -1,0 +1,269 @@
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Keys;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Mvcc;
+
+/// <summary>The MVCC store: the v3 keys at all revisions since the last compaction, and their leases.</summary>
+/// <remarks>
+/// One thread writes; all others use the store as a <see cref="MvccReader"/>. It is deterministic: the same requests in the same
+/// order give the same revisions, responses and hashes on every member and in etcd.
+/// </remarks>
+public sealed class MvccStore : MvccReader
+{
+    private const long LeaseTtlSecondsMax = 9_000_000_000;
+
+    private int _pendingChanges; // Made by the request being applied.
+
+    public MvccStore()
+        : this(new MvccState())
+    {
+    }
+
+    internal MvccStore(MvccState data)
+        : base(data)
+    {
+    }
+
+    /// <summary>The view of the request being applied, including its own uncommitted changes.</summary>
+    private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
+
+    /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
+    public MvccSnapshot Freeze() => new(
+        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(), Alarms.List(AlarmKind.None));
+
+    /// <summary>
+    /// Takes over the state of <paramref name="loaded"/>, which must not be used afterwards. Reads in progress finish on the old state.
+    /// </summary>
+    public void Restore(MvccStore loaded)
+    {
+        lock (Feeds.Gate)
+        {
+            var next = CurrentRevision + 1;
+            Data = loaded.Data;
+            Feeds.MarkMissedFrom(next);
+        }
+    }
+
+    /// <summary>Applies a request atomically.</summary>
+    /// <param name="request">A range, put, delete or transaction.</param>
+    /// <param name="hasWaiter">Whether a client waits for the result. If not, no range is read and no previous value is collected.</param>
+    public V3Result Apply(MvccRequest request, bool hasWaiter = true)
+    {
+        if (FindAlarm(request) is { } alarm)
+        {
+            return new V3Result.Rejected(alarm);
+        }
+
+        var result = request switch
+        {
+            PutRequest put => (FindMissingLease(put) ?? FindMissingKey(put)) is { } error ? new V3Result.Rejected(error) : Put(put),
+            TxnRequest txn => ApplyTxn(txn, hasWaiter),
+            _ => Execute(request, hasWaiter ? new TxnBudget(Data.Index) : null),
+        };
+        Commit();
+        return result;
+    }
+
+    /// <summary>Grants a lease.</summary>
+    /// <param name="id">The lease ID.</param>
+    /// <param name="ttlSeconds">The TTL, which the caller has already raised to the minimum.</param>
+    public V3Result Grant(long id, long ttlSeconds)
+    {
+        V3Error? error =
+            Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt
+            : Alarms.Has(AlarmKind.NoSpace) ? V3Error.NoSpace
+            : id == 0 ? V3Error.LeaseNotFound
+            : ttlSeconds > LeaseTtlSecondsMax ? V3Error.LeaseTtlTooLarge
+            : Leases.TryFind(id, out _) ? V3Error.LeaseExists
+            : null;
+        if (error is { } rejection)
+        {
+            return new V3Result.Rejected(rejection);
+        }
+
+        var lease = new Lease(id, ttlSeconds, RemainingTtlSeconds: 0);
+        Leases.Add(lease);
+        return new V3Result.Granted(CurrentRevision, lease);
+    }
+
+    /// <summary>Revokes a lease and deletes its keys in one revision.</summary>
+    public V3Result Revoke(long id)
+    {
+        if (Alarms.Has(AlarmKind.Corrupt) || !Leases.TryFind(id, out _))
+        {
+            return new V3Result.Rejected(Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt : V3Error.LeaseNotFound);
+        }
+
+        var keys = Leases.KeysOf(id);
+        Leases.Remove(id); // Remove the lease first, to avoid detaching its keys one by one.
+        foreach (var key in keys)
+        {
+            Delete(KeyRange.Of(key), deleted: null);
+        }
+
+        Commit();
+        return new V3Result.Done(CurrentRevision);
+    }
+
+    /// <summary>Records a lease's remaining TTL, for a new leader that does not know when it started. Ignores an unknown lease.</summary>
+    /// <param name="id">The lease ID.</param>
+    /// <param name="remainingTtlSeconds">The remaining TTL, or 0 for the full TTL.</param>
+    public void Checkpoint(long id, long remainingTtlSeconds) => Leases.Checkpoint(id, remainingTtlSeconds);
+
+    /// <summary>
+    /// Compacts all records that are not visible at <paramref name="revision"/> or later. <see cref="ContinueCompaction"/> frees their
+    /// memory.
+    /// </summary>
+    public V3Result Compact(long revision)
+    {
+        V3Error? error =
+            Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt
+            : revision <= CompactedRevision ? V3Error.Compacted
+            : revision > CurrentRevision ? V3Error.FutureRevision
+            : null;
+        if (error is { } rejection)
+        {
+            return new V3Result.Rejected(rejection);
+        }
+
+        var before = Data.CompactedChanges;
+        Data.CompactedChanges = Data.Log.CountStaleAt(revision);
+        Data.Log.MarkCompacted(revision);
+        Data.Compact(revision);
+        return new V3Result.Compacted(CurrentRevision, Data.CompactedChanges - before);
+    }
+
+    /// <summary>Whether compacted records remain to be freed.</summary>
+    public bool IsCompacting => Data.Sweep.HasWork;
+
+    /// <summary>Frees some compacted memory, in less than a millisecond. Does not affect any response.</summary>
+    /// <returns>Whether to call again at once. False when it is done or must wait for readers to finish.</returns>
+    public bool ContinueCompaction() => Data.Sweep.Step();
+
+    /// <summary>Activates an alarm, unless it is active already.</summary>
+    /// <returns>False if the alarm has no known type, and is ignored.</returns>
+    public bool ActivateAlarm(Alarm alarm) => Alarms.Activate(alarm);
+
+    /// <summary>Deactivates an alarm.</summary>
+    /// <returns>False if it was not active.</returns>
+    public bool DeactivateAlarm(Alarm alarm) => Alarms.Deactivate(alarm);
+
+    private V3Error? FindAlarm(MvccRequest request) =>
+        Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt
+        : Alarms.Has(AlarmKind.NoSpace) && request is (PutRequest or TxnRequest { HasPuts: true }) ? V3Error.NoSpace
+        : null;
+
+    private V3Result ApplyTxn(TxnRequest request, bool hasWaiter)
+    {
+        var before = WriteView;
+        var plan = TxnPlan.Create(request, before.Evaluate);
+        var error = plan.FindError(other => other is PutRequest put ? FindMissingKey(put) ?? FindMissingLease(put) : null)
+            ?? plan.FindError(before.FindError);
+        if (error is { } refused)
+        {
+            return new V3Result.Rejected(refused);
+        }
+
+        var budget = hasWaiter ? new TxnBudget(Data.Index) : null;
+        var result = plan.Run(operation => Execute(operation, budget), () => WriteView.Current);
+        return budget is { IsExceeded: true } ? result with { IsTooLarge = true } : result;
+    }
+
+    private V3Error? FindMissingKey(PutRequest put) =>
+        (put.IgnoreValue || put.IgnoreLease) && !WriteView.TryFind(put.Key.Span, CurrentRevision, out _) ? V3Error.KeyNotFound : null;
+
+    private V3Error? FindMissingLease(PutRequest put) =>
+        put.Lease != 0 && !Leases.TryFind(put.Lease, out _) ? V3Error.LeaseNotFound : null;
+
+    /// <summary>Executes one operation. Without a budget, no client waits for its result.</summary>
+    private V3Result Execute(MvccRequest request, TxnBudget? budget)
+    {
+        switch (request)
+        {
+            case PutRequest put:
+                return Put(put);
+            case RangeRequest range:
+                return budget?.Read(WriteView, range) ?? V3Result.Found.Skipped;
+            case DeleteRangeRequest delete:
+                var deleted = delete.WithPrevious && budget is not null ? new List<KeyRecord>() : null;
+                var count = Delete(delete.Keys, deleted);
+                return new V3Result.Deleted(WriteView.Current, count, deleted ?? []);
+            default:
+                throw new ArgumentException($"{request.GetType().Name} is not a key-value request.", nameof(request));
+        }
+    }
+
+    private V3Result.Put Put(PutRequest request)
+    {
+        var key = request.Key.Span;
+        var position = Data.Index.Find(key);
+        var newest = position.IsFound ? Data.Log.At(Data.Index[position]) : default;
+        KeyRecord? previous = position.IsFound && !newest.IsTombstone ? newest : null;
+        var old = previous is { } record ? record.Fields : default;
+        var main = CurrentRevision + 1;
+        var fields = new KeyValueFields
+        {
+            Key = key,
+            CreateRevision = previous is null ? main : old.CreateRevision,
+            ModRevision = main,
+            Version = old.Version + 1,
+            Value = request.IgnoreValue ? old.Value : request.Value.Span,
+            Lease = request.IgnoreLease ? old.Lease : request.Lease,
+        };
+        Write(position, isTombstone: false, fields);
+        if (fields.Lease != old.Lease)
+        {
+            Leases.Move(key, old.Lease, fields.Lease);
+        }
+
+        return new V3Result.Put(main, request.WithPrevious ? previous : null);
+    }
+
+    private long Delete(KeyRange keys, List<KeyRecord>? deleted)
+    {
+        var count = 0L;
+        var walk = new KeyCursor(Data.Index, keys.Key.Span);
+        while (walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
+        {
+            if (newest.IsTombstone)
+            {
+                continue;
+            }
+
+            count++;
+            deleted?.Add(newest);
+            var fields = newest.Fields;
+            Write(walk.Position, isTombstone: true, new KeyValueFields { Key = fields.Key });
+            if (fields.Lease != 0)
+            {
+                Leases.Move(fields.Key, fields.Lease, to: 0);
+            }
+        }
+
+        return count;
+    }
+
+    private void Write(KeyPosition position, bool isTombstone, in KeyValueFields fields)
+    {
+        Feeds.AddChange(Data.Write(position, new Revision(CurrentRevision + 1, _pendingChanges), isTombstone, fields));
+        _pendingChanges++;
+    }
+
+    /// <summary>Makes the pending changes visible to readers.</summary>
+    private void Commit()
+    {
+        if (_pendingChanges != 0)
+        {
+            _pendingChanges = 0;
+            lock (Feeds.Gate)
+            {
+                Data.CurrentRevision++;
+                Feeds.Publish(WriteView);
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Records;
+
+namespace Netcd.Mvcc.Persistence;
+
+/// <summary>
+/// Builds a store from the buckets of a database in etcd's format, written by netcd or etcd. Leases must come before keys, and keys in
+/// bucket order.
+/// </summary>
+public sealed class MvccLoader
+{
+    /// <summary>The buckets in the order in which they must be added.</summary>
+    public static readonly IReadOnlyList<string> Buckets =
+        [MvccBuckets.Meta, MvccBuckets.Alarms, MvccBuckets.Leases, MvccBuckets.Keys];
+
+    private readonly MvccState _data = new();
+    private Revision _last;
+
+    /// <summary>Whether a key is the store's. It shares the <c>meta</c> bucket with others.</summary>
+    public static bool Owns(string bucket, ReadOnlySpan<byte> key) => bucket == MvccBuckets.Meta
+        ? key.SequenceEqual(MvccBuckets.ScheduledCompaction) || key.SequenceEqual(MvccBuckets.FinishedCompaction)
+        : bucket is MvccBuckets.Keys or MvccBuckets.Leases or MvccBuckets.Alarms;
+
+    /// <summary>Adds one entry of a bucket. Skips entries that do not belong to the store.</summary>
+    /// <exception cref="MvccFormatException">The entry is not in etcd's format for that bucket.</exception>
+    public void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        switch (bucket)
+        {
+            case MvccBuckets.Keys:
+                AddChange(RevisionKey.Read(key, out var isDeletion), isDeletion, value);
+                break;
+            case MvccBuckets.Leases:
+                AddLease(value);
+                break;
+            case MvccBuckets.Alarms:
+                AddAlarm(key);
+                break;
+            case MvccBuckets.Meta when Owns(bucket, key):
+                // etcd may not have finished the compaction, so it is restarted here.
+                _data.CompactedRevision = Math.Max(_data.CompactedRevision, RevisionKey.Read(value, out _).Main);
+                break;
+        }
+    }
+
+    /// <summary>Returns the store with all added entries.</summary>
+    public MvccStore Finish()
+    {
+        var compacted = _data.CompactedRevision;
+        _data.CurrentRevision = Math.Max(Math.Max(_last.Main, compacted), _data.CurrentRevision);
+        if (compacted >= 0)
+        {
+            _data.Compact(compacted);
+        }
+
+        return new MvccStore(_data);
+    }
+
+    private void AddChange(Revision revision, bool isTombstone, ReadOnlySpan<byte> value)
+    {
+        var isNext = revision.Main == _last.Main ? revision.Sub > _last.Sub : revision.Main > _last.Main;
+        if (!isNext || revision.Sub is < 0 or > int.MaxValue)
+        {
+            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is out of order after {_last.Main}.{_last.Sub}");
+        }
+
+        var fields = KeyValueFields.Read(value);
+        var position = _data.Index.Find(fields.Key);
+        var oldLease = position.IsFound ? _data.Log.At(_data.Index[position]).Fields.Lease : 0;
+        _data.Write(position, revision, isTombstone, fields);
+        _data.Leases.Move(fields.Key, oldLease, fields.Lease);
+        _last = revision;
+    }
+
+    private void AddLease(ReadOnlySpan<byte> value)
+    {
+        Span<long> numbers = stackalloc long[3];
+        VarintMessage.Read(value, numbers);
+        var lease = new Lease(numbers[0], numbers[1], numbers[2]);
+        if (lease.Id == 0 || _data.Leases.TryFind(lease.Id, out _))
+        {
+            throw new MvccFormatException($"lease {lease.Id:x} is a duplicate or has ID 0");
+        }
+
+        _data.Leases.Add(lease);
+    }
+
+    private void AddAlarm(ReadOnlySpan<byte> key)
+    {
+        Span<long> numbers = stackalloc long[2];
+        VarintMessage.Read(key, numbers);
+        _data.Alarms.Activate(new Alarm((ulong)numbers[0], (AlarmKind)numbers[1]));
+    }
+}

@@ -1,0 +1,39 @@
+namespace Netcd.Mvcc.Records;
+
+/// <summary>Iterates over records in revision order.</summary>
+internal struct RecordCursor(BlockList blocks, long from, long to)
+{
+    private int _block = blocks.Find(from);
+    private int _next;
+
+    public KeyRecord Current { get; private set; }
+
+    public readonly RecordCursor GetEnumerator() => this;
+
+    public bool MoveNext()
+    {
+        while (_block < blocks.Count)
+        {
+            var block = blocks[_block];
+            while (_next < block.UsedWords)
+            {
+                Current = block.At(_next);
+                _next += Current.Words;
+                if (Current.Main > to)
+                {
+                    return false;
+                }
+
+                if (Current.Main >= from)
+                {
+                    return true;
+                }
+            }
+
+            _block++;
+            _next = 0;
+        }
+
+        return false;
+    }
+}

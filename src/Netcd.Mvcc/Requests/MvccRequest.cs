@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+
+namespace Netcd.Mvcc.Requests;
+
+/// <summary>A v3 key-value request, alone or within a transaction.</summary>
+public abstract record MvccRequest
+{
+    private protected MvccRequest()
+    {
+    }
+}
+
+/// <summary>An operation of a transaction with no request set. It is rejected before it is proposed.</summary>
+public sealed record EmptyRequest : MvccRequest
+{
+    public static readonly EmptyRequest Instance = new();
+}
+
+/// <summary>Sets a key.</summary>
+public sealed record PutRequest : MvccRequest
+{
+    public required ReadOnlyMemory<byte> Key { get; init; }
+
+    public ReadOnlyMemory<byte> Value { get; init; }
+
+    /// <summary>The lease to attach the key to, or 0 for none.</summary>
+    public long Lease { get; init; }
+
+    /// <summary>Whether to return the previous key and value (prev_kv).</summary>
+    public bool WithPrevious { get; init; }
+
+    /// <summary>Whether to keep the current value (ignore_value). The key must exist.</summary>
+    public bool IgnoreValue { get; init; }
+
+    /// <summary>Whether to keep the current lease (ignore_lease). The key must exist.</summary>
+    public bool IgnoreLease { get; init; }
+}
+
+/// <summary>Deletes all keys in a range.</summary>
+/// <param name="Keys">The range to delete.</param>
+/// <param name="WithPrevious">Whether to return the deleted keys and values (prev_kv).</param>
+public sealed record DeleteRangeRequest(KeyRange Keys, bool WithPrevious) : MvccRequest;
+
+/// <summary>Executes one of two lists of requests atomically, in one revision.</summary>
+/// <param name="Compares">If all are true, or there are none, <paramref name="Success"/> is executed.</param>
+/// <param name="Success">The requests to execute in order on success.</param>
+/// <param name="Failure">The requests to execute otherwise.</param>
+public sealed record TxnRequest(
+    ImmutableArray<Compare> Compares, ImmutableArray<MvccRequest> Success, ImmutableArray<MvccRequest> Failure) : MvccRequest
+{
+    /// <summary>The number of operations in both branches, including nested ones.</summary>
+    public int OperationCount { get; } = CountOperations(Success) + CountOperations(Failure);
+
+    /// <summary>Whether both lists only read.</summary>
+    public bool IsReadOnly =>
+        Success.All(static request => request is RangeRequest) && Failure.All(static request => request is RangeRequest);
+
+    /// <summary>Whether either list has a put. As in etcd, nested transactions are not inspected.</summary>
+    internal bool HasPuts =>
+        Success.Any(static request => request is PutRequest) || Failure.Any(static request => request is PutRequest);
+
+    internal static int CountOperations(ImmutableArray<MvccRequest> branch) =>
+        branch.Length + branch.Sum(static request => (request as TxnRequest)?.OperationCount ?? 0);
+}

@@ -1,0 +1,21 @@
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+
+namespace Netcd.Raft;
+
+/// <summary>The persisted state that a member starts from: the snapshot position, the hard state and the log.</summary>
+public sealed record PersistedRaftState
+{
+    /// <summary>The last entry that the snapshot covers, or zero if there is no snapshot.</summary>
+    public EntryId Snapshot { get; init; }
+
+    /// <summary>
+    /// The configuration at the snapshot. Empty if there is no snapshot, since the log then has all configuration changes.
+    /// </summary>
+    public Configuration Configuration { get; init; } = Configuration.Empty;
+
+    public HardState HardState { get; init; }
+
+    /// <summary>The contiguous entries after the snapshot.</summary>
+    public IReadOnlyList<Entry> Entries { get; init; } = [];
+}

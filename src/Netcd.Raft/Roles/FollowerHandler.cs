@@ -1,0 +1,121 @@
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Raft.Messages;
+
+namespace Netcd.Raft.Roles;
+
+/// <summary>Handles the leader's appends, heartbeats and snapshots on a follower.</summary>
+internal sealed class FollowerHandler(RaftNodeState member)
+{
+    public void HandleAppend(Message append)
+    {
+        var log = member.Log;
+        if (!IsInOrder(append))
+        {
+            return;
+        }
+
+        // A leader has every committed entry (Raft §5.4.3), so a conflict means that one of the two logs lost durable data.
+        var isCommitted = append.Previous.Index < log.Committed;
+        if (log.ContradictsCommitted(append.Previous) || (isCommitted && append.Entries.Any(entry => log.ContradictsCommitted(entry.Id))))
+        {
+            throw Conflict(append, $"has other entries than those that are committed here, up to index {log.Committed}");
+        }
+
+        if (isCommitted)
+        {
+            Acknowledge(append.From, log.Committed);
+        }
+        else if (!log.Contains(append.Previous))
+        {
+            Reject(append);
+        }
+        else
+        {
+            log.AppendFromLeader(append.Entries);
+            var lastSent = append.Previous.Index + (ulong)append.Entries.Count;
+            log.CommitTo(Math.Min(append.Commit, lastSent)); // The two logs may still differ after the last entry sent.
+            Acknowledge(append.From, lastSent);
+        }
+    }
+
+    public void HandleHeartbeat(Message heartbeat)
+    {
+        if (heartbeat.Commit > member.Log.LastIndex)
+        {
+            throw Conflict(heartbeat, $"expects index {heartbeat.Commit} in this log, which ends at {member.Log.LastIndex}");
+        }
+
+        member.Log.CommitTo(heartbeat.Commit);
+        member.Outbox.SendAfterSync(
+            member.NewMessage(MessageType.HeartbeatResponse, heartbeat.From) with { Context = heartbeat.Context });
+    }
+
+    public void InstallSnapshot(Message message)
+    {
+        if (message.Snapshot is not { } snapshot)
+        {
+            return; // Malformed: no real leader sends this.
+        }
+
+        if (snapshot.Id.Index > member.Log.Committed && IsAcceptable(snapshot))
+        {
+            InstallSnapshot(snapshot);
+        }
+
+        Acknowledge(message.From, member.Log.Committed);
+    }
+
+    private static InvariantViolatedException Conflict(Message message, string problem) => new(
+        $"a follower's log matches its leader's. Leader {message.From} {problem}. A data directory has lost entries, or was replaced "
+        + "by an older copy: remove that member from the cluster, and add it again with an empty data directory.");
+
+    private void InstallSnapshot(SnapshotMetadata snapshot)
+    {
+        if (member.Log.Contains(snapshot.Id))
+        {
+            member.Log.CommitTo(snapshot.Id.Index); // The log already has all its entries, and perhaps later ones.
+            return;
+        }
+
+        member.Log.Restore(snapshot.Id);
+        member.Snapshot = snapshot;
+        member.Configuration = new Configuration { Voters = [.. snapshot.Voters], Learners = [.. snapshot.Learners] };
+    }
+
+    /// <summary>etcd 3.4 ignores a snapshot whose configuration lacks this member, since it could never act on it.</summary>
+    private bool IsAcceptable(SnapshotMetadata snapshot) =>
+        member.Config.Dialect == Dialect.Etcd23
+        || snapshot.Voters.Contains(member.Id)
+        || snapshot.Learners.Contains(member.Id);
+
+    private void Acknowledge(MemberId leader, ulong index) => member.Outbox.SendAfterSync(
+        member.NewMessage(MessageType.AppendResponse, leader) with { Previous = new EntryId(Term: 0, index) });
+
+    private void Reject(Message append) => member.Outbox.SendAfterSync(
+        member.NewMessage(MessageType.AppendResponse, append.From) with
+        {
+            Previous = new EntryId(Term: 0, append.Previous.Index),
+            Reject = true,
+            RejectHint = member.Log.LastIndex,
+        });
+
+    /// <summary>
+    /// Whether the entries are consecutive. No real leader sends a message in which they are not, so such a message is dropped.
+    /// </summary>
+    private static bool IsInOrder(Message append)
+    {
+        var previous = append.Previous;
+        foreach (var entry in append.Entries)
+        {
+            if (entry.Index != previous.Index + 1 || entry.Term < previous.Term || entry.Term > append.Term)
+            {
+                return false;
+            }
+
+            previous = entry.Id;
+        }
+
+        return true;
+    }
+}

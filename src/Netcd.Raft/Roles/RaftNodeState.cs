@@ -1,0 +1,85 @@
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Raft.Messages;
+using Netcd.Raft.ReadIndex;
+
+namespace Netcd.Raft.Roles;
+
+/// <summary>The Raft state and outbox that all roles share.</summary>
+internal sealed class RaftNodeState
+{
+    public RaftNodeState(RaftConfig config, PersistedRaftState state)
+    {
+        Config = config;
+        Log = new RaftLog(state.Snapshot, state.Entries);
+        Timer = new ElectionTimer(config.ElectionTicks, config.Seed, config.Dialect);
+        Configuration = state.Configuration;
+        if (!state.HardState.IsEmpty)
+        {
+            Invariant.Holds(state.HardState.Commit >= Log.Committed);
+            Log.CommitTo(state.HardState.Commit);
+            (Term, Vote) = (state.HardState.Term, state.HardState.Vote);
+        }
+    }
+
+    public RaftConfig Config { get; }
+
+    public RaftLog Log { get; }
+
+    public ElectionTimer Timer { get; }
+
+    public Outbox Outbox { get; } = new();
+
+    public ReadStateQueue ReadStates { get; } = new();
+
+    public Configuration Configuration { get; set; }
+
+    /// <summary>A snapshot that has replaced the log but is not yet restored, or null.</summary>
+    public SnapshotMetadata? Snapshot { get; set; }
+
+    public MemberId Id => Config.Id;
+
+    public RaftRole Role { get; private set; }
+
+    public ulong Term { get; private set; }
+
+    public MemberId Vote { get; private set; }
+
+    public MemberId Leader { get; private set; }
+
+    public HardState HardState => new(Term, Vote, Log.Committed);
+
+    /// <summary>Changes the role and draws a new election timeout. A new term starts without a vote (Raft §5.2).</summary>
+    public void Become(RaftRole role, ulong term, MemberId leader)
+    {
+        Invariant.Holds(term >= Term);
+        Vote = term == Term ? Vote : MemberId.None;
+        (Role, Term, Leader) = (role, term, leader);
+        Timer.Restart();
+    }
+
+    public void VoteFor(MemberId candidate)
+    {
+        Invariant.Holds(Vote == MemberId.None || Vote == candidate);
+        Vote = candidate;
+    }
+
+    /// <summary>
+    /// The ticks that this member waits in an election that all members know is due. Staggering the candidates by ID avoids split
+    /// votes.
+    /// </summary>
+    public int CampaignDelayTicks()
+    {
+        const int TicksApart = 2;
+        var before = 0;
+        foreach (var voter in Configuration.Voters)
+        {
+            before += voter.CompareTo(Id) < 0 && voter != Leader ? 1 : 0;
+        }
+
+        return before * TicksApart;
+    }
+
+    /// <summary>Creates a message from this member in its current term.</summary>
+    public Message NewMessage(MessageType type, MemberId to) => new() { Type = type, To = to, From = Id, Term = Term };
+}

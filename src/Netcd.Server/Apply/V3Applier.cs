@@ -1,0 +1,79 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
+using Netcd.Server.Leases;
+using Netcd.Server.Proposals;
+using Netcd.Server.State;
+using Netcd.Server.Stats;
+using Netcd.Server.Storage;
+
+namespace Netcd.Server.Apply;
+
+/// <summary>Applies v3 commands to the MVCC store. Driver thread only.</summary>
+internal sealed class V3Applier(
+    AppliedState state, LeaseClocks leases, MvccCounters counts, StorageQuota quota, TimeProvider time, TimeSpan electionTimeout)
+{
+    private readonly MvccCommandApplier _commands = new(state.Revisions, LeaseTtlSecondsMin(electionTimeout));
+
+    private long? _compactingSince; // When the compaction was applied. Null once its memory is freed.
+
+    /// <summary>Whether the store already reflects an entry. It may have been loaded from a file that is ahead of the log.</summary>
+    public bool HasApplied(ulong index) => index <= state.ConsistentIndex;
+
+    public ProposalResult Apply(V3Command command, bool hasWaiter)
+    {
+        while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())
+        {
+            // A replay or a catch-up applies many entries in one iteration, and would outrun the sweep.
+        }
+
+        var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.KeysOf(revoked.Lease).Count : 0;
+        var startedAt = time.GetTimestamp();
+        var result = _commands.Apply(command, hasWaiter);
+        if (command is V3Command.Keys keys)
+        {
+            counts.Count(keys.Request, result);
+            return new ProposalResult.V3Applied(result);
+        }
+
+        counts.Count(result);
+        if (result is V3Result.Granted granted)
+        {
+            leases.Add(granted.Lease);
+        }
+        else if (command is V3Command.Revocation revocation && result is V3Result.Done)
+        {
+            leases.Remove(revocation.Lease);
+            counts.CountRevocation(leasedKeys);
+        }
+        else if (result is V3Result.Compacted)
+        {
+            _compactingSince = time.GetTimestamp();
+            counts.Times.RecordCompactionStart(time.GetElapsedTime(startedAt));
+        }
+
+        return new ProposalResult.V3Applied(result);
+    }
+
+    /// <inheritdoc cref="MvccStore.ContinueCompaction"/>
+    public bool FreeCompacted()
+    {
+        if (_compactingSince is not { } since)
+        {
+            return state.Revisions.ContinueCompaction(); // A store loaded from disk may have compacted records too.
+        }
+
+        var startedAt = time.GetTimestamp();
+        var hasMore = state.Revisions.ContinueCompaction();
+        counts.Times.RecordCompactionStep(time.GetElapsedTime(startedAt));
+        if (!state.Revisions.IsCompacting)
+        {
+            _compactingSince = null;
+            counts.Times.RecordCompaction(time.GetElapsedTime(since));
+        }
+
+        return hasMore;
+    }
+
+    /// <summary>As in etcd, 1.5 election timeouts, so that a lease survives a leader change.</summary>
+    private static long LeaseTtlSecondsMin(TimeSpan electionTimeout) => (long)Math.Ceiling(1.5 * electionTimeout.TotalSeconds);
+}

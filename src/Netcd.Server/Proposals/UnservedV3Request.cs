@@ -1,0 +1,46 @@
+using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Requests;
+using Netcd.Wire;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>Decides which v3 entries create data, and so must not be skipped or left out of a backup.</summary>
+/// <remarks>
+/// Many come without anybody using that API: an etcd compacts on its own, and a look at the alarms goes through the log.
+/// Where no v3 data was ever written, they change nothing, and neither does deleting or changing what is not there.
+/// </remarks>
+public static class UnservedV3Request
+{
+    private const string Key = "a key";
+    private const string Lease = "a lease";
+
+    /// <summary>Names what an entry creates, for a message; null if it changes nothing in a store without v3 data.</summary>
+    public static string? FindWrite(EntryEnvelope entry) => entry.Kind switch
+    {
+        EntryKind.UserAdd or EntryKind.RoleAdd => "users or roles", // Without one, all other auth requests fail.
+        var kind when !Enum.IsDefined(kind) => $"what only a later version of etcd knows (field {(int)kind})",
+        _ => FindWrite(V3CommandCodec.Decode(entry)),
+    };
+
+    /// <summary>Whether an entry may create a key, a lease or an alarm.</summary>
+    public static bool CreatesStoreData(EntryEnvelope entry) => V3CommandCodec.Decode(entry) is { } command
+        && (command is V3Command.AlarmCommand { Action: AlarmAction.Activate } || FindWrite(command) is not null);
+
+    /// <summary>Explains why such a request stops the member and what to do, as a sentence fragment.</summary>
+    public static string DescribeError(string written) =>
+        $"it writes {written} by a request of the v3 API, which " + (written is Key or Lease
+            ? "the 2.3 dialect does not have; start with --dialect=3.4 to apply it, or with --allow-v3-keys to skip it"
+            : "netcd does not serve yet; replace this member with an etcd or, if nobody needs v3 keys there, start with --allow-v3-keys "
+                + "to skip it");
+
+    private static string? FindWrite(V3Command? command) => command switch
+    {
+        V3Command.Keys keys when MayPut(keys.Request) => Key,
+        V3Command.Grant => Lease,
+        _ => null,
+    };
+
+    /// <summary>Searches both branches of nested transactions. The decoder limits their depth.</summary>
+    private static bool MayPut(MvccRequest request) =>
+        request is PutRequest || (request is TxnRequest txn && (txn.Success.Any(MayPut) || txn.Failure.Any(MayPut)));
+}

@@ -1,0 +1,24 @@
+using System.Collections.Immutable;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Membership;
+using Netcd.Server.State;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>The state that a member starts with: its identity, log and keys. Immutable except for the applied state.</summary>
+internal sealed record StartupState
+{
+    public required WalMetadata Identity { get; init; }
+
+    public required PersistedRaftState State { get; init; }
+
+    /// <summary>The state loaded from the snapshot. Later entries are applied on top of it.</summary>
+    public required AppliedState Applied { get; init; }
+
+    /// <summary>The last entry whose changes an earlier run has already logged; 0 for a new member.</summary>
+    public ulong LastLoggedIndex { get; init; }
+
+    /// <summary>The members reported by the cluster being joined; empty unless this member is joining.</summary>
+    public ImmutableArray<MemberRecord> JoinedMembers { get; init; } = [];
+}

@@ -1,0 +1,63 @@
+using Netcd.Disk.Backend;
+using Netcd.Raft.Log;
+using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
+using Netcd.Transport.Inquiry;
+using Netcd.Wire;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Finds v3 writes that this member cannot apply, before it meets the others: it would have to stop at the first.</summary>
+internal static class V3WriteCheck
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Looks at all entries: what is not committed yet most likely will be.</summary>
+    /// <exception cref="MemberStartException">The log has such a write.</exception>
+    public static void CheckLog(IEnumerable<Entry> entries, bool keepsV3Data)
+    {
+        foreach (var entry in entries)
+        {
+            if (entry.Type == EntryType.Normal && FindWrite(entry, keepsV3Data) is { } written)
+            {
+                throw new MemberStartException(
+                    $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: "
+                    + UnservedV3Request.DescribeError(written));
+            }
+        }
+    }
+
+    /// <summary>Asks the cluster that a member joins. Members that do not tell are passed over.</summary>
+    /// <param name="others">Its members.</param>
+    /// <param name="inquiry">Asks them.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="MemberStartException">An etcd there holds v3 keys.</exception>
+    public static async Task CheckClusterAsync(
+        IReadOnlyCollection<MemberRecord> others, IClusterInquiry inquiry, CancellationToken cancellationToken)
+    {
+        var responses = await Task.WhenAll(others.SelectMany(other => other.PeerUrls).Select(
+            async url => (Url: url, State: await inquiry.GetV3StateAsync(url, Timeout, cancellationToken))));
+        if (responses.FirstOrDefault(response => response.State is { WasWritten: true }) is { State: { } state, Url: var source })
+        {
+            throw new MemberStartException(
+                $"the cluster holds keys of the v3 API (revision {state.Revision}, says {source}), which a netcd shares with etcds from "
+                    + $"version {StoredV3Data.EtcdImportVersion} on; "
+                + "until then start with --allow-v3-keys to ignore them, or use etcd for this member");
+        }
+    }
+
+    private static string? FindWrite(Entry entry, bool keepsV3Data)
+    {
+        try
+        {
+            var envelope = EntryEnvelope.Decode(entry.Data);
+            return keepsV3Data && envelope.Kind is EntryKind.Put or EntryKind.Txn or EntryKind.LeaseGrant
+                ? null
+                : UnservedV3Request.FindWrite(envelope);
+        }
+        catch (WireFormatException)
+        {
+            return null; // Reported when the entry is applied.
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Raft;
+using Netcd.Server.Apply;
+using Netcd.Server.Compaction;
+using Netcd.Server.Driver;
+using Netcd.Server.Leases;
+using Netcd.Server.Reads;
+using Netcd.Server.Snapshots;
+using Netcd.Server.State;
+using Netcd.Server.Stats;
+using Netcd.Server.Storage;
+
+namespace Netcd.Server;
+
+/// <summary>A member's v3 components: keys, leases and counters. Thread-safe.</summary>
+public sealed class V3Components
+{
+    private readonly RaftNode _node;
+    private readonly AppliedState _state;
+    private readonly DriverInbox _inbox;
+    private readonly MemberLifetime _life;
+    private readonly TaskCreationOptions _taskOptions;
+
+    internal V3Components(SharedComponents shared)
+    {
+        (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
+        var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
+        IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
+        Revisions = shared.State.Revisions;
+        Quota = new StorageQuota(id, options, Revisions, MvccCounters, shared.Proposals, shared.Logger);
+        _taskOptions = options.Threads.CompletionOptions;
+        LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
+        LeaseTimes = new LeaseTtlService(
+            id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
+            options.RequestTimeout);
+        Applier = new V3Applier(shared.State, LeaseClocks, MvccCounters, Quota, clock, options.ElectionTimeout);
+        LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, shared.RequestIds, clock);
+        AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
+    }
+
+    /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
+    public bool IsServed { get; }
+
+    /// <summary>Limits the size of keys and leases.</summary>
+    public StorageQuota Quota { get; }
+
+    /// <summary>Read access to the v3 keys.</summary>
+    public MvccReader Revisions { get; }
+
+    /// <summary>The names of active alarms. None with the API off: they affect no client, and no client could end them.</summary>
+    public IEnumerable<string> AlarmNames => IsServed ? Revisions.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name) : [];
+
+    /// <summary>Counts client calls by method.</summary>
+    public V3CallCounters CallCounters { get; } = new();
+
+    /// <summary>Counts key operations and watches.</summary>
+    public MvccCounters MvccCounters { get; } = new();
+
+    /// <summary>The remaining TTLs of leases, valid while this member is the leader.</summary>
+    public LeaseClocks LeaseClocks { get; }
+
+    /// <summary>The remaining TTLs of leases on any member. A follower asks the leader.</summary>
+    public LeaseTtlService LeaseTimes { get; }
+
+    /// <summary>Applies the v3 entries of the log.</summary>
+    internal V3Applier Applier { get; }
+
+    /// <summary>Expires leases while this member is the leader.</summary>
+    internal LeaseExpiry LeaseExpiry { get; }
+
+    /// <summary>Compacts old revisions while this member is the leader.</summary>
+    internal AutoCompaction AutoCompaction { get; }
+
+    /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
+    public RevisionSignal CreateWatchSignal() => new(_taskOptions);
+
+    /// <summary>Returns a point-in-time image of the <c>db</c> file, for a backup of the v3 keys.</summary>
+    public async Task<BackendImage> FreezeBackendAsync()
+    {
+        BackendImage? image = null;
+        _inbox.Post(() => image = BackendImage.Capture(_node.AppliedIndex, _state));
+        await _life.DrainInboxAsync();
+        return image ?? throw new IOException("the member stops");
+    }
+}

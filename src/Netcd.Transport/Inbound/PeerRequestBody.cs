@@ -1,0 +1,14 @@
+using Netcd.Http;
+using Netcd.Transport.Framing;
+
+namespace Netcd.Transport.Inbound;
+
+/// <summary>Creates frame readers for request bodies.</summary>
+internal static class PeerRequestBody
+{
+    /// <summary>The read timeout, as on etcd's peer listener.</summary>
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+
+    public static FrameReader Open(HttpExchange exchange, TimeProvider time) =>
+        new(new RequestBodyStream(exchange), time, ReadTimeout, CancellationToken.None);
+}

@@ -1,0 +1,120 @@
+using System.Net;
+using Netcd.Raft.Messages;
+using Netcd.Transport.Framing;
+using Netcd.Transport.Inbound;
+
+namespace Netcd.Transport.Outbound;
+
+/// <summary>Dials one stream of a peer, reads its messages, and redials whenever the connection ends.</summary>
+internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, MessageIntake intake)
+{
+    private static readonly TimeSpan RedialDelay = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The peer sends a link heartbeat every 5/3 s.</summary>
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly string _source = StreamKinds.NameOf(kind);
+
+    private LocalMember Local => contact.Local;
+
+    public async Task RunAsync(CancellationToken stopped)
+    {
+        while (true)
+        {
+            var url = contact.Urls.Current;
+            var isEstablished = false;
+            try
+            {
+                using var response = await DialAsync(url, stopped);
+                isEstablished = true;
+                contact.MarkActive();
+                contact.LogStateChange($"established {kind} reader", suppressed => TransportLog.Established(
+                    Local.Logger, contact.Member, _source, "reader", suppressed));
+                await ReadAsync(response, stopped);
+            }
+            catch (Exception failure) when (PeerFailures.IsPeerError(failure))
+            {
+                if (isEstablished)
+                {
+                    contact.LogStateChange($"lost {kind} reader", suppressed => TransportLog.Lost(
+                        Local.Logger, contact.Member, _source, "reader", suppressed));
+                }
+                else
+                {
+                    contact.Urls.MarkUnreachable(url);
+                }
+
+                contact.MarkInactive(isEstablished ? "read" : "dial", _source, PeerFailures.Classify(failure, url));
+            }
+
+            await Task.Delay(RedialDelay, Local.Time, stopped);
+        }
+    }
+
+    private async Task<HttpResponseMessage> DialAsync(Uri url, CancellationToken stopped)
+    {
+        using var deadline = new CancellationTokenSource(Local.Options.DialTimeout + ReadTimeout, Local.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopped);
+        var path = $"/raft/stream/{StreamKinds.PathOf(kind)}/{Local.Options.Id}";
+        using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, path);
+        PeerHeaders.Add(request, Local.Options);
+        PeerHeaders.AddRecipient(request, contact.Member);
+        try
+        {
+            var response = await Local.Http.SendAsync(request, linked.Token);
+            try
+            {
+                await CheckAsync(response, url, linked.Token);
+                return response;
+            }
+            catch
+            {
+                response.Dispose();
+                throw;
+            }
+        }
+        catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
+        {
+            throw new TimeoutException("no answer in time");
+        }
+    }
+
+    private async Task CheckAsync(HttpResponseMessage response, Uri url, CancellationToken cancellationToken)
+    {
+        if (response.StatusCode != HttpStatusCode.OK)
+        {
+            await PeerErrorResponses.ThrowAsync(response, url, contact.Member, Local, cancellationToken);
+        }
+
+        if (PeerHeaders.Value(response, PeerHeaders.Version) is null)
+        {
+            throw new PeerRefusedException(new PeerFailure(
+                "unsupported", "unsupported stream type", $"what listens at {url} is not a member of etcd 2.1 or later"));
+        }
+    }
+
+    private async Task ReadAsync(HttpResponseMessage response, CancellationToken stopped)
+    {
+        await using var body = await response.Content.ReadAsStreamAsync(stopped);
+        using var input = new FrameReader(body, Local.Time, ReadTimeout, stopped);
+        var decoder = StreamKinds.CreateDecoder(kind, contact.Member, Local.Options.Id);
+        var countedBytes = 0L;
+        while (true)
+        {
+            var next = await decoder.ReadAsync(input);
+            contact.Traffic.AddReceived(input.ReceivedBytes - countedBytes);
+            countedBytes = input.ReceivedBytes;
+            if (next is not { } message)
+            {
+                continue;
+            }
+
+            if (message.Type == MessageType.Snapshot)
+            {
+                throw new FrameException("a snapshot message is not allowed on a stream");
+            }
+
+            intake.TryDeliver(message, contact);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Flags;
+using Netcd.Host.Ports;
+using Netcd.Tls;
+
+namespace Netcd.Configuration;
+
+/// <summary>Validates the TLS flags and the files that they name. Errors use etcd's wording, followed by advice.</summary>
+internal static class TlsSettingsValidator
+{
+    public static IEnumerable<string> Problems(NetcdSettings settings, DateTimeOffset now) =>
+    [
+        .. VersionsAndSuites(settings.ClientTls),
+        .. Problems(settings.ClientTls, settings.UrlsWithClientTls, now),
+        .. Problems(settings.PeerTls, settings.ListenPeerUrls, now),
+    ];
+
+    /// <summary>Returns the problems that are only warnings, as in etcd.</summary>
+    public static IEnumerable<StartupNote> Notes(NetcdSettings settings) =>
+    [
+        .. Notes(settings.ClientTls, settings.ClientUrls, "client"),
+        .. Notes(settings.PeerTls, settings.ListenPeerUrls, "peer"),
+    ];
+
+    private static IEnumerable<string> VersionsAndSuites(TlsSettings tls)
+    {
+        var (min, max, suites) = (TlsFlags.MinVersion, TlsFlags.MaxVersion, TlsFlags.CipherSuites);
+        if (tls is { AllowsTls12: false, AllowsTls13: false })
+        {
+            yield return $"min version (TLS1.3) is greater than max version (TLS1.2) (change {tls.NameOf(min)} or {tls.NameOf(max)})";
+        }
+        else if (tls.CipherSuites.Length == 0)
+        {
+            yield break;
+        }
+        else if (CipherSuiteNames.Validate(tls.CipherSuites) is { } problem)
+        {
+            yield return $"{tls.NameOf(suites)}: {problem}";
+        }
+        else if (!tls.AllowsTls12 && !CipherSuiteNames.Parse(tls.CipherSuites).Any(CipherSuiteNames.IsTls13))
+        {
+            yield return "cipher suites cannot be configured when only TLS1.3 is enabled "
+                + $"(name suites of TLS 1.3 in {tls.NameOf(suites)}, remove it, or lower {tls.NameOf(min)})";
+        }
+        else if (!tls.AllowsTls13 && CipherSuiteNames.Parse(tls.CipherSuites).All(CipherSuiteNames.IsTls13))
+        {
+            yield return $"{tls.NameOf(suites)} names only suites of TLS 1.3, which {tls.NameOf(max)} turns off "
+                + "(add one of TLS 1.2, or raise the version)";
+        }
+    }
+
+    /// <summary>Finds the flags that restrict certificates, where no client is asked for one.</summary>
+    private static IEnumerable<string> UnenforcedRestrictions(TlsSettings tls) =>
+        from given in new[]
+        {
+            (Flag: tls.Flags.AllowedCommonName, Value: tls.AllowedCommonName),
+            (Flag: tls.Flags.AllowedHostname, Value: tls.AllowedHostname),
+            (Flag: tls.Flags.CrlFile, Value: tls.CrlFile),
+        }
+        where given.Value.Length > 0 && !tls.RequiresClientCertificate
+        select $"{tls.NameOf(given.Flag)} keeps nobody from connecting: no {(tls.IsForPeers ? "peer" : "client")} is asked for a "
+            + $"certificate (give {tls.Flags.ClientCertAuth} and {tls.Flags.TrustedCaFile}, or remove it)";
+
+    private static IEnumerable<string> Problems(TlsSettings tls, IReadOnlyList<HostUrl> urls, DateTimeOffset now)
+    {
+        var (cert, key) = (tls.NameOf(tls.Flags.CertFile), tls.NameOf(tls.Flags.KeyFile));
+        if (tls.HasCertificate && (tls.CertFile.Length == 0 || tls.KeyFile.Length == 0))
+        {
+            yield return $"KeyFile and CertFile must both be present[key: {tls.KeyFile}, cert: {tls.CertFile}] "
+                + $"(give both {cert} and {key})";
+        }
+        else if (!tls.HasCertificate && !tls.UsesAutoTls)
+        {
+            foreach (var url in urls.Where(url => url.IsSecure))
+            {
+                yield return tls.IsForPeers
+                    ? $"cannot listen on TLS for {url.Authority}: KeyFile and CertFile are not presented (give {cert} and "
+                        + $"{key}, or {tls.Flags.AutoTls})"
+                    : $"TLS key/cert ({cert}, {key}) must be provided for client url {url} with HTTPS scheme (give them, or "
+                        + $"{tls.Flags.AutoTls})";
+            }
+        }
+
+        if (tls is { UsesAutoTls: true, ClientCertAuth: true })
+        {
+            yield return $"{tls.NameOf(tls.Flags.ClientCertAuth)} cannot be set with {tls.NameOf(tls.Flags.AutoTls)}: a "
+                + $"self-signed certificate proves nothing (give {cert}, {key} and {tls.Flags.TrustedCaFile})";
+        }
+
+        if (tls.AllowedCommonName.Length > 0 && tls.AllowedHostname.Length > 0)
+        {
+            yield return $"AllowedCN and AllowedHostname are mutually exclusive (cn=\"{tls.AllowedCommonName}\", "
+                + $"hostname=\"{tls.AllowedHostname}\") (give one of {tls.NameOf(tls.Flags.AllowedCommonName)} and "
+                + $"{tls.NameOf(tls.Flags.AllowedHostname)})";
+        }
+
+        foreach (var unenforced in urls.Any(url => url.IsSecure) ? UnenforcedRestrictions(tls) : [])
+        {
+            yield return unenforced;
+        }
+
+        if (tls.HasFiles && (!tls.HasCertificate || (tls.CertFile.Length > 0 && tls.KeyFile.Length > 0))
+            && FileProblem(tls, now) is { } problem)
+        {
+            yield return problem;
+        }
+    }
+
+    /// <summary>Loads the TLS files and returns the error, if any. Skips an auto-generated certificate, which may not exist yet.</summary>
+    private static string? FileProblem(TlsSettings tls, DateTimeOffset now)
+    {
+        try
+        {
+            _ = tls.UsesAutoTls ? TlsLoader.LoadForOthers(tls, now) : TlsLoader.Load(tls, now);
+            return null;
+        }
+        catch (TlsFileException failure)
+        {
+            return failure.Message;
+        }
+    }
+
+    private static IEnumerable<StartupNote> Notes(TlsSettings tls, IReadOnlyList<HostUrl> urls, string side)
+    {
+        if (tls is { AutoTlsRequested: true, HasCertificate: true })
+        {
+            yield return new(LogLevel.Warning, $"ignoring {side} auto TLS since certs given");
+        }
+
+        foreach (var unenforced in UnenforcedRestrictions(tls))
+        {
+            yield return new(LogLevel.Warning, unenforced); // Without an https URL; with one it stops the start.
+        }
+
+        if (tls is { UsesAutoTls: true, TrustedCaFile.Length: > 0 })
+        {
+            yield return new(
+                LogLevel.Warning,
+                $"{tls.NameOf(tls.Flags.TrustedCaFile)} keeps nobody from connecting: with {tls.NameOf(tls.Flags.AutoTls)} "
+                    + $"no {side} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})");
+        }
+
+        if (tls.CaFile.Length > 0)
+        {
+            yield return new(
+                LogLevel.Warning, $"{tls.NameOf(tls.Flags.CaFile)} is deprecated: give {tls.Flags.TrustedCaFile} and "
+                    + $"{tls.Flags.ClientCertAuth} instead");
+        }
+
+        if (tls is { ClientCertAuth: true, TrustedCaFile: "", CaFile: "" })
+        {
+            yield return new(
+                LogLevel.Warning, $"{tls.NameOf(tls.Flags.ClientCertAuth)} without {tls.Flags.TrustedCaFile}: certificates "
+                    + "are taken from the certificate authorities that this machine trusts");
+        }
+
+        foreach (var url in urls.Where(url => !url.IsSecure))
+        {
+            if (tls.HasCertificate || tls.UsesAutoTls)
+            {
+                yield return new(
+                    LogLevel.Warning, $"The scheme of {side} url {url} is HTTP while peer key/cert files are presented. "
+                        + "Ignored key/cert files.");
+            }
+
+            if (tls.ClientCertAuth)
+            {
+                yield return new(
+                    LogLevel.Warning, $"The scheme of {side} url {url} is HTTP while client cert auth "
+                        + $"({tls.NameOf(tls.Flags.ClientCertAuth)}) is enabled. Ignored client cert auth for this url.");
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Netcd.Flags;
+
+namespace Netcd.Configuration;
+
+/// <summary>
+/// The etcd flags that netcd recognizes but does not implement. Some are rejected, because ignoring them would start a different kind
+/// of server than the user asked for. The others are accepted and ignored.
+/// </summary>
+internal static class UnsupportedEtcdFlags
+{
+    private const string V3Reason = "it is about the v3 API, where netcd has no such choice yet";
+    private const string BackendReason = "it is about etcd's database of v3 keys, and netcd keeps them in another way";
+    private const string LimitsReason = "netcd has limits of its own";
+
+    /// <summary>Flags that are rejected unless they have their default value, each with advice.</summary>
+    public static IReadOnlyDictionary<Flag, string> Rejected { get; } = new Dictionary<Flag, string>
+    {
+        [Text("experimental-enable-v2v3", "")] = "netcd keeps v2 keys where etcd keeps them without this flag",
+        [Text("addr", "")] = "give a URL with --advertise-client-urls",
+        [Text("bind-addr", "")] = "give a URL with --listen-client-urls",
+        [Text("peer-addr", "")] = "give a URL with --initial-advertise-peer-urls",
+        [Text("peer-bind-addr", "")] = "give a URL with --listen-peer-urls",
+        [Text("peers", "")] = "list all members in --initial-cluster",
+        [Text("peers-file", "")] = "list all members in --initial-cluster",
+    };
+
+    /// <summary>Flags that are ignored with a warning, each with the reason. v2 clients see no difference.</summary>
+    public static IReadOnlyDictionary<Flag, string> IgnoredWithWarning { get; } = new Dictionary<Flag, string>
+    {
+        [Switch("enable-pprof")] = "use perf",
+        [Switch("unsafe-no-fsync")] = "what was acknowledged is always on disk",
+        [Switch("experimental-v3demo")] = "the v3 API is served on the client port, see --enable-v3",
+        [Switch("enable-log-rotation")] = "use logrotate",
+        [Switch("socket-reuse-port")] = "a port belongs to one server",
+        [Switch("socket-reuse-address")] = "it is always so",
+        [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
+        [Text("auth-token", "simple")] = V3Reason,
+        [Text("bcrypt-cost", "10")] = "passwords of the v2 API have the cost 10, as in etcd",
+    };
+
+    /// <summary>
+    /// Flags that have no effect, each with the reason: flags for etcd's v3 side and internals (including versions after 3.4), and
+    /// flags that refine another one. v2 clients see no difference.
+    /// </summary>
+    public static IReadOnlyDictionary<Flag, string> WithoutEffect { get; } = new Dictionary<Flag, string>
+    {
+        [Text("experimental-gRPC-addr", "127.0.0.1:2378")] = V3Reason,
+        [Text("metrics", "basic")] = "every series is always there",
+        [Text("backend-batch-interval", "")] = BackendReason,
+        [Text("backend-batch-limit", "0")] = BackendReason,
+        [Text("experimental-auto-compaction-retention", "0")] = BackendReason,
+        [Text("experimental-corrupt-check-time", "0s")] = BackendReason,
+        [Text("experimental-backend-bbolt-freelist-type", "array")] = BackendReason,
+        [Text("experimental-compaction-batch-limit", "1000")] = BackendReason,
+        [Text("experimental-warning-apply-duration", "100ms")] = V3Reason,
+        [Switch("experimental-initial-corrupt-check")] = BackendReason,
+        [Switch("experimental-enable-lease-checkpoint")] = V3Reason,
+        [Switch("experimental-enable-lease-checkpoint-persist")] = V3Reason,
+        [Text("corrupt-check-time", "0s")] = BackendReason,
+        [Text("compaction-batch-limit", "1000")] = BackendReason,
+        [Text("feature-gates", "")] = "it switches parts of etcd that netcd does not have",
+        [Text("backend-bbolt-freelist-type", "map")] = BackendReason,
+        [Text("raft-read-timeout", "5s")] = LimitsReason,
+        [Text("raft-write-timeout", "5s")] = LimitsReason,
+        [Text("downgrade-check-time", "5s")] = "netcd looks at the versions of the members by itself",
+        [Text("experimental-downgrade-check-time", "5s")] = "netcd looks at the versions of the members by itself",
+        [Text("log-rotation-config-json", "")] = "use logrotate",
+        [Text("self-signed-cert-validity", "1")] = "netcd decides how long its own certificates last",
+        [Text("experimental-max-learners", "1")] = "netcd makes a learner of each member that is added",
+        [Text("experimental-compact-hash-check-time", "1m")] = BackendReason,
+        [Text("experimental-compaction-sleep-interval", "0s")] = BackendReason,
+        [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = BackendReason,
+        [Text("experimental-warning-unary-request-duration", "300ms")] = V3Reason,
+        [Text("warning-unary-request-duration", "300ms")] = V3Reason,
+        [Switch("experimental-compact-hash-check-enabled")] = BackendReason,
+        [Switch("experimental-memory-mlock")] = "netcd does not lock its memory",
+        [Switch("experimental-txn-mode-write-with-shared-buffer")] = BackendReason,
+        [Switch("experimental-stop-grpc-service-on-defrag")] = BackendReason,
+    };
+
+    /// <summary>Flags of etcd 0.4 and its tests. Every later version accepts them as switches and ignores them with a warning.</summary>
+    public static IReadOnlyList<Flag> NoLongerSupported { get; } =
+    [
+        Switch("cluster-active-size"),
+        Switch("cluster-remove-delay"),
+        Switch("cluster-sync-interval"),
+        Switch("config"),
+        Switch("force"),
+        Switch("max-result-buffer"),
+        Switch("max-retry-attempts"),
+        Switch("peer-heartbeat-interval"),
+        Switch("peer-election-timeout"),
+        Switch("retry-interval"),
+        Switch("snapshot"),
+        Switch("v"),
+        Switch("vv"),
+        Switch("test.coverprofile"),
+        Switch("test.outputdir"),
+    ];
+
+    public static IReadOnlyList<Flag> All { get; } =
+        [.. Rejected.Keys, .. IgnoredWithWarning.Keys, .. WithoutEffect.Keys, .. NoLongerSupported];
+
+    /// <summary>Whether the flag differs from its default. Generated command lines often repeat the defaults.</summary>
+    public static bool IsNonDefault(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
+        ? flags.Get(isOn)
+        : flags.TextOf(flag) is { Length: > 0 } text && text != flag.DefaultText;
+
+    private static Flag<string> Text(string name, string defaultText) =>
+        new(name, defaultText, FlagReaders.Text, help: "");
+
+    private static Flag<bool> Switch(string name) => new(name, "false", FlagReaders.Boolean, help: "");
+}

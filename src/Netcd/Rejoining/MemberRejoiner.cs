@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Server;
+using Netcd.Server.Membership;
+using Netcd.Server.Startup;
+
+namespace Netcd.Rejoining;
+
+/// <summary>
+/// Implements --rejoin for a member that was removed from a running cluster or has lost its data directory. Registers it with the
+/// cluster, moves the old data aside, and joins with an empty directory.
+/// </summary>
+/// <remarks>
+/// Does nothing if the member is in the cluster and has its directory, so the flag can stay set. Each step is idempotent and can be
+/// repeated after a crash.
+/// </remarks>
+internal sealed class MemberRejoiner(
+    IRejoinClient cluster, MemberOptions options, IFileSystem files, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly ImmutableArray<string> _peerUrls = options.AdvertisePeerUrls ?? [];
+    private readonly OfflineDataDirectory _directory = new(files, new DataDirectoryOptions
+    {
+        Path = options.DataDirectory,
+        WalPath = options.WalDirectory,
+    });
+
+    /// <summary>Prepares the rejoin and returns the options to start with.</summary>
+    /// <exception cref="MemberStartException">Rejoining is not possible. No data was moved in that case.</exception>
+    public async Task<MemberOptions> PrepareAsync(CancellationToken cancellationToken)
+    {
+        // After a power failure the cluster may start later than this member.
+        await RetryAsync(() => cluster.PingAsync(cancellationToken), cancellationToken);
+        var (id, members) = await cluster.ListAsync(cancellationToken);
+        var identity = _directory.ReadIdentity();
+        if (identity is not null && identity.Cluster != id)
+        {
+            throw new MemberStartException(
+                $"--rejoin: the data directory {options.DataDirectory} belongs to cluster {identity.Cluster}, and the one "
+                + $"that is running is {id}; if it is the right one, move the directory away and start again");
+        }
+
+        if (identity is not null && members.Any(member => member.Id == identity.Member))
+        {
+            HostLog.NothingToRejoin(logger, identity.Member, id);
+            return CreateJoinOptions(members);
+        }
+
+        await RegisterAsync(identity, members, cancellationToken);
+        var current = await cluster.ListAsync(cancellationToken);
+        foreach (var aside in _directory.MoveAside(time.GetUtcNow()))
+        {
+            HostLog.PutAside(logger, aside);
+        }
+
+        return CreateJoinOptions(current.Members);
+    }
+
+    /// <summary>Ensures that the cluster lists a new, unstarted member at this member's peer URLs.</summary>
+    private async Task RegisterAsync(
+        WalMetadata? identity, ImmutableArray<ListedMember> members, CancellationToken cancellationToken)
+    {
+        var own = members.FirstOrDefault(member => member.PeerUrls.Intersect(_peerUrls).Any());
+        if (own is { IsStarted: false })
+        {
+            return; // Already added, manually or by an interrupted start.
+        }
+
+        var urlList = string.Join(',', _peerUrls);
+        if (own is not null && identity is not null)
+        {
+            throw new MemberStartException(
+                $"--rejoin: {urlList} belongs to member {own.Id} ({own.Name}), which has started with another data directory "
+                + $"than {options.DataDirectory}; start it with that one, or move this one away if that one is lost");
+        }
+
+        if (own is not null)
+        {
+            HostLog.ReplacesLost(logger, own.Id, options.DataDirectory);
+            await RetryAsync(() => cluster.RemoveAsync(own.Id, cancellationToken), cancellationToken);
+        }
+
+        await RetryAsync(() => cluster.AddAsync(_peerUrls, cancellationToken), cancellationToken);
+        HostLog.Registered(logger, urlList);
+    }
+
+    /// <summary>
+    /// Retries until the attempt succeeds or the timeout expires. Membership changes are serialized, so members that rejoin at the same
+    /// time have to wait.
+    /// </summary>
+    private async Task RetryAsync(Func<Task<string?>> attempt, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        for (var isFirst = true; await attempt() is { } reason; isFirst = false)
+        {
+            if (time.GetElapsedTime(start) > RetryTimeout)
+            {
+                throw new MemberStartException($"--rejoin: {reason}, for {RetryTimeout.TotalMinutes} minutes; nothing was changed here");
+            }
+
+            if (isFirst)
+            {
+                HostLog.RejoinWaits(logger, reason);
+            }
+
+            await Task.Delay(RetryInterval, time, cancellationToken);
+        }
+    }
+
+    private MemberOptions CreateJoinOptions(ImmutableArray<ListedMember> members) => options with
+    {
+        JoinsExisting = true,
+        InitialCluster =
+        [
+            .. members.Select(member => new InitialMember(
+                member.PeerUrls.Intersect(_peerUrls).Any() ? options.Name : member.Id.ToString(), member.PeerUrls)),
+        ],
+    };
+}

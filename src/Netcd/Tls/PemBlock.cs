@@ -1,0 +1,106 @@
+using System.Formats.Asn1;
+using System.Text;
+
+namespace Netcd.Tls;
+
+/// <summary>One certificate, key or CRL in a PEM (RFC 7468) or DER file.</summary>
+/// <param name="Label">Its PEM label.</param>
+/// <param name="Data">Its DER bytes; null if it is malformed or truncated.</param>
+/// <param name="IsEncrypted">Whether it is password-protected.</param>
+internal sealed record PemBlock(string Label, byte[]? Data, bool IsEncrypted = false)
+{
+    private const string Begin = "-----BEGIN ";
+    private const string Dashes = "-----";
+    private const byte SequenceTag = 0x30;
+
+    /// <summary>Reads all blocks, in order. Ignores any text around them.</summary>
+    /// <exception cref="TlsFileException">The file cannot be read.</exception>
+    public static IReadOnlyList<PemBlock> Read(string flag, string file) => Read(TextFileEncoding.ToUtf8(TlsFile.Read(flag, file)));
+
+    private static List<PemBlock> Read(byte[] bytes)
+    {
+        var text = Encoding.Latin1.GetString(bytes);
+        if (text.Contains(Begin, StringComparison.Ordinal))
+        {
+            // Text from JSON or variables often has escaped line breaks, which cannot occur in Base64.
+            return ReadPem(text.Replace("\\r", "\r", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal));
+        }
+
+        if (bytes is [SequenceTag, > 0x7F, ..])
+        {
+            return ReadDer(bytes);
+        }
+
+        var decoded = new byte[text.Length]; // Try Base64: a Kubernetes secret as kubectl prints it.
+        return Convert.TryFromBase64String(text, decoded, out var length) && length > 0 && text.Length > length
+            ? Read(decoded[..length])
+            : [];
+    }
+
+    private static List<PemBlock> ReadPem(string text)
+    {
+        var blocks = new List<PemBlock>();
+        var start = text.IndexOf(Begin, StringComparison.Ordinal);
+        while (start >= 0)
+        {
+            var next = text.IndexOf(Begin, start + Begin.Length, StringComparison.Ordinal);
+            var part = next < 0 ? text[start..] : text[start..next];
+            var labelEnd = part.IndexOf(Dashes, Begin.Length, StringComparison.Ordinal);
+            var label = labelEnd < 0 ? "" : part[Begin.Length..labelEnd];
+            var end = part.IndexOf($"-----END {label}{Dashes}", StringComparison.Ordinal);
+            if (label.Length > 0 && end > 0)
+            {
+                blocks.Add(ParseBlock(label, part[(labelEnd + Dashes.Length)..end]));
+            }
+            else if (StartsLine(text, start))
+            {
+                blocks.Add(new PemBlock(label, Data: null));
+            }
+
+            start = next;
+        }
+
+        return blocks;
+    }
+
+    /// <summary>Whether the BEGIN marker starts a line. Within a line it may be part of a comment.</summary>
+    private static bool StartsLine(string text, int start) =>
+        text.AsSpan(0, start).TrimEnd(" \t\"'") is [] or [.., '\n' or '\r'];
+
+    private static PemBlock ParseBlock(string label, string body)
+    {
+        var header = body.LastIndexOf(':'); // RFC 1421 headers, which openssl writes for keys.
+        var lineEnd = header < 0 ? 0 : body.AsSpan(header).IndexOfAny('\r', '\n');
+        var base64 = header < 0 ? body : body[(lineEnd < 0 ? body.Length : header + lineEnd)..];
+        var isEncrypted = label.StartsWith("ENCRYPTED", StringComparison.Ordinal)
+            || (header >= 0 && body.AsSpan(0, header).Contains("Proc-Type", StringComparison.Ordinal)
+                && body.Contains("ENCRYPTED", StringComparison.Ordinal));
+        var data = new byte[base64.Length];
+        return new PemBlock(
+            label, Convert.TryFromBase64String(base64, data, out var length) && length > 0 ? data[..length] : null, isEncrypted);
+    }
+
+    /// <summary>Reads concatenated DER values, as <c>cat</c> produces them.</summary>
+    private static List<PemBlock> ReadDer(byte[] bytes)
+    {
+        var blocks = new List<PemBlock>();
+        var rest = bytes.AsMemory();
+        while (rest.Span.IndexOfAnyExcept("\r\n"u8) >= 0)
+        {
+            try
+            {
+                AsnDecoder.ReadEncodedValue(rest.Span, AsnEncodingRules.BER, out _, out _, out var length);
+                var label = DerLabel.Detect(rest[..length]);
+                blocks.Add(new PemBlock(label, rest[..length].ToArray(), label == DerLabel.EncryptedKey));
+                rest = rest[length..];
+            }
+            catch (AsnContentException)
+            {
+                blocks.Add(new PemBlock(blocks.Count > 0 ? blocks[^1].Label : "CERTIFICATE", Data: null));
+                break;
+            }
+        }
+
+        return blocks;
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Netcd.Architecture.Tests;
+
+/// <summary>Rules for C# source that the compiler and the formatter do not enforce.</summary>
+public sealed partial class SourceTests
+{
+    private static readonly string[] Files = [.. Repository.Projects.SelectMany(static project => project.SourceFiles)];
+
+    /// <summary>Raw string literals are exempt: they hold exact bytes, which a line break would change.</summary>
+    [Fact]
+    public void No_line_exceeds_the_limit_of_the_editorconfig()
+    {
+        var setting = File.ReadLines(Path.Combine(Repository.Root, ".editorconfig"))
+            .First(static line => line.StartsWith("max_line_length", StringComparison.Ordinal));
+        var limit = int.Parse(setting.Split('=')[1], CultureInfo.InvariantCulture);
+
+        Assert.Empty(
+            from file in Files
+            from line in RawString().Replace(File.ReadAllText(file), "\n").Split('\n')
+            where line.Length > limit
+            select $"{file}: {line.Length} columns: {line.Trim()}");
+    }
+
+    /// <summary>Each executable has a <c>Program</c>, by convention.</summary>
+    [Fact]
+    public void No_two_top_level_types_share_a_name() =>
+        Assert.Empty(
+            from type in TopLevelTypes()
+            where type.Key != "Program" && type.Distinct().Count() > 1
+            select $"{type.Key}: {string.Join(", ", type)}");
+
+    [Fact]
+    public void Every_test_class_that_a_page_names_exists()
+    {
+        var types = TopLevelTypes();
+
+        Assert.Empty(
+            from folder in (string[])["docs", "src", "tests"]
+            from page in Directory.GetFiles(Path.Combine(Repository.Root, folder), "*.md", SearchOption.AllDirectories)
+            where !Repository.IsBuildOutput(page)
+            from name in TestClassName().Matches(File.ReadAllText(page))
+            where !types.Contains(name.Value)
+            select $"{page}: {name.Value}");
+    }
+
+    private static ILookup<string, string> TopLevelTypes() => Files
+        .SelectMany(static file => TypeDeclaration().Matches(File.ReadAllText(file)), static (file, type) => (file, type))
+        .ToLookup(static found => found.type.Groups["name"].Value, static found => found.file);
+
+    [GeneratedRegex("(\"{3,}).*?\\1", RegexOptions.Singleline)]
+    private static partial Regex RawString();
+
+    [GeneratedRegex(@"^(?:public|internal)[a-z ]* (?:class|struct|record|enum|interface) (?<name>[A-Z]\w*)", RegexOptions.Multiline)]
+    private static partial Regex TypeDeclaration();
+
+    [GeneratedRegex(@"(?<=[`/])[A-Z]\w+Tests(?=`)")]
+    private static partial Regex TestClassName();
+}

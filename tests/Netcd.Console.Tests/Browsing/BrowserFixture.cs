@@ -1,0 +1,115 @@
+using Microsoft.Playwright;
+
+namespace Netcd.Console.Tests.Browsing;
+
+/// <summary>Debian's Chromium and a three-member cluster, shared by all tests. Each test gets its own tab and an empty store.</summary>
+public sealed class BrowserFixture : IAsyncLifetime
+{
+    private IPlaywright? _playwright;
+    private IBrowser? _chromium;
+    private IBrowserContext? _sharedContext;
+    private ConsoleCluster? _cluster;
+
+    public async Task InitializeAsync()
+    {
+        Assertions.SetDefaultExpectTimeout(15_000); // Generous, for a machine that is busy with other tests.
+        _playwright = await Playwright.CreateAsync();
+        _chromium = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
+        {
+            ExecutablePath = "/usr/bin/chromium",
+            Args = ["--disable-quic", "--disable-component-update", "--disable-background-networking", "--disable-sync"],
+        });
+    }
+
+    public async Task DisposeAsync()
+    {
+        await (_chromium?.CloseAsync() ?? Task.CompletedTask);
+        _playwright?.Dispose();
+        await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    /// <summary>
+    /// Runs <paramref name="test"/>, which may change only keys, in a new tab. All such tests share one browser context, so its cache
+    /// is warm.
+    /// </summary>
+    internal async Task VisitAsync(Func<ConsoleSession, Task> test)
+    {
+        var cluster = await GetEmptyClusterAsync();
+        await RunInNewTabAsync(
+            _sharedContext ??= await CreateContextAsync(new BrowserNewContextOptions()), page => test(new ConsoleSession(cluster, page)));
+    }
+
+    /// <summary>
+    /// Runs a test in a new browser context: for another screen size or language, or for tests that change settings or the clock.
+    /// </summary>
+    internal async Task VisitAsync(BrowserNewContextOptions options, Func<ConsoleSession, Task> test)
+    {
+        var cluster = await GetEmptyClusterAsync();
+        await OpenAsync(options, page => test(new ConsoleSession(cluster, page)));
+    }
+
+    /// <summary>Runs a test against its own cluster, for tests that change members or users.</summary>
+    internal async Task VisitNewClusterAsync(BrowserNewContextOptions options, int memberCount, Func<ConsoleSession, Task> test)
+    {
+        await using var cluster = await ConsoleCluster.StartAsync(memberCount);
+        await OpenAsync(options, page => test(new ConsoleSession(cluster, page)));
+    }
+
+    /// <summary>Runs a test on a blank page in a new browser context.</summary>
+    internal async Task OpenAsync(BrowserNewContextOptions options, Func<IPage, Task> test)
+    {
+        await using var context = await CreateContextAsync(options);
+        await RunInNewTabAsync(context, test);
+    }
+
+    private async Task<ConsoleCluster> GetEmptyClusterAsync()
+    {
+        _cluster ??= await ConsoleCluster.StartAsync(memberCount: 3);
+        await _cluster.ClearAsync();
+        return _cluster;
+    }
+
+    private async Task<IBrowserContext> CreateContextAsync(BrowserNewContextOptions options)
+    {
+        options.Locale ??= "en-GB";
+        options.TimezoneId ??= "Europe/Berlin";
+        options.ViewportSize ??= new ViewportSize { Width = 1200, Height = 760 };
+        options.ReducedMotion ??= ReducedMotion.Reduce; // No test looks at animations.
+        var context = await _chromium!.NewContextAsync(options);
+        context.SetDefaultTimeout(15_000);
+        return context;
+    }
+
+    /// <exception cref="Xunit.Sdk.XunitException">The page violated its own security policy, or a script failed.</exception>
+    private static async Task RunInNewTabAsync(IBrowserContext context, Func<IPage, Task> test)
+    {
+        List<string> errors = [];
+        var page = await context.NewPageAsync();
+        page.PageError += (_, error) => errors.Add(error);
+        page.Console += (_, message) =>
+        {
+            // Responses such as 404, and members that are down, are not errors of the page.
+            if (message.Type == "error" && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal))
+            {
+                errors.Add(message.Text);
+            }
+        };
+        try
+        {
+            await test(page);
+        }
+        finally
+        {
+            await page.CloseAsync();
+        }
+
+        Assert.Empty(errors);
+    }
+}
+
+/// <summary>Runs the browser tests sequentially: a cluster and a browser need both cores.</summary>
+[CollectionDefinition(Name)]
+public sealed class BrowserCollection : ICollectionFixture<BrowserFixture>
+{
+    public const string Name = "Browser";
+}

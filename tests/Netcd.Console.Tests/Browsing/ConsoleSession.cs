@@ -1,0 +1,53 @@
+using Microsoft.Playwright;
+using Netcd.TestKit.RawHttp;
+using static Microsoft.Playwright.Assertions;
+
+namespace Netcd.Console.Tests.Browsing;
+
+/// <summary>A page object for the console. It finds elements by role and accessible name, as users and screen readers do.</summary>
+internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
+{
+    public ConsoleCluster Cluster { get; } = cluster;
+
+    public IPage Page { get; } = page;
+
+    public ILocator Tree => Page.GetByRole(AriaRole.Tree);
+
+    public ILocator Dialog => Page.GetByRole(AriaRole.Dialog);
+
+    /// <summary>Opens the console of the first member at a view, such as <c>keys/app</c>.</summary>
+    public async Task OpenAsync(string view)
+    {
+        await Page.GotoAsync($"{Cluster.ConsoleUrl(Cluster.Running.First())}#/{view}");
+        await Expect(Page.GetByRole(AriaRole.Main)).Not.ToBeEmptyAsync();
+    }
+
+    public ILocator Row(string name) =>
+        Tree.GetByRole(AriaRole.Treeitem).Filter(new() { Has = Page.Locator(".name").GetByText(name, new() { Exact = true }) });
+
+    public Task ClickButtonAsync(string button) =>
+        Page.Locator("main").GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+
+    /// <summary>Clicks the button that closes a dialog.</summary>
+    public Task ConfirmAsync(string button) => Dialog.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+
+    public Task FillAsync(string label, string text) => Dialog.GetByLabel(label).FillAsync(text);
+
+    /// <summary>Waits until a text is visible.</summary>
+    public Task ExpectTextAsync(string text) => Expect(Page.GetByText(text).First).ToBeVisibleAsync();
+
+    /// <summary>Sends a request as another client would, with an optional JSON body.</summary>
+    public Task SendAsync(string method, string target, string? json = null) =>
+        SendAsync(target, RawRequest.Create(method, target, [("Content-Type", "application/json")], json));
+
+    /// <summary>Writes a key with extra options or a binary value.</summary>
+    public Task SendFormAsync(string target, string form) => SendAsync(target, RawRequest.WithForm("PUT", target, form));
+
+    public Task ExpectDialogClosedAsync() => Expect(Dialog).ToHaveCountAsync(0);
+
+    private async Task SendAsync(string target, RawRequest request)
+    {
+        var response = await Cluster.SendAsync(request);
+        Assert.True(response.Status is >= 200 and < 300, $"{target}: {response.Status} {response.Body}");
+    }
+}

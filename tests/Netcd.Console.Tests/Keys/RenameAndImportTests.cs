@@ -1,0 +1,148 @@
+using System.Text;
+using Microsoft.Playwright;
+using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.RawHttp;
+using static Microsoft.Playwright.Assertions;
+
+namespace Netcd.Console.Tests.Keys;
+
+[Collection(BrowserCollection.Name)]
+public sealed class RenameAndImportTests(BrowserFixture browser)
+{
+    [Fact]
+    public Task A_directory_is_renamed_after_a_dry_run() => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.PutAsync("/app/colour", "red");
+        await session.SendFormAsync("/v2/keys/app/db?dir=true", "ttl=3600");
+        await session.Cluster.PutAsync("/app/db/host", "10.0.0.7");
+        await session.OpenAsync("keys/app");
+
+        await session.ClickButtonAsync("Rename");
+        await session.FillAsync("New path", "/shop");
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("Nothing is written yet: 3 new");
+        Assert.Null(await session.Cluster.ValueAsync("/shop/colour"));
+        await session.ConfirmAsync("Write 3 keys");
+
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal("10.0.0.7", await session.Cluster.ValueAsync("/shop/db/host"));
+        Assert.Contains("\"ttl\":3", (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/shop/db"))).Body);
+        Assert.Equal(404, (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/app"))).Status);
+        await Expect(session.Row("shop")).ToBeVisibleAsync();
+    });
+
+    [Fact]
+    public Task A_rename_does_not_lose_keys_that_it_cannot_copy() => browser.VisitAsync(async session =>
+    {
+        await session.SendFormAsync("/v2/keys/app/icon", "value=%FF%00%FE");
+        await session.OpenAsync("keys/app");
+        await session.ClickButtonAsync("Rename");
+        await session.FillAsync("New path", "/shop");
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("they cannot be moved from here");
+        await session.ConfirmAsync("Cancel");
+
+        await session.Cluster.PutAsync("/app/icon", "text");
+        await session.Cluster.PutAsync("/app/_lock", "worker-1"); // Hidden, so no listing shows it.
+        await session.ClickButtonAsync("Rename");
+        await session.FillAsync("New path", "/shop");
+        await session.ConfirmAsync("Dry run");
+        await session.ConfirmAsync("Write 1 key");
+        await session.ExpectTextAsync("Below /app there is still what was changed meanwhile, or is hidden.");
+        Assert.Equal("text", await session.Cluster.ValueAsync("/shop/icon"));
+        Assert.Null(await session.Cluster.ValueAsync("/app/icon"));
+        Assert.Equal("worker-1", await session.Cluster.ValueAsync("/app/_lock"));
+    });
+
+    [Fact]
+    public Task An_interrupted_rename_can_be_resumed() => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.FillAsync([.. Enumerable.Range(10, 20).Select(number => $"/app/k{number}")]);
+        await session.OpenAsync("keys/app");
+        await RenameAsync();
+        var release = new TaskCompletionSource();
+        await session.Page.RouteAsync("**/v2/keys/shop/*", async route =>
+        {
+            await release.Task;
+            await route.ContinueAsync();
+        });
+        await session.ConfirmAsync("Write 20 keys");
+        await session.ExpectTextAsync("0 of 20");
+        await session.ConfirmAsync("Cancel");
+        // The five writes in flight. The notice is visible for only a few seconds.
+        var notice = session.ExpectTextAsync("Stopped: 5 keys were written");
+        release.SetResult();
+        await notice;
+        await session.Page.UnrouteAllAsync();
+
+        await RenameAsync();
+        await session.ExpectTextAsync("15 new · 5 as they are");
+        await session.ConfirmAsync("Write 15 keys");
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal("value-19", await session.Cluster.ValueAsync("/shop/k29"));
+        Assert.Equal(404, (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/app"))).Status);
+
+        async Task RenameAsync()
+        {
+            await session.ClickButtonAsync("Rename");
+            await session.FillAsync("New path", "/shop");
+            await session.ConfirmAsync("Dry run");
+        }
+    });
+
+    [Theory]
+    [InlineData("{\"../../auth/enable\": \"\"}", "No key can be called . or ..")] // A browser would resolve it to another API path.
+    [InlineData("{\"colour/dark\": \"x\"}", "A key is in the way of a directory")]
+    [InlineData("{\"a\": \"gr\u00fcn, gr\u00f6\u00dfe\"}", "it looks like Windows-1252")]
+    [InlineData("{\"a\": \"\u00c5\u00e4\u00d6\u00c3\"}", "it looks like GBK")]
+    [InlineData("{\"Cache\": {\"ttl\": 5}}", "Key Cache is ambiguous: it has a ttl and no value. Write Cache/ttl")]
+    [InlineData("{\"Log\": {\"dir\": \"/var/log\"}}", "Key Log: dir is not understood")]
+    public Task An_invalid_import_file_is_rejected_by_the_dry_run(string file, string reason) => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.PutAsync("/app/colour", "red");
+        await session.OpenAsync("keys/app");
+        await session.ClickButtonAsync("Import");
+        await session.Dialog.GetByLabel("File").SetInputFilesAsync(
+            new FilePayload { Name = "keys.json", MimeType = "application/json", Buffer = Encoding.Latin1.GetBytes(file) });
+        await session.ConfirmAsync("Dry run");
+
+        await session.ExpectTextAsync(reason);
+        await Expect(session.Dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" })).ToBeEnabledAsync();
+    });
+
+    [Fact]
+    public Task An_export_can_be_imported_into_another_directory() => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.PutAsync("/app/colour", "red\nblue");
+        await session.Cluster.PutAsync("/app/port", "007");
+        await session.Cluster.PutAsync("/copy/port", "8");
+        await session.OpenAsync("keys/app");
+
+        foreach (var format in (string[])["JSON", "YAML"])
+        {
+            await session.ClickButtonAsync("Export");
+            await session.Dialog.GetByLabel(format).CheckAsync();
+            var download = await session.Page.RunAndWaitForDownloadAsync(() => session.ConfirmAsync("Export"));
+            await session.ExpectDialogClosedAsync();
+
+            await session.ClickButtonAsync("Import");
+            await session.Dialog.GetByLabel("File").SetInputFilesAsync(await download.PathAsync());
+            await session.FillAsync("Into", "/copy");
+            await session.ConfirmAsync("Dry run");
+            if (format == "JSON")
+            {
+                await session.ExpectTextAsync("Nothing is written yet: 1 new · 1 changed");
+                await session.ConfirmAsync("Write 2 keys");
+                await session.ExpectDialogClosedAsync();
+                await session.Row("app").ClickAsync();
+            }
+            else
+            {
+                await session.ExpectTextAsync("Nothing is written yet: 2 as they are");
+            }
+        }
+
+        Assert.Equal("red\nblue", await session.Cluster.ValueAsync("/copy/colour"));
+        Assert.Equal("007", await session.Cluster.ValueAsync("/copy/port"));
+    });
+}

@@ -1,0 +1,140 @@
+using Microsoft.Playwright;
+using Netcd.Console.Tests.Browsing;
+using static Microsoft.Playwright.Assertions;
+
+namespace Netcd.Console.Tests;
+
+/// <summary>
+/// Produces the screenshots in <c>docs/console.md</c>. With <c>NETCD_REWRITE=1</c> they are retaken: review them before committing.
+/// Without it, checks that each view still has the content of its screenshot.
+/// </summary>
+[Collection(BrowserCollection.Name)]
+public sealed class ScreenshotTests(BrowserFixture browser)
+{
+    private static readonly string Folder = Path.Combine(FindRoot(), "docs", "console");
+
+    [Fact]
+    public Task Every_view_has_a_screenshot() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions
+        {
+            ReducedMotion = ReducedMotion.Reduce,
+            ViewportSize = new() { Width = 1200, Height = 700 }
+        }, memberCount: 3, async session =>
+    {
+        await FillAsync(session.Cluster);
+        await session.Page.RouteAsync("**/console/figures*", route => route.FulfillAsync(new() { Json = BusyHour() }));
+        await session.OpenAsync("keys/shop/config");
+        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToContainTextAsync("currency");
+        await ScreenshotAsync(session.Page, "keys");
+
+        await session.ClickButtonAsync("Edit");
+        await session.Page.Locator("main").GetByLabel("Value").FillAsync(
+            "{\n  \"currency\": \"EUR\",\n  \"carts\": 400,\n  \"debug\": false\n}");
+        await session.Cluster.PutAsync("/shop/config", "{\n  \"currency\": \"EUR\",\n  \"carts\": 250,\n  \"debug\": true\n}");
+        await session.ClickButtonAsync("Save");
+        await session.ExpectTextAsync("Somebody else was faster");
+        await ScreenshotAsync(session.Page, "conflict");
+        await session.ConfirmAsync("Keep theirs");
+
+        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Live" }).ClickAsync();
+        await session.Cluster.PutAsync("/shop/orders/last", "20871");
+        await session.SendAsync("DELETE", "/v2/keys/shop/hosts/web-3");
+        await session.ExpectTextAsync("deleted");
+        await ScreenshotAsync(session.Page, "live");
+
+        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
+        await Expect(session.Page.GetByText(" free").First).ToBeVisibleAsync();
+        await ScreenshotAsync(session.Page, "members");
+
+        await session.SendAsync(
+            "PUT", "/v2/auth/roles/shop", """{"role":"shop","permissions":{"kv":{"read":["/shop/*"],"write":["/shop/orders/*"]}}}""");
+        await session.SendAsync("PUT", "/v2/auth/users/alice", """{"user":"alice","password":"x","roles":["shop"]}""");
+        await session.SendAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}""");
+        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
+        await session.ClickButtonAsync("Turn on");
+        await session.FillAsync("Password of root", "x");
+        await session.ConfirmAsync("Turn on");
+        await session.ExpectDialogClosedAsync();
+        await session.Page.GetByPlaceholder("/app/x").FillAsync("/shop/config");
+        await session.ExpectTextAsync("Yes: the role shop allows /shop/*.");
+        await ScreenshotAsync(session.Page, "users");
+    });
+
+    [Fact]
+    public Task The_phone_layout_has_a_screenshot_in_dark_mode_and_Chinese() => browser.VisitAsync(
+        new BrowserNewContextOptions
+        {
+            ViewportSize = new() { Width = 390, Height = 780 },
+            Locale = "zh-CN",
+            ColorScheme = ColorScheme.Dark,
+            HasTouch = true,
+            IsMobile = true,
+            ReducedMotion = ReducedMotion.Reduce,
+        },
+        async session =>
+        {
+            await session.OpenAsync("members/");
+            await session.ExpectTextAsync("还可以失去的成员数");
+            await Expect(session.Page.GetByText("剩余").First).ToBeVisibleAsync();
+            await ScreenshotAsync(session.Page, "phone");
+        });
+
+    private static async Task FillAsync(ConsoleCluster cluster)
+    {
+        foreach (var (key, value) in ((string, string)[])[
+            ("/build/number", "4711"), ("/shop/config", "{\n  \"currency\": \"EUR\",\n  \"carts\": 250,\n  \"debug\": false\n}"),
+            ("/shop/hosts/web-1", "10.0.0.11:8080"), ("/shop/hosts/web-2", "10.0.0.12:8080"), ("/shop/hosts/web-3", "10.0.0.13:8080"),
+            ("/shop/orders/last", "20870"), ("/shop/motd", "Closed on Sunday"), ("/traffic/routes/eu", "blue"),
+            ("/traffic/routes/us", "green")])
+        {
+            await cluster.PutAsync(key, value);
+        }
+    }
+
+    /// <summary>Generates an hour of chart data for a busy member. A member that has just started has none.</summary>
+    private static object BusyHour()
+    {
+        const int Seconds = 3600;
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var (writes, reads) = (0.0, 0.0);
+        List<double[]> samples = [];
+        for (var second = 0; second <= Seconds; second += 10)
+        {
+            var load = 1 + Math.Sin(second / 500.0) + (0.3 * Math.Sin(second / 37.0));
+            writes += 10 * (20 + (60 * load));
+            reads += 10 * (150 + (200 * load));
+            samples.Add([now - Seconds + second, writes, writes * 0.0031, reads, reads * 0.0002, writes / 4, writes / 4 * 0.0012,
+                Math.Round(24 + (9 * load)), 41e6 + (3e6 * load)]);
+        }
+
+        return new
+        {
+            figures =
+            (string[])["writes", "writeSeconds", "reads", "readSeconds", "syncs", "syncSeconds", "watchers", "memoryBytes"],
+            samples
+        };
+    }
+
+    private static async Task ScreenshotAsync(IPage page, string name)
+    {
+        var path = Path.Combine(Folder, $"{name}.png");
+        if (Environment.GetEnvironmentVariable("NETCD_REWRITE") == "1")
+        {
+            await page.EvaluateAsync("document.querySelectorAll('.notice').forEach((notice) => notice.remove())");
+            await page.ScreenshotAsync(new PageScreenshotOptions { Path = path });
+        }
+
+        Assert.True(File.Exists(path), $"{path} is missing: run this test with NETCD_REWRITE=1 and look at it.");
+    }
+
+    private static string FindRoot()
+    {
+        var folder = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(folder, "netcd.slnx")))
+        {
+            folder = Path.GetDirectoryName(folder) ?? throw new InvalidOperationException("The tests do not run inside the repository.");
+        }
+
+        return folder;
+    }
+}

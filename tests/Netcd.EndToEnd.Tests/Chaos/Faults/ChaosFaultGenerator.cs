@@ -1,0 +1,206 @@
+using Netcd.EndToEnd.Tests.Chaos.Restores;
+using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.EndToEnd.Tests.Chaos.Faults;
+
+/// <summary>
+/// Generates random faults. The same seed gives the same kinds, durations and targets, except that a fault aimed at the leader hits
+/// whichever member leads at the time.
+/// </summary>
+internal sealed class ChaosFaultGenerator(
+    ProcessCluster cluster, SmallDisks disks, RestoredCopies copies, Random random, TimeSpan timeout)
+{
+    public const string Replacement = "member replaced";
+
+    public const int MaxDelayMs = 400;
+
+    private const int MaxClockOffsetSeconds = 3600;
+
+    private static readonly ServerProgram Netcd = TestServers.Netcd;
+
+    /// <summary>Returns a process, disk or clock fault.</summary>
+    public async Task<ChaosFault> NextMemberFaultAsync()
+    {
+        var kind = random.Next(14);
+        var victims = await ChooseVictimsAsync(random.Next(4));
+        var offset = TimeSpan.FromSeconds(random.Next(-MaxClockOffsetSeconds, MaxClockOffsetSeconds));
+        return kind switch
+        {
+            0 or 1 or 2 => Kill(victims),
+            3 or 4 => Pause(victims),
+            5 or 6 when victims.FirstOrDefault(disks.HasDisk) is { } victim => FillDisk(victim),
+            7 or 8 when victims.FirstOrDefault(victim => victim.Program == Netcd) is { } victim => SetClock(victim, offset),
+            9 => Replace(victims[0]),
+            10 => Stop(victims),
+            11 => RestoreBackup(victims[0]),
+            12 => RestoreKilled(victims),
+            _ => Kill(victims[..1]),
+        };
+    }
+
+    /// <summary>Returns a network fault.</summary>
+    public async Task<ChaosFault> NextNetworkFaultAsync()
+    {
+        var kind = random.Next(4);
+        var victims = await ChooseVictimsAsync(random.Next(3));
+        var delay = TimeSpan.FromMilliseconds(random.Next(1, MaxDelayMs));
+        var network = cluster.Network ?? throw new InvalidOperationException("The links of chaos can be cut.");
+        return kind switch
+        {
+            0 => NetworkFault("cut", $"{Names(victims)} cut off", () => victims.ForEach(network.Isolate)),
+            1 => NetworkFault("one-way cut", $"{victims[0].Name} is heard but hears nobody", () => CutOneWay(network, victims[0])),
+            _ => NetworkFault(
+                "delay", $"{delay.TotalMilliseconds:F0} ms to and from {victims[0].Name}", () => Delay(network, victims[0], delay)),
+        };
+
+        ChaosFault NetworkFault(string name, string description, Action inject) =>
+            new(name, description, () => RunSynchronously(inject), () => RunSynchronously(network.Heal));
+    }
+
+    // Usually picks one victim, which is the leader half of the time. Sometimes picks a group, which may cost the cluster its quorum.
+    private async Task<List<ProcessMember>> ChooseVictimsAsync(int breadth)
+    {
+        var members = cluster.Members.ToArray();
+        var targetsLeader = random.Next(2) == 0;
+        random.Shuffle(members);
+        if (breadth == 3)
+        {
+            return [.. members.Take((members.Length / 2) + random.Next(1 + (members.Length / 2)))];
+        }
+
+        return targetsLeader && await TryFindLeaderAsync() is { } leader ? [leader] : [members[0]];
+    }
+
+    private async Task<ProcessMember?> TryFindLeaderAsync()
+    {
+        var source = cluster.Reachable.FirstOrDefault(member => member.Id.Length > 0);
+        var leader = source is null ? null : $"{(await source.TryReadAsync("/v2/members/leader"))?["id"]}";
+        return cluster.Members.FirstOrDefault(member => member.Id == leader);
+    }
+
+    private static ChaosFault Kill(List<ProcessMember> victims) => new(
+        victims.Count > 1 ? "kill -9 of several" : "kill -9",
+        $"kill -9 of {Names(victims)}",
+        () => Task.WhenAll(victims.Select(victim => victim.KillAsync())),
+        () => RunSynchronously(() => victims.ForEach(victim => victim.Launch())));
+
+    private ChaosFault RestoreBackup(ProcessMember member) => new(
+        "backup restored",
+        $"backup of {member.Name}, restored beside the cluster",
+        async () => await copies.RestoreAsync(await copies.BackUpAsync(member)),
+        () => Task.CompletedTask);
+
+    private ChaosFault RestoreKilled(List<ProcessMember> victims)
+    {
+        DirectoryCopy? copy = null;
+        var kill = Kill(victims);
+        return new ChaosFault(
+            "kill -9 and copy restored",
+            $"{kill.Description}, and a copy of {victims[0].Name} restored beside the cluster",
+            async () =>
+            {
+                await kill.InjectAsync();
+                copy = copies.Copy(victims[0]);
+            },
+            async () =>
+            {
+                await kill.HealAsync();
+                await copies.RestoreAsync(copy ?? throw new InvalidOperationException("A fault ends after it began."));
+            });
+    }
+
+    private static ChaosFault Stop(List<ProcessMember> victims) => new(
+        "SIGTERM",
+        $"SIGTERM to {Names(victims)}",
+        () => Task.WhenAll(victims.Select(victim => victim.StopAsync())),
+        () => RunSynchronously(() => victims.ForEach(victim => victim.Launch())));
+
+    private static ChaosFault Pause(List<ProcessMember> victims) => new(
+        "SIGSTOP",
+        $"SIGSTOP of {Names(victims)}",
+        () => RunSynchronously(() => victims.ForEach(victim => victim.Pause())),
+        () => RunSynchronously(() => victims.ForEach(victim => victim.Resume())));
+
+    private ChaosFault FillDisk(ProcessMember victim) => new(
+        "full disk",
+        $"full disk of {victim.Name}",
+        () => RunSynchronously(() => disks.Fill(victim)),
+        () => RunSynchronously(() => disks.Free(victim)));
+
+    private static ChaosFault SetClock(ProcessMember victim, TimeSpan offset) => new(
+        "clock offset",
+        $"clock of {victim.Name} {offset.TotalSeconds:+0;-0} s",
+        () => RestartAsync(victim, Faketime.Ahead(offset)),
+        () => RestartAsync(victim, new Dictionary<string, string>()));
+
+    // Removes the member, wipes its data, and adds it again with the same name and address.
+    private ChaosFault Replace(ProcessMember victim) => new(
+        Replacement,
+        $"{victim.Name} removed, wiped and added again",
+        async () =>
+        {
+            await cluster.RemoveAsync(victim, timeout);
+            await victim.WaitForExitAsync();
+        },
+        async () =>
+        {
+            await cluster.AddAgainAsync(victim, timeout);
+            await WaitUntilJoinedAsync(victim);
+        });
+
+    // Until it has its own data, a joining member needs its peers at each start and exits if it cannot reach them, so restart it as
+    // needed.
+    private async Task WaitUntilJoinedAsync(ProcessMember joining) => await Poll.UntilAsync(
+        $"{joining.Name} has joined",
+        async () =>
+        {
+            if (joining.ProcessId is null)
+            {
+                joining.Launch();
+            }
+
+            try
+            {
+                return await joining.TryReadAsync("/health");
+            }
+            catch (ServerExitedException)
+            {
+                return null;
+            }
+        },
+        cluster.LogTails,
+        timeout);
+
+    private static async Task RestartAsync(ProcessMember member, IReadOnlyDictionary<string, string> environment)
+    {
+        await member.KillAsync();
+        member.Options = member.Options with { Environment = environment };
+        member.Launch();
+    }
+
+    private void CutOneWay(ClusterNetwork network, ProcessMember victim)
+    {
+        victim.IsCutOff = true;
+        foreach (var other in cluster.Members.Where(other => other != victim))
+        {
+            network.Cut(other, victim);
+        }
+    }
+
+    private void Delay(ClusterNetwork network, ProcessMember victim, TimeSpan delay)
+    {
+        foreach (var other in cluster.Members.Where(other => other != victim))
+        {
+            network.Delay(victim, other, delay);
+        }
+    }
+
+    private static string Names(IEnumerable<ProcessMember> members) => string.Join(", ", members.Select(member => member.Name));
+
+    private static Task RunSynchronously(Action action)
+    {
+        action();
+        return Task.CompletedTask;
+    }
+}

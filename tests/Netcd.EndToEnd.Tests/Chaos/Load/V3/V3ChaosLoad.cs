@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Histories;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
+
+/// <summary>The v3 workload of a chaos run: clients on all members and a watch on each.</summary>
+/// <param name="cluster">A cluster of netcds only. A mixed cluster cannot have v3 keys yet.</param>
+/// <param name="seed">Determines the clients' operations.</param>
+/// <param name="microseconds">Converts a Stopwatch timestamp to the history's time.</param>
+internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, long> microseconds) : IDisposable
+{
+    private const int ClientCount = 3;
+
+    private readonly HistoryRecorder _history = new();
+    private readonly LeaseDeadlineTracker _leases = new();
+    private readonly V3ChaosWatcher[] _watchers = [.. cluster.Members.Select(member => new V3ChaosWatcher(member))];
+    private V3ChaosClient[] _clients = [];
+
+    public Task RunAsync(TimeSpan interval, CancellationToken stop)
+    {
+        _clients = [.. Enumerable.Range(0, ClientCount).Select(
+            number => new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number))];
+        return Task.WhenAll(_clients.Select(client => Task.Run(() => client.RunAsync(interval, stop), CancellationToken.None)));
+    }
+
+    public Task WatchAsync(CancellationToken stop) =>
+        Task.WhenAll(_watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(stop), CancellationToken.None)));
+
+    /// <summary>Returns whether a write that started after the given time has been acknowledged.</summary>
+    public bool HasWrittenSince(long time) =>
+        _history.ToHistory().Any(operation => operation.IsAcknowledgedWrite && operation.InvokedAt > time);
+
+    /// <summary>Makes one final write and waits until every watch has seen it.</summary>
+    public async Task WriteFinalAsync(Func<bool> isFaulted, TimeSpan deadline)
+    {
+        var revision = await Poll.UntilAsync("the last v3 write is acknowledged", TryWriteLastAsync, cluster.LogTails, deadline);
+        foreach (var watcher in _watchers)
+        {
+            await Poll.UntilAsync(
+                $"the v3 watch on {watcher.Member.Name} reaches revision {revision}",
+                () => Task.FromResult(watcher.Revision >= V3Json.Number(revision) || isFaulted() ? "yes" : null),
+                () => $"It is at {watcher.Revision}.\n{watcher.Member.LogTail()}",
+                deadline);
+        }
+    }
+
+    /// <summary>Checks that all members have the same final state, and returns it with what clients and watches observed.</summary>
+    public async Task<ObservedHistory> FinishAsync(TimeSpan deadline)
+    {
+        var responses = await Poll.UntilAsync("all members are at one revision", TryReadEverywhereAsync, cluster.LogTails, deadline);
+        var revision = V3Json.RevisionOf(responses[0]);
+        Assert.All(responses, response => Assert.Equal($"{responses[0]["kvs"]?.ToJsonString()}", $"{response["kvs"]?.ToJsonString()}"));
+        await AssertHashesAsync(revision);
+        return new ObservedHistory
+        {
+            Operations = [.. _history.ToHistory().Select(_leases.WithLeaseTtl)],
+            Watches = [.. _watchers.SelectMany(watcher => watcher.ToWatches())],
+            Stored = (responses[0]["kvs"]?.AsArray() ?? []).ToDictionary(
+                key => V3Json.Text(key?["key"]), V3Json.StateOf, StringComparer.Ordinal),
+            Expiries = [.. _watchers.SelectMany(watcher => watcher.Expiries.Select(seen => new ObservedExpiry(
+                $"the v3 watch on {watcher.Member.Name}", seen.Key, seen.Value, microseconds(seen.Timestamp))))],
+            RestartCount = _watchers.Sum(watcher => watcher.RestartCount),
+        };
+    }
+
+    public void Dispose() => Array.ForEach(_clients, client => client.Dispose());
+
+    private long Now() => microseconds(Stopwatch.GetTimestamp());
+
+    /// <summary>Tries the final write. Returns the revision from its response, or null.</summary>
+    private async Task<JsonNode?> TryWriteLastAsync()
+    {
+        var operation = new Operation
+        {
+            Client = "last",
+            Key = V3ChaosKeys.Name(V3ChaosKeys.Last),
+            Kind = OperationKind.Set,
+            Value = "set last",
+            InvokedAt = Now(),
+            ReturnedAt = 0,
+            Outcome = Outcome.Unknown,
+        };
+        var response = await TryCallAsync(
+            cluster.Members[0], V3Json.Request("kv/put", V3Json.Put(operation.Key, operation.Value, lease: 0)));
+        _history.Add(operation with
+        {
+            ReturnedAt = Now(),
+            Outcome = response is null ? Outcome.Unknown : Outcome.Written(V3ChaosKeys.IndexOf(operation.Key, V3Json.RevisionOf(response))),
+        });
+        return response?["header"]?["revision"];
+    }
+
+    private async Task<JsonNode[]?> TryReadEverywhereAsync()
+    {
+        var responses = await Task.WhenAll(cluster.Members.Select(member => TryCallAsync(member, V3Json.ReadAll())));
+        JsonNode[] found = [.. responses.OfType<JsonNode>()];
+        return found.Length == responses.Length && found.Select(V3Json.RevisionOf).Distinct().Count() == 1 ? found : null;
+    }
+
+    private async Task AssertHashesAsync(ulong revision)
+    {
+        var result = await ChildProcess.RunAsync(
+            "/usr/bin/etcdctl",
+            ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint",
+                "hashkv", "--rev", $"{revision}", "-w", "json"],
+            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        Assert.True(result.Status == 0, result.Output + result.Errors);
+        var hashes = JsonNode.Parse(result.Output)!.AsArray(); // Not null, because the command succeeded.
+        Assert.Equal(cluster.Members.Count, hashes.Count);
+        Assert.Single(hashes.Select(hash => $"{hash?["HashKV"]?["hash"]} compacted at {hash?["HashKV"]?["compact_revision"]}").Distinct());
+    }
+
+    private static async Task<JsonNode?> TryCallAsync(ProcessMember member, RawRequest request)
+    {
+        try
+        {
+            var response = await member.SendAsync(request);
+            return response.Status == 200 ? V3Json.Parse(response.Body) : null;
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace Netcd.EndToEnd.Tests.Cluster.Running;
+
+/// <summary>Environment variables that skew a program's wall clock (Debian's libfaketime). Its timers are unaffected.</summary>
+internal static class Faketime
+{
+    private const string Libraries = "/usr/lib";
+
+    /// <summary>Sets the clock ahead, or back if the difference is negative.</summary>
+    public static IReadOnlyDictionary<string, string> Ahead(TimeSpan difference) => new Dictionary<string, string>
+    {
+        ["LD_PRELOAD"] = Library(),
+        ["FAKETIME"] = string.Create(CultureInfo.InvariantCulture, $"{difference.TotalSeconds:+0;-0}"),
+        ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+    };
+
+    private static string Library() =>
+        Directory.GetDirectories(Libraries)
+            .Select(folder => Path.Combine(folder, "faketime", "libfaketime.so.1"))
+            .FirstOrDefault(File.Exists)
+        ?? throw new FileNotFoundException($"No faketime/libfaketime.so.1 below {Libraries}: run eng/install-test-tools.sh.");
+}

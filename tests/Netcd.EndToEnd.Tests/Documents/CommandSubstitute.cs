@@ -1,0 +1,50 @@
+using System.Text.RegularExpressions;
+
+namespace Netcd.EndToEnd.Tests.Documents;
+
+/// <summary>
+/// Replaces a command of the manual that takes too long for a test. Checks whatever can be checked quickly, so that a command fails if
+/// its program, options or names no longer exist.
+/// </summary>
+/// <param name="Command">The command's prefix. The remaining arguments are passed on.</param>
+/// <param name="Replacement">A function of <c>prelude.sh</c> and its first arguments.</param>
+/// <param name="Reason">Why the command itself is not run.</param>
+internal sealed partial record CommandSubstitute(string Command, string Replacement, string Reason)
+{
+    /// <summary>The first match wins.</summary>
+    public static IReadOnlyList<CommandSubstitute> All { get; } =
+    [
+        new("eng/test.sh", "check_script eng/test.sh", "This test is part of that run."),
+        new("eng/package.sh", "check_script eng/package.sh", "It compiles for minutes; the tests of Installing/ use what it has made."),
+        new("eng/debian-root.sh", "check_script eng/debian-root.sh", "It fetches a Debian."),
+        new("eng/chaos.sh", "check_script eng/chaos.sh", "It takes a quarter of an hour; ChaosTests do the same for a minute."),
+        new("dotnet test", "check_tests", "These tests are run without the page, and some of its commands take an hour."),
+        new("dotnet tool install --global", "check_tool",
+            "It changes the home directory, and wants a package that takes a while to build."),
+        new("dotnet run -c Release bench/packages.cs", "check_program bench/packages.cs",
+            "It is compiled first, and then measures for half a minute."),
+        new("dotnet run -c Release --project bench/Netcd.LoadTest -- --only startup", "measure_once --only startup",
+            "One short round will do."),
+        new("dotnet run -c Release --project bench/Netcd.LoadTest", "check_workloads", "Its measurements take minutes."),
+        new("dotnet run -c Release --project bench/Netcd.Benchmarks", "check_benchmarks", "They take an hour."),
+        new("dotnet run -c Release --project bench/Netcd.PauseTest", "check_program bench/Netcd.PauseTest/Program.cs",
+            "It fills 2.5 GB of memory."),
+        new("bench/h2load.py", "check_script bench/h2load.py", "Its measurements take minutes."),
+        new("dotnet run --project tests/Netcd.Simulation -c Release", "simulate_once", "One seed will do."),
+        new("prometheus", "check_prometheus", "It runs until Ctrl-C, and asks the members of a cluster that is not here."),
+    ];
+
+    /// <summary>Finds the substitute for a line's command, ignoring leading variable assignments.</summary>
+    public static CommandSubstitute? Find(string line) => All.FirstOrDefault(substitute => substitute.Matches(CommandOf(line)));
+
+    /// <summary>Returns the line with its command replaced.</summary>
+    public string Replace(string line) =>
+        $"{line[..^CommandOf(line).Length]}{Replacement}{CommandOf(line)[Command.Length..]}";
+
+    private static string CommandOf(string line) => line[Variables().Match(line).Length..];
+
+    private bool Matches(string command) => $"{command} ".StartsWith($"{Command} ", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"^([A-Z_]+=\S* )*")]
+    private static partial Regex Variables();
+}

@@ -1,0 +1,80 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Netcd.EndToEnd.Tests.Documents;
+
+/// <summary>A page of the manual and the commands it tells readers to paste: its <c>sh</c> blocks and its command tables.</summary>
+/// <remarks><c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them.</remarks>
+internal sealed partial class DocPage(string name)
+{
+    /// <summary>The repository root, found by searching upwards from the test assembly.</summary>
+    public static string Repository { get; } = FindRepository();
+
+    /// <summary>The repository paths of the pages that contain commands.</summary>
+    public static IEnumerable<string> Names =>
+        Directory.EnumerateFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
+            .Concat(
+                from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests")).Concat(["", "bench", "tests"])
+                select Path.Combine(Repository, folder, "README.md"))
+            .Where(File.Exists)
+            .Select(file => Path.GetRelativePath(Repository, file))
+            .Where(name => new DocPage(name).Blocks.Count > 0)
+            .Order(StringComparer.Ordinal);
+
+    /// <summary>The substitutes for those of the page's commands that take too long.</summary>
+    public IEnumerable<CommandSubstitute> Substitutes =>
+        Blocks.SelectMany(block => block.Split('\n')).Select(CommandSubstitute.Find).OfType<CommandSubstitute>();
+
+    /// <summary>The headings of the sections whose commands modify the machine.</summary>
+    public IEnumerable<string> ServerBlockHeadings => ServerBlock().Matches(Text).Select(block => block.Groups[1].Value);
+
+    private string Text { get; } = File.ReadAllText(Path.Combine(Repository, name));
+
+    private IReadOnlyList<string> Blocks =>
+    [
+        .. TableOfCommands().Matches(Text).Select(table => string.Concat(
+            CommandOfRow().Matches(table.Value).Select(row => $"{row.Groups[1].Value}\n"))),
+        .. ShellBlock().Matches(Text).Select(block => block.Groups[1].Value),
+    ];
+
+    /// <summary>Joins all blocks into one script, which prints a marker before each.</summary>
+    public string ToScript()
+    {
+        var script = new StringBuilder();
+        foreach (var (number, block) in Blocks.Index())
+        {
+            script.Append($"echo '== {name}, block {number + 1} =='\n");
+            script.AppendJoin('\n', block.Split('\n').Select(
+                line => CommandSubstitute.Find(line)?.Replace(line) ?? StatusInComment().Replace(line, "answers $2 $1")));
+        }
+
+        return script.ToString();
+    }
+
+    private static string FindRepository()
+    {
+        var folder = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!File.Exists(Path.Combine(folder.FullName, "netcd.slnx")))
+        {
+            folder = folder.Parent ?? throw new DirectoryNotFoundException("No netcd.slnx above the test.");
+        }
+
+        return folder.FullName;
+    }
+
+    /// <summary>Matches a curl command whose comment starts with the expected HTTP status.</summary>
+    [GeneratedRegex(@"^(curl .*# ([1-5]\d\d)\b)")]
+    private static partial Regex StatusInComment();
+
+    [GeneratedRegex("^```sh\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
+    private static partial Regex ShellBlock();
+
+    [GeneratedRegex("^## ([^\n]+)\n(?:(?!^## ).*\n)*? *```sh server$", RegexOptions.Multiline)]
+    private static partial Regex ServerBlock();
+
+    [GeneratedRegex(@"^\| To do \| Command \|\n(\|.*\n)+", RegexOptions.Multiline)]
+    private static partial Regex TableOfCommands();
+
+    [GeneratedRegex(@"\| `([^`]+)` \|$", RegexOptions.Multiline)]
+    private static partial Regex CommandOfRow();
+}

@@ -1,0 +1,56 @@
+using Netcd.Mvcc.Watching;
+
+namespace Netcd.Mvcc.Tests.Watching;
+
+public sealed class IntervalTreeTests
+{
+    private readonly IntervalTree<int> _index = new();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Find_matches_a_linear_search(int seed)
+    {
+        var random = new Random(seed);
+        var all = new List<(string Key, string End, int Item)>();
+        for (var step = 0; step < 2000; step++)
+        {
+            if (random.Next(300) < all.Count)
+            {
+                var removed = all[random.Next(all.Count)];
+                all.Remove(removed);
+                Assert.Equal(!Has(removed.Key, removed.End), _index.Remove(Text.Range(removed.Key, removed.End), removed.Item));
+            }
+            else
+            {
+                var (key, end) = (Key(), random.Next(20) switch { 0 => "\0", < 10 => "", _ => Key() });
+                Assert.Equal(!Has(key, end), _index.Add(Text.Range(key, end), step));
+                all.Add((key, end, step));
+            }
+
+            var (query, found) = (Text.Bytes(Key()), new List<HashSet<int>>());
+            _index.Find(query, found);
+            Assert.Equal(
+                all.Where(one => Text.Range(one.Key, one.End).Contains(query)).Select(static one => one.Item),
+                found.SelectMany(static items => items).Order());
+        }
+
+        string Key() => random.GetString("abc\u00ff", random.Next(1, 4));
+        bool Has(string key, string end) => all.Exists(one => one.Key == key && one.End == end);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void Sorted_insertions_and_removals_keep_the_tree_balanced(int direction)
+    {
+        var keys = Enumerable.Range(0, 1000).Select(i => Text.Range($"{5000 + (i * direction)}")).ToList();
+
+        keys.ForEach(key => _index.Add(key, item: 0));
+        Assert.Equal(10, _index.Height);
+
+        keys.ForEach(key => _index.Remove(key, item: 0));
+        Assert.True(_index.IsEmpty);
+    }
+}

@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Membership;
+using Netcd.Server.Startup;
+using Netcd.TestKit.Files;
+using Netcd.TestKit.Network;
+using Netcd.TestKit.Time;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Tests.Startup;
+
+/// <summary>Tests the errors for a wrong --initial-cluster: etcd's text, followed by advice.</summary>
+public class StartupStateTests
+{
+    private readonly MemoryNetwork _network = new(new TestClock(DateTimeOffset.UnixEpoch));
+
+    [Fact]
+    public async Task A_name_missing_from_the_initial_cluster_is_rejected()
+    {
+        var text = await StartErrorAsync(Options() with { Name = "x" });
+
+        Assert.StartsWith("couldn't find local name \"x\" in the initial cluster configuration", text, StringComparison.Ordinal);
+        Assert.Contains("correct --name", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Peer_URLs_that_differ_from_the_initial_cluster_are_rejected()
+    {
+        var text = await StartErrorAsync(Options() with { AdvertisePeerUrls = ["http://10.0.0.9:2380"] });
+
+        Assert.StartsWith(
+            "--initial-cluster must include a=http://10.0.0.9:2380 given "
+            + "--initial-advertise-peer-urls=http://10.0.0.9:2380",
+            text,
+            StringComparison.Ordinal);
+        Assert.Contains("forgot to set", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_duplicate_peer_URL_is_rejected()
+    {
+        var text = await StartErrorAsync(Options() with
+        {
+            InitialCluster = [InitialMemberOf("a", "http://10.0.0.1:2380"), InitialMemberOf("b", "http://10.0.0.1:2380")],
+        });
+
+        Assert.StartsWith(
+            "initial cluster a=http://10.0.0.1:2380,b=http://10.0.0.1:2380 has duplicate url", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_already_bootstrapped_member_is_rejected()
+    {
+        var self = IdentityHash.OfInitialMember(["http://10.0.0.1:2380"], "etcd-cluster");
+        StubPeer("http://10.0.0.2:2380", "3.4.0", new RemoteMember
+        {
+            Id = self,
+            Name = "a",
+            PeerUrls = ["http://10.0.0.1:2380"],
+            ClientUrls = ["http://10.0.0.1:2379"],
+        });
+
+        var text = await StartErrorAsync(Options());
+
+        Assert.StartsWith($"member {self} has already been bootstrapped", text, StringComparison.Ordinal);
+        Assert.Contains("--rejoin", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Joining_an_unreachable_cluster_fails()
+    {
+        var text = await StartErrorAsync(Options() with { JoinsExisting = true });
+
+        Assert.StartsWith(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given urls "
+            + "(http://10.0.0.2:2380)",
+            text,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Joining_a_cluster_with_different_peer_URLs_fails()
+    {
+        StubPeer("http://10.0.0.2:2380", "3.4.0", Remote(1, "http://10.0.0.7:2380"), Remote(2, "http://10.0.0.2:2380"));
+
+        var text = await StartErrorAsync(Options() with { JoinsExisting = true });
+
+        Assert.StartsWith("error validating peerURLs {ClusterID:99 ", text, StringComparison.Ordinal);
+        Assert.Contains("unmatched member while checking PeerURLs", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("3.5.0")]
+    [InlineData("3.5.0-rc.1")]
+    [InlineData("2.0.0")]
+    [InlineData("not_decided")]
+    public async Task Joining_a_cluster_of_an_incompatible_version_fails(string version)
+    {
+        StubPeer("http://10.0.0.2:2380", version, Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380"));
+
+        var text = await StartErrorAsync(Options() with { JoinsExisting = true });
+
+        Assert.StartsWith("incompatible with current running cluster: ", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Joining_an_etcd_cluster_with_v3_keys_fails()
+    {
+        StubPeer("http://10.0.0.2:2380", "3.4.0", Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380"));
+        _network.V3State = new RemoteV3State(Revision: 2);
+
+        var text = await StartErrorAsync(Options() with { JoinsExisting = true });
+
+        Assert.Equal(
+            "the cluster holds keys of the v3 API (revision 2, says http://10.0.0.2:2380), which a netcd shares with etcds from version "
+                + "0.2 on; "
+            + "until then start with --allow-v3-keys to ignore them, or use etcd for this member",
+            text);
+    }
+
+    [Theory]
+    [InlineData(Dialect.Etcd23, true)]
+    [InlineData(Dialect.Etcd34, false)]
+    public async Task The_log_says_when_the_dialect_turns_the_v3_API_off(Dialect dialect, bool isOff)
+    {
+        await using var running = await RunningMember.StartAsync(
+            new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", Dialect = dialect, ServesV3 = true });
+
+        Assert.Equal((isOff, isOff), (!running.Member.V3.IsServed, running.Log.Has("the v3 API is off")));
+    }
+
+    [Fact]
+    public async Task A_log_that_writes_v3_users_is_refused_before_anybody_is_met()
+    {
+        var disk = new MemoryFileSystem();
+        await using (var running = await RunningMember.StartAsync(disk))
+        {
+            await running.PutAsync("/k", "v");
+        }
+
+        using (var directory = DataDirectory.Open(
+            disk, new DataDirectoryOptions { Path = "/data" }, NullLogger.Instance))
+        {
+            var recovery = directory.Recover(static _ => false);
+            var last = recovery.Entries[^1].Id;
+            directory.Wal.Save(recovery.State, [new Entry
+            {
+                Type = EntryType.Normal,
+                Id = last with { Index = last.Index + 1 },
+                Data = Convert.FromHexString("e2440c0a04726f6f74120272701a00a206020805"),
+            }]);
+            directory.CloseCleanly();
+        }
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(disk));
+
+        Assert.Contains("in the data directory cannot be applied: it writes users or roles by", refusal.Message, StringComparison.Ordinal);
+        await using var allowed = await RunningMember.StartAsync(
+            disk, new MemberOptions { Name = "default", DataDirectory = "/data", AllowV3Keys = true });
+        Assert.Equal("v", allowed.Read("/k"));
+    }
+
+    private static MemberOptions Options() => new()
+    {
+        Name = "a",
+        DataDirectory = "/data",
+        AdvertisePeerUrls = ["http://10.0.0.1:2380"],
+        InitialCluster = [InitialMemberOf("a", "http://10.0.0.1:2380"), InitialMemberOf("b", "http://10.0.0.2:2380")],
+    };
+
+    private static InitialMember InitialMemberOf(string name, string url) => new(name, [url]);
+
+    private static RemoteMember Remote(ulong id, string url) => new() { Id = new MemberId(id), PeerUrls = [url] };
+
+    private void StubPeer(string url, string version, params ImmutableArray<RemoteMember> members) => _network.SetResponses(
+        url, () => new RemoteCluster(new ClusterId(0x99), members), () => new RemoteVersion("3.4.23", version));
+
+    private async Task<string> StartErrorAsync(MemberOptions options) =>
+        (await Assert.ThrowsAsync<MemberStartException>(() => Member.StartAsync(
+            options, new MemoryFileSystem(), TimeProvider.System, NullLoggerFactory.Instance, _network.Connect, _network,
+            CancellationToken.None))).Message;
+}

@@ -1,0 +1,76 @@
+using Google.Protobuf;
+using Netcd.Api.V3;
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
+using Netcd.Api.V3.Watching;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Simulation.Clients.V3;
+
+/// <summary>The v3 call handlers of a member, without the network layer.</summary>
+internal sealed class InProcessV3Api(Member member)
+{
+    /// <summary>
+    /// Small limits, because runs are short. With the defaults, no watch would need a second batch to catch up, and no queue would
+    /// fill.
+    /// </summary>
+    public static readonly V3Options Options =
+        new() { WatchBatchRevisionsMax = 3, WatchesPerCatchUpMax = 2, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
+
+    private static readonly CallMetadata Anonymous = new() { ReadCredentials = static () => [] };
+
+    private readonly V3Handlers _api = new(member, Options, writeAudit: null, static (_, _, _) => { });
+
+    public Member Member => member;
+
+    public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<RangeResponse>(request, cancellationToken);
+
+    public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken) =>
+        CallAsync<PutResponse>(request, cancellationToken);
+
+    public Task<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<DeleteRangeResponse>(request, cancellationToken);
+
+    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken) =>
+        CallAsync<TxnResponse>(request, cancellationToken);
+
+    public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken) =>
+        CallAsync<CompactionResponse>(request, cancellationToken);
+
+    public Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseGrantResponse>(request, cancellationToken);
+
+    public Task<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseRevokeResponse>(request, cancellationToken);
+
+    public Task<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken) =>
+        CallAsync<LeaseTimeToLiveResponse>(request, cancellationToken);
+
+    /// <summary>Calls the method that takes <paramref name="request"/> anonymously, and returns its last response.</summary>
+    public async Task<TResponse> CallAsync<TResponse>(IMessage request, CancellationToken cancellationToken)
+        where TResponse : IMessage
+    {
+        var method = _api.Methods.All.First(method => method.Descriptor.InputType == request.Descriptor);
+        byte[] response = [];
+        var transport = new InMemoryTransport([request.ToByteArray()], bytes => Task.FromResult(response = bytes));
+        await _api.Dispatcher.RunAsync(new V3Call(method, Anonymous, transport, cancellationToken));
+        return (TResponse)method.Descriptor.OutputType.Parser.ParseFrom(response);
+    }
+
+    /// <param name="receiveAsync">Gets the responses.</param>
+    public WatchStream Watch(Func<WatchResponse, Task> receiveAsync)
+    {
+        var transport = new InMemoryTransport(requests: [], bytes => receiveAsync(WatchResponse.Parser.ParseFrom(bytes)));
+        var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, Anonymous, transport, CancellationToken.None);
+        var watches = new WatchSet(member.V3, Options);
+        return new(
+            watches,
+            member.V3.Revisions,
+            new WatchHistoryReader(member.V3.Revisions, Options),
+            new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
+            Options,
+            member.Clock);
+    }
+}

@@ -1,0 +1,117 @@
+using System.Threading.Channels;
+using Google.Protobuf;
+using Netcd.Api.V3.Messages;
+using Netcd.Simulation.Checks.V3;
+using Netcd.Simulation.Running;
+
+namespace Netcd.Simulation.Clients.V3;
+
+/// <summary>A v3 client that watches a prefix, moves between members, and resumes after the last revision that it has seen.</summary>
+internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom random, int number, string prefix)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan ReadingTimeMax = TimeSpan.FromSeconds(1);
+
+    private readonly V3WatchChecks _checks = new(simulation.Checks.V3.History, $"v3 watcher {number} of {prefix}", prefix);
+    private Stream? _stream;
+
+    public string Name => $"v3 watcher {number} of {prefix}";
+
+    public long Count => _checks.Count;
+
+    /// <summary>The first change that it has not received, or null if it is up to date.</summary>
+    public V3KeyState? Missed => _checks.Missed(simulation.Checks.V3.History.Last);
+
+    /// <summary>Connects to a member, and reconnects whenever that member is gone.</summary>
+    public void Start()
+    {
+        if (_stream is null or { Process.IsDead: true } || random.Percent(3))
+        {
+            Disconnect();
+            Connect();
+        }
+        else if (random.Percent(20))
+        {
+            Send(_stream, new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+        }
+
+        simulation.Timeline.After(RetryInterval, Start);
+    }
+
+    private void Connect()
+    {
+        var host = random.Pick(simulation.Hosts);
+        if (host.Member is not { } member)
+        {
+            return;
+        }
+
+        var stream = new Stream(host.Process!); // A running member has a process.
+        _stream = stream;
+        stream.Process.Spawn(() => new InProcessV3Api(member)
+            .Watch(response => ReceiveAsync(stream, response, member.V3.Revisions.CurrentRevision))
+            .RunAsync(stream.Requests.Reader, CancellationToken.None));
+        Send(stream, new WatchRequest
+        {
+            CreateRequest = new WatchCreateRequest
+            {
+                Key = ByteString.CopyFromUtf8(prefix),
+                RangeEnd = SimulatedV3Keys.EndOf(prefix),
+                StartRevision = _checks.Next,
+                PrevKv = random.Percent(50),
+            },
+        });
+    }
+
+    /// <returns>A task that completes when the client has read the response, which may take a while.</returns>
+    private Task ReceiveAsync(Stream stream, WatchResponse response, long current)
+    {
+        foreach (var received in simulation.Bug.OnWatch(response))
+        {
+            if (stream != _stream)
+            {
+                break; // The client has left this stream.
+            }
+
+            if (received.Canceled)
+            {
+                _checks.OnCompacted(received.CompactRevision, current);
+                _stream = null; // Like a client that rereads all keys.
+                break;
+            }
+
+            _checks.OnResponse(received);
+            simulation.Checks.V3.Responses.OnReceived(received.Events.Count > 0 ? received.Events[^1].Kv.ModRevision : 1);
+        }
+
+        if (!random.Percent(5))
+        {
+            return Task.CompletedTask;
+        }
+
+        var isRead = new TaskCompletionSource();
+        stream.Process.After(random.Between(TimeSpan.Zero, ReadingTimeMax), isRead.SetResult);
+        return isRead.Task;
+    }
+
+    private void Disconnect()
+    {
+        if (_stream is { } left)
+        {
+            _stream = null;
+            // A cancellation token would do this on another thread.
+            left.Process.Execute(() => left.Requests.Writer.Complete(new OperationCanceledException()));
+        }
+    }
+
+    private static void Send(Stream stream, WatchRequest request) =>
+        stream.Process.Execute(() => stream.Requests.Writer.TryWrite(request));
+
+    private sealed class Stream(SimulatedProcess process)
+    {
+        public SimulatedProcess Process => process;
+
+        public Channel<WatchRequest> Requests { get; } =
+            Channel.CreateUnbounded<WatchRequest>(new UnboundedChannelOptions { AllowSynchronousContinuations = true });
+    }
+}

@@ -1,0 +1,254 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Raft;
+using Netcd.Rejoining;
+using Netcd.Server;
+using Netcd.Server.Startup;
+
+namespace Netcd.Tests.Rejoining;
+
+public sealed class MemberRejoinerTests : IDisposable
+{
+    private const string OwnUrl = "http://own:2380";
+
+    private static readonly ClusterId Cluster = new(0xc);
+    private static readonly ListedMember Other = new(new MemberId(1), "n1", ["http://n1:2380"]);
+    private static readonly MemberId Old = new(2);
+    private static readonly MemberId New = new(3);
+
+    private readonly string _root = Directory.CreateTempSubdirectory("netcd-rejoin-").FullName;
+    private readonly FakeCluster _cluster = new();
+
+    public MemberRejoinerTests() => _cluster.Members.Add(Other);
+
+    [Fact]
+    public async Task A_listed_member_with_its_directory_is_left_unchanged()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+
+        var options = await PrepareAsync();
+
+        Assert.Empty(_cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+        Assert.True(options.JoinsExisting); // In case its first join was interrupted.
+    }
+
+    [Fact]
+    public async Task An_unlisted_member_is_added_and_its_old_data_is_kept()
+    {
+        CreateDataDirectory(Cluster, Old);
+
+        var options = await PrepareAsync();
+
+        Assert.Equal([$"add {OwnUrl}"], _cluster.Changes);
+        Assert.StartsWith("member.before-rejoin-", Assert.Single(NamesInDataDirectory()), StringComparison.Ordinal);
+        Assert.True(options.JoinsExisting);
+        Assert.Equal(
+            ["1=http://n1:2380", $"own={OwnUrl}"],
+            options.InitialCluster.Select(member => $"{member.Name}={string.Join(',', member.PeerUrls)}"));
+        using var again = DataDirectory.Open(new PhysicalFileSystem(), DirectoryOptions(), NullLogger.Instance);
+        Assert.False(again.IsInitialized); // The data that was moved aside does not prevent a new member from using the directory.
+    }
+
+    [Fact]
+    public async Task A_member_that_was_added_already_is_not_added_again()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.Add(new ListedMember(New, "", [OwnUrl]));
+
+        await PrepareAsync();
+
+        Assert.Empty(_cluster.Changes);
+        Assert.StartsWith("member.before-rejoin-", Assert.Single(NamesInDataDirectory()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_that_lost_its_directory_is_removed_and_added()
+    {
+        _cluster.Members.Add(new ListedMember(Old, "own", [OwnUrl]));
+
+        await PrepareAsync();
+
+        Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Fact]
+    public async Task A_member_that_uses_another_directory_is_not_replaced()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.Members.Add(new ListedMember(New, "own", [OwnUrl]));
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains($"{OwnUrl} belongs to member 3 (own), which has started with another data directory", refused.Message);
+        Assert.Empty(_cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    [Fact]
+    public async Task A_directory_of_another_cluster_is_not_touched()
+    {
+        CreateDataDirectory(new ClusterId(0xd), Old);
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains("belongs to cluster d, and the one that is running is c", refused.Message);
+        Assert.Empty(_cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    [Fact]
+    public async Task A_directory_that_is_in_use_is_not_touched()
+    {
+        using var inUse = CreateDataDirectory(Cluster, Old, keepOpen: true);
+
+        var refused = await Assert.ThrowsAsync<DataDirectoryException>(PrepareAsync);
+
+        Assert.Contains("Stop the etcd or netcd that uses it", refused.Message);
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    [Fact]
+    public async Task A_temporarily_rejected_change_is_retried()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.RejectionsLeft = 1;
+
+        await PrepareAsync();
+
+        Assert.Equal(["refused", $"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_starts_later_is_waited_for()
+    {
+        CreateDataDirectory(Cluster, Old);
+        _cluster.ConnectFailuresLeft = 100;
+
+        await PrepareAsync();
+
+        Assert.Equal([$"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_never_starts_is_reported()
+    {
+        _cluster.ConnectFailuresLeft = int.MaxValue;
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Equal("--rejoin: connection refused, for 2 minutes; nothing was changed here", refused.Message);
+    }
+
+    [Fact]
+    public async Task A_change_rejected_for_two_minutes_fails_with_the_reason_and_keeps_the_data()
+    {
+        const int AttemptsAtOnePerSecond = 122;
+        CreateDataDirectory(Cluster, Old);
+        _cluster.RejectionsLeft = int.MaxValue;
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Equal("--rejoin: another one is waited for, for 2 minutes; nothing was changed here", refused.Message);
+        Assert.Equal(Enumerable.Repeat("refused", AttemptsAtOnePerSecond), _cluster.Changes);
+        Assert.Equal(["member"], NamesInDataDirectory());
+    }
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    private string DataDir => Path.Combine(_root, "data");
+
+    private DataDirectoryOptions DirectoryOptions() => new() { Path = DataDir };
+
+    /// <summary>Creates a member's data directory. With <paramref name="keepOpen"/> it stays open, as if the member were running.</summary>
+    private DataDirectory CreateDataDirectory(ClusterId cluster, MemberId member, bool keepOpen = false)
+    {
+        var directory = DataDirectory.Open(new PhysicalFileSystem(), DirectoryOptions(), NullLogger.Instance);
+        directory.Create(new WalMetadata(member, cluster));
+        if (!keepOpen)
+        {
+            directory.Dispose();
+        }
+
+        return directory;
+    }
+
+    private IEnumerable<string?> NamesInDataDirectory() => Directory.GetFileSystemEntries(DataDir).Select(Path.GetFileName);
+
+    private Task<MemberOptions> PrepareAsync()
+    {
+        var options = new MemberOptions { Name = "own", DataDirectory = DataDir, AdvertisePeerUrls = [OwnUrl] };
+        return new MemberRejoiner(
+            _cluster, options, new PhysicalFileSystem(), new AutoAdvancingClock(), NullLogger.Instance)
+            .PrepareAsync(CancellationToken.None);
+    }
+
+    private sealed class FakeCluster : IRejoinClient
+    {
+        public List<ListedMember> Members { get; } = [];
+
+        public List<string> Changes { get; } = [];
+
+        public int RejectionsLeft { get; set; }
+
+        /// <summary>The number of connection attempts that will still be refused.</summary>
+        public int ConnectFailuresLeft { get; set; }
+
+        public Task<string?> PingAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(ConnectFailuresLeft-- > 0 ? "connection refused" : null);
+
+        public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
+            CancellationToken cancellationToken) => Task.FromResult((Cluster, Members.ToImmutableArray()));
+
+        public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+        {
+            if (RejectionsLeft-- > 0)
+            {
+                Changes.Add("refused");
+                return Task.FromResult<string?>("another one is waited for");
+            }
+
+            Changes.Add($"add {string.Join(',', peerUrls)}");
+            Members.Add(new ListedMember(New, "", [.. peerUrls]));
+            return Task.FromResult<string?>(null);
+        }
+
+        public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken)
+        {
+            Changes.Add($"remove {member}");
+            Members.RemoveAll(listed => listed.Id == member);
+            return Task.FromResult<string?>(null);
+        }
+    }
+
+    /// <summary>A clock on which every delay elapses immediately.</summary>
+    private sealed class AutoAdvancingClock : TimeProvider
+    {
+        private long _now;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Interlocked.Read(ref _now);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Interlocked.Add(ref _now, dueTime.Ticks);
+            ThreadPool.QueueUserWorkItem(_ => callback(state));
+            return new ElapsedTimer();
+        }
+
+        private sealed class ElapsedTimer : ITimer
+        {
+            public bool Change(TimeSpan dueTime, TimeSpan period) => false;
+
+            public void Dispose()
+            {
+            }
+
+            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+        }
+    }
+}

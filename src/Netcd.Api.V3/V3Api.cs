@@ -10,8 +10,8 @@ using Netcd.Server.Auth;
 
 namespace Netcd.Api.V3;
 
-/// <summary>etcd's v3 API: gRPC for connections that speak HTTP/2, and the same calls as JSON over HTTP/1.1. Thread-safe.</summary>
-/// <remarks>The handlers are built for the first request: a member that serves only v2 does not pay for them.</remarks>
+/// <summary>etcd's v3 API: gRPC over HTTP/2, and the same calls as JSON over HTTP/1.1. Thread-safe.</summary>
+/// <remarks>The handlers are created lazily on the first request, so a member that serves only v2 does not pay for them.</remarks>
 public sealed class V3Api : IAsyncDisposable
 {
     private readonly Http2Server _http2;

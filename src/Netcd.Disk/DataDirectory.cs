@@ -55,12 +55,12 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Whether the directory already holds a member. If so, call <see cref="Recover"/>; otherwise <see cref="Create"/>.</summary>
     public bool IsInitialized { get; private set; }
 
-    /// <summary>Final after <see cref="Create"/> or <see cref="Recover"/>.</summary>
+    /// <summary>The directory's dialect. Final after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Dialect Dialect { get; private set; }
 
     /// <summary>
-    /// Whether the backend holds this member's v3 data. If not, in the 2.3 dialect and beside untouched data of an etcd, no buckets
-    /// are read or saved. Final with <see cref="Dialect"/>.
+    /// Whether the backend holds this member's v3 data. False in the 2.3 dialect and when etcd's v3 data is left untouched; no buckets
+    /// are read or saved then. Final once <see cref="Dialect"/> is.
     /// </summary>
     public bool KeepsV3Data => Dialect == Dialect.Etcd34 && !_leavesV3DataUntouched;
 
@@ -184,7 +184,7 @@ public sealed class DataDirectory : IDisposable
         return new IncomingSnapshot(_fileSystem, Path.Combine(_layout.Snapshots, name), Dialect);
     }
 
-    /// <summary>Begins to receive the backend that follows it; null unless <see cref="KeepsV3Data"/>. Any thread.</summary>
+    /// <summary>Starts receiving the backend that follows a snapshot. Returns null unless <see cref="KeepsV3Data"/>. Thread-safe.</summary>
     public IncomingBackend? ReceiveBackend()
     {
         var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
@@ -192,13 +192,13 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>
-    /// Replaces the log by a snapshot that was received: the next start begins with it. On the log's thread; durable on
-    /// return. A crash before leaves what there was before.
+    /// Replaces the log with a received snapshot, which the next startup loads. Call it on the WAL's thread. Durable on return; an
+    /// earlier crash leaves the previous state.
     /// </summary>
-    /// <param name="snapshot">The received file, which must be finished.</param>
-    /// <param name="backend">What came behind it, finished; null if no v3 data is kept.</param>
-    /// <param name="cluster">The cluster as it is in the snapshot.</param>
-    /// <param name="state">The hard state with it, which alone makes it count.</param>
+    /// <param name="snapshot">The received file, which must be complete.</param>
+    /// <param name="backend">The complete backend received after it; null if no v3 data is kept.</param>
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    /// <param name="state">The accompanying hard state. Saving it is the commit point.</param>
     public void InstallSnapshot(IncomingSnapshot snapshot, IncomingBackend? backend, BackendMembership cluster, HardState state)
     {
         Invariant.Holds(snapshot.Metadata is not null);
@@ -250,12 +250,12 @@ public sealed class DataDirectory : IDisposable
     public long SaveSnapshot(SnapshotMetadata metadata, BackendMembership cluster, Action<IBufferWriter<byte>> writeData) =>
         SaveSnapshot(metadata, cluster, revisions: null, writeData);
 
-    /// <summary>Saves a snapshot together with the keys of the v3 API, for which the backend is written anew.</summary>
-    /// <param name="metadata">Its place in the log.</param>
-    /// <param name="cluster">The cluster as it is in the snapshot.</param>
-    /// <param name="revisions">The buckets of the v3 API; null to leave those of the backend as they are.</param>
-    /// <param name="writeData">Writes the store's JSON.</param>
-    /// <returns>The length in bytes of the file with the JSON.</returns>
+    /// <summary>Saves a snapshot and rewrites the backend with the v3 keys.</summary>
+    /// <param name="metadata">The snapshot's term, index and members.</param>
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    /// <param name="revisions">The v3 buckets; null to leave the backend's unchanged.</param>
+    /// <param name="writeData">Writes the v2 store's JSON.</param>
+    /// <returns>The snapshot file's length in bytes.</returns>
     public long SaveSnapshot(
         SnapshotMetadata metadata, BackendMembership cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
     {
@@ -276,26 +276,26 @@ public sealed class DataDirectory : IDisposable
         return bytes;
     }
 
-    /// <summary>Rewrites the backend without taking a snapshot. Any thread; durable on return.</summary>
+    /// <summary>Rewrites the backend without taking a snapshot. Thread-safe. Durable on return.</summary>
     /// <param name="index">The index of the last entry that the data includes. It must be durably committed in the log.</param>
-    /// <param name="cluster">The cluster at that index.</param>
-    /// <param name="revisions">The buckets of the v3 API.</param>
+    /// <param name="cluster">The membership at that index.</param>
+    /// <param name="revisions">The v3 buckets.</param>
     public void SaveV3Data(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
     {
         _backend.WriteCheckpoint(index, cluster, revisions);
         MarkIfHasV3Data();
     }
 
-    /// <summary>The index of the last entry that the backend includes. Any thread.</summary>
+    /// <summary>Reads the index of the last entry that the backend includes. Thread-safe.</summary>
     public ulong ReadBackendIndex() => _backend.ReadConsistentIndex();
 
-    /// <summary>Records in the backend that it has every applied v3 write. Only when nothing more is applied. Any thread.</summary>
+    /// <summary>Records in the backend that it has every applied v3 write. Call it only after applying has stopped. Thread-safe.</summary>
     public void MarkBackendCurrent() => _backend.SetCurrent(isCurrent: true);
 
-    /// <summary>Whether another member was last seen to keep v3 data. Any thread.</summary>
+    /// <summary>Returns whether a peer was last known to store v3 data. Thread-safe.</summary>
     public bool IsV3Peer(MemberId peer) => V3PeerMark(peer).IsSet;
 
-    /// <summary>Records that for later starts; durable on return.</summary>
+    /// <summary>Persists whether a peer stores v3 data. Durable on return.</summary>
     public void SetV3Peer(MemberId peer, bool keepsV3) => V3PeerMark(peer).Set(keepsV3);
 
     /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Call it on the WAL's thread.</summary>
@@ -420,7 +420,7 @@ public sealed class DataDirectory : IDisposable
             throw DataDirectoryException.BackendAheadOfLog(_backend.FilePath, index, lastIndex);
         }
 
-        // Only the index is ahead. A crash while adopting a snapshot without v3 data leaves that, and so do etcd's backups.
+        // Only the index is ahead. That happens after a crash while adopting a snapshot without v3 data, and in etcd's backups.
         _backend.Rewind(snapshotIndex);
     }
 

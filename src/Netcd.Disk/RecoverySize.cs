@@ -5,7 +5,7 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk;
 
-/// <summary>Measures the files that a start loads into memory: the <c>db</c>, the newest snapshot and the log after it.</summary>
+/// <summary>Measures the files that startup loads into memory: the <c>db</c>, the newest snapshot and the log after it.</summary>
 public static class RecoverySize
 {
     /// <summary>Returns their length in bytes, or 0 if they cannot be read.</summary>

@@ -79,11 +79,11 @@ public sealed class MemberHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Serves peers and metrics at once, and clients as soon as the member is published or finds no quorum. Completes when the member
-    /// has stopped, by itself or on request.
+    /// Serves peers and metrics immediately, and clients as soon as the member is published or finds no quorum. Completes when the
+    /// member has stopped, by itself or on request.
     /// </summary>
-    /// <param name="server">The ports.</param>
-    /// <param name="clients"><see cref="ClientApi"/>, with whatever the caller puts in front of it.</param>
+    /// <param name="server">Serves the ports.</param>
+    /// <param name="clients"><see cref="ClientApi"/>, optionally wrapped by the caller.</param>
     /// <param name="onReady">Called once, when clients are served and the member is published.</param>
     /// <param name="stop">Requests a graceful stop.</param>
     public async Task ServeAsync(PortServer server, ClientHandlers clients, Action onReady, CancellationToken stop)

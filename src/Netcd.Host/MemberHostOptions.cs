@@ -10,7 +10,7 @@ public sealed record MemberHostOptions
 {
     public required MemberOptions Member { get; init; }
 
-    /// <summary>The HTTP API. Its audit log and its rule for client certificates hold for the v3 API, too.</summary>
+    /// <summary>The options of the HTTP API. Its audit log and client certificate settings also apply to the v3 API.</summary>
     public required ApiOptions Api { get; init; }
 
     /// <summary>The v3 API; null turns it off.</summary>
@@ -19,6 +19,6 @@ public sealed record MemberHostOptions
     /// <summary>Whether the v3 API is also served as JSON.</summary>
     public bool ServesJsonGateway { get; init; } = true;
 
-    /// <summary>How peers with an https URL are dialed; null verifies them as the system verifies any server.</summary>
+    /// <summary>The TLS settings for dialing https peers; null for the system's default verification.</summary>
     public IPeerTls? PeerTls { get; init; }
 }

@@ -3,9 +3,9 @@ using System.Buffers;
 namespace Netcd.Wire;
 
 /// <summary>The data of a normal log entry: etcd's InternalRaftRequest, or a bare v2 request.</summary>
-/// <param name="Kind">Which request it holds.</param>
+/// <param name="Kind">The kind of request.</param>
 /// <param name="Body">The encoded request, as a slice of the entry. It is not validated.</param>
-/// <param name="Header">Who proposed it.</param>
+/// <param name="Header">Identifies the request and its user.</param>
 public readonly record struct EntryEnvelope(EntryKind Kind, ReadOnlyMemory<byte> Body, EntryHeader Header)
 {
     private const int IdField = 1;

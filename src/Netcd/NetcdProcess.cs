@@ -38,7 +38,7 @@ internal sealed class NetcdProcess : IDisposable
     private readonly ILogger _serverLogger;
     private readonly TerminationSignal _signal;
     private readonly PosixSignalRegistration _hangUp;
-    private readonly RejectedConnectionLog _refusals;
+    private readonly RejectedConnectionLog _rejections;
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
     private AuditFile? _audit;
@@ -58,7 +58,7 @@ internal sealed class NetcdProcess : IDisposable
         _serverLogger = _loggers.CreateLogger("etcdserver");
         _signal = new TerminationSignal(_log.Flush, _loggers.CreateLogger("osutil"));
         _hangUp = SystemSignal.Handle(SystemSignal.HangUp, ReopenLogs);
-        _refusals = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
+        _rejections = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
 
@@ -201,7 +201,7 @@ internal sealed class NetcdProcess : IDisposable
 
         if (!MemberOptionsFactory.MemberExists(_settings))
         {
-            options = await Finder().JoinAsync(options, CancellationToken.None);
+            options = await CreateDiscovery().JoinAsync(options, CancellationToken.None);
         }
         else if (_settings.Discovery.Url.Length > 0)
         {
@@ -228,7 +228,7 @@ internal sealed class NetcdProcess : IDisposable
             _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
-        var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _refusals, _loggers);
+        var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _rejections, _loggers);
         var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);
         if (await _signal.ArrivesBeforeAsync(serving))
         {
@@ -240,7 +240,7 @@ internal sealed class NetcdProcess : IDisposable
         return ExitCodeOf(member.Completion);
     }
 
-    private ClusterDiscovery Finder() => new(_settings.Discovery, _loggers.CreateLogger("discovery"));
+    private ClusterDiscovery CreateDiscovery() => new(_settings.Discovery, _loggers.CreateLogger("discovery"));
 
     /// <summary>
     /// Returns the settings with the discovered cluster for a new proxy. A restarted proxy uses its cluster file instead.
@@ -249,7 +249,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         if (!ProxyClusterFile.ExistsIn(_settings.DataDir))
         {
-            return _settings with { InitialCluster = await Finder().FindAsync(_settings.InitialCluster, CancellationToken.None) };
+            return _settings with { InitialCluster = await CreateDiscovery().FindAsync(_settings.InitialCluster, CancellationToken.None) };
         }
 
         if (_settings.Discovery.Url.Length > 0)
@@ -266,7 +266,7 @@ internal sealed class NetcdProcess : IDisposable
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
         var limits = PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy();
-        var host = new ProxyHost(new PortServer(ports, limits, _refusals, _loggers), _signal);
+        var host = new ProxyHost(new PortServer(ports, limits, _rejections, _loggers), _signal);
         using var clients = ConsoleHandlers.Create(settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
@@ -274,7 +274,7 @@ internal sealed class NetcdProcess : IDisposable
 
     private IHttpHandler ForAllowedHosts(IHttpHandler api) => _settings.HostWhitelist.Contains(HostWhitelist.Wildcard)
         ? api
-        : new HostWhitelist(_settings.HostWhitelist, api, _refusals);
+        : new HostWhitelist(_settings.HostWhitelist, api, _rejections);
 
     private void WriteReady(Member member)
     {

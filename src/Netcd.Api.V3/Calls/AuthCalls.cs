@@ -10,12 +10,12 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Identifies the user of a call. The v3 API has no users of its own yet, so they are those of the v2 API. Thread-safe.</summary>
-/// <param name="member">Has the users.</param>
-/// <param name="headers">Names this member in answers.</param>
+/// <summary>Identifies the user of a call. The v3 API has no users of its own yet, so it uses the v2 users. Thread-safe.</summary>
+/// <param name="member">The member that stores the users.</param>
+/// <param name="headers">Builds response headers.</param>
 /// <param name="raft">Waits for read indexes.</param>
 /// <param name="options">The TTL of tokens, and whether a certificate identifies a user.</param>
-/// <param name="logFailedLogin">Takes where a log-in came from, its name and why it was refused.</param>
+/// <param name="logFailedLogin">Logs a failed login: remote address, user name and reason.</param>
 internal sealed class AuthCalls(
     Member member, ResponseHeaders headers, RaftRequests raft, V3Options options,
     Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
@@ -48,7 +48,7 @@ internal sealed class AuthCalls(
     }
 
     /// <summary>Rejects the call unless authentication is off or the caller is root.</summary>
-    /// <param name="call">The call, which gets the caller's name.</param>
+    /// <param name="call">The call. The caller's name is recorded on it.</param>
     /// <param name="isLinearizable">Whether to wait for a read index first.</param>
     public async ValueTask RequireRootAsync(V3Call call, bool isLinearizable)
     {

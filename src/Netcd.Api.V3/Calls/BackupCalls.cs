@@ -11,7 +11,7 @@ internal sealed class BackupCalls(Member member)
 {
     private const int QueuedBlobsMax = 8;
 
-    /// <summary>Sends it in pieces, and then its SHA-256.</summary>
+    /// <summary>Streams the file in chunks, followed by its SHA-256.</summary>
     public async Task SendAsync(V3Call call)
     {
         var cancellationToken = call.CancellationToken;

@@ -5,7 +5,7 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>The one path of every call, on every transport: decode, admit, execute, count, audit. Thread-safe.</summary>
+/// <summary>Runs every call, on any transport, through one pipeline: decode, admit, execute, count, audit. Thread-safe.</summary>
 internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemory memory, V3AuditLog? audit)
 {
     private readonly StreamLeaderMonitor _streamLeader = new(member);
@@ -13,7 +13,7 @@ internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemo
     public RequestMemory Memory => memory;
 
     /// <exception cref="RpcException">The call failed with a status.</exception>
-    /// <exception cref="OperationCanceledException">The client is gone, or the deadline has passed.</exception>
+    /// <exception cref="OperationCanceledException">The client has disconnected, or the deadline has passed.</exception>
     public async ValueTask RunAsync(V3Call call)
     {
         var (method, startedAt, code) = (call.Method, member.Clock.GetTimestamp(), StatusCode.Unknown);

@@ -57,8 +57,7 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
     }
 
     /// <summary>
-    /// Reports on a promotion. A learner is promoted automatically once it has caught up, so a member that is still a learner is
-    /// behind.
+    /// Handles a promotion request. Learners are promoted automatically once they catch up, so a remaining learner is not ready.
     /// </summary>
     public ValueTask<IMessage> PromoteAsync(MemberPromoteRequest request, V3Call call)
     {

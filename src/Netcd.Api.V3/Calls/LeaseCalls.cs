@@ -42,7 +42,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         await foreach (var (lease, result) in member.V3.LeaseTimes.RenewAllAsync(ReadLeasesAsync(call), call.CancellationToken))
         {
             var time = result ?? throw RpcErrors.NoLeader();
-            var ttl = time.IsNotFound ? 0 : time.SecondsLeft; // A lease that is gone is no error.
+            var ttl = time.IsNotFound ? 0 : time.SecondsLeft; // A missing lease is not an error.
             await call.SendAndFlushAsync(new LeaseKeepAliveResponse { Header = headers.AtCurrentRevision(), ID = lease, TTL = ttl });
         }
 

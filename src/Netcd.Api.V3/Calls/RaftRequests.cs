@@ -13,7 +13,7 @@ internal sealed class RaftRequests(Member member, V3Options options)
     public static TResult Unwrap<TResult>(V3Result result)
         where TResult : V3Result => result switch
         {
-            V3Result.Rejected refused => throw RpcErrors.Of(refused.Error),
+            V3Result.Rejected rejected => throw RpcErrors.Of(rejected.Error),
             TResult accepted => accepted,
             _ => throw new UnreachableException($"{typeof(TResult).Name} was expected, not {result.GetType().Name}."),
         };
@@ -21,7 +21,7 @@ internal sealed class RaftRequests(Member member, V3Options options)
     public ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
         where TResult : V3Result => ProposeAsync<TResult>(field, request.ToByteArray(), completeInline: false, call);
 
-    /// <summary>Proposes the request of a call as its client encoded it. The driver thread may run the continuation.</summary>
+    /// <summary>Proposes a call's request bytes without re-encoding them. The continuation may run on the driver thread.</summary>
     public ValueTask<V3Result> ProposeAsync(EntryKind field, V3Call call) =>
         ProposeAsync<V3Result>(field, call.RequestBytes, completeInline: true, call);
 

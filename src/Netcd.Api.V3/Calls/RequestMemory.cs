@@ -1,9 +1,9 @@
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>Limits the memory that large requests take together while they are received, decoded and executed. Thread-safe.</summary>
+/// <summary>Limits the total memory of large requests while they are received, decoded and executed. Thread-safe.</summary>
 /// <remarks>
-/// The size limit alone is not enough: two bytes on the wire can decode to an object of a hundred. A request that does not fit is
-/// rejected, not queued, because its unread bytes would block the other streams of its connection.
+/// The size limit alone is not enough: two bytes on the wire can decode to a 100-byte object. A request that does not fit is rejected,
+/// not queued, because its unread bytes would block the other streams of its connection.
 /// </remarks>
 internal sealed class RequestMemory(long limitBytes)
 {
@@ -13,7 +13,7 @@ internal sealed class RequestMemory(long limitBytes)
     private readonly Lock _lock = new();
     private long _reservedBytes;
 
-    /// <summary>Takes a quarter of the heap, but at least enough for one JSON put of the largest size.</summary>
+    /// <summary>Sets the limit to a quarter of the heap, but at least enough for one maximum-size JSON put.</summary>
     public static RequestMemory For(V3Options options) =>
         new(Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, 6L * options.MessageBytesMax));
 
@@ -29,14 +29,16 @@ internal sealed class RequestMemory(long limitBytes)
         _reservedBytes += toBytes - fromBytes;
     }
 
-    /// <summary>The share of one request. It starts empty.</summary>
+    /// <summary>The memory reserved for one request, initially zero.</summary>
     internal sealed class Reservation(RequestMemory memory) : IDisposable
     {
         private long _bytes;
         private bool _isDisposed;
 
-        /// <summary>Does nothing after the call has ended: the reader of a stream may outlive it.</summary>
-        /// <exception cref="Grpc.Core.RpcException">That much memory is not free.</exception>
+        /// <summary>
+        /// Resizes the reservation. Does nothing after the call has ended, because a stream's reader may outlive the call.
+        /// </summary>
+        /// <exception cref="Grpc.Core.RpcException">There is not enough free memory.</exception>
         public void Resize(long bytes)
         {
             var counted = bytes > SmallBytesMax ? bytes : 0;

@@ -87,7 +87,7 @@ internal static class RpcErrors
     public static RpcException Malformed(string reason) =>
         new(new Status(StatusCode.Internal, $"grpc: error unmarshalling request: {reason}"));
 
-    /// <summary>The message is that of Go's gRPC server.</summary>
+    /// <summary>Creates the error for an oversized request, with the message of Go's gRPC server.</summary>
     public static RpcException RequestTooLarge(long bytes, int bytesMax) =>
         new(new Status(StatusCode.ResourceExhausted, $"grpc: received message larger than max ({bytes} vs. {bytesMax})"));
 

@@ -9,7 +9,7 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>One call as its handler sees it, on any transport: the caller, the requests and the responses.</summary>
 internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTransport transport, CancellationToken cancellationToken)
 {
-    /// <summary>What a decoded message or list item takes at most, with its share of checks and results.</summary>
+    /// <summary>The maximum memory per decoded message or list item, including its validation and results.</summary>
     private const long ItemBytes = 160;
 
     public V3Method Method => method;
@@ -26,7 +26,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <summary>The last request that was received, decoded.</summary>
     public object? Request { get; private set; }
 
-    /// <summary>That request as the client encoded it. Key writes go into the log in this form.</summary>
+    /// <summary>The encoded bytes of that request. Key writes go into the log in this form.</summary>
     public ReadOnlyMemory<byte> RequestBytes { get; private set; }
 
     /// <summary>The user whose password, token or certificate was verified, root or not.</summary>
@@ -82,7 +82,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <inheritdoc cref="ICallTransport.FlushAsync"/>
     public Task FlushAsync() => transport.FlushAsync(CancellationToken);
 
-    /// <summary>Sends one response of a stream at once.</summary>
+    /// <summary>Sends one response of a stream and flushes it.</summary>
     public async Task SendAndFlushAsync(IMessage response)
     {
         await SendAsync(new MessageResponse(response));

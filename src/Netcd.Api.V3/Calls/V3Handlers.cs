@@ -13,9 +13,9 @@ internal sealed class V3Handlers
     /// <param name="member">The member that serves the calls.</param>
     /// <param name="options">The limits of the API.</param>
     /// <param name="writeAudit">Writes a line of the audit log; null if there is none.</param>
-    /// <param name="logRefusedLogin">Logs the address, user name and status of a failed login.</param>
+    /// <param name="logFailedLogin">Logs the address, user name and status of a failed login.</param>
     public V3Handlers(
-        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logRefusedLogin)
+        Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
     {
         var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, options), new V3Quota(member));
         Keys = new KvCalls(member, headers, raft, quota, options);
@@ -24,7 +24,7 @@ internal sealed class V3Handlers
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Backups = new BackupCalls(member);
-        Users = new AuthCalls(member, headers, raft, options, logRefusedLogin);
+        Users = new AuthCalls(member, headers, raft, options, logFailedLogin);
         Methods = new MethodTable(this, headers, member.V3.CallCounters);
         Dispatcher = new CallDispatcher(
             member, Users, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));

@@ -10,7 +10,7 @@ namespace Netcd.Api.V3.Calls;
 /// <summary>Admits a write only if it fits into the <see cref="StorageQuota"/>. Thread-safe.</summary>
 internal sealed class V3Quota(Member member)
 {
-    /// <summary>What etcd charges for a put besides its key and value.</summary>
+    /// <summary>The overhead that etcd charges for a put, in addition to its key and value.</summary>
     private const long PutOverheadBytes = 256;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(5);
@@ -32,7 +32,7 @@ internal sealed class V3Quota(Member member)
 
     private async ValueTask<SpaceReservation> WaitForSpaceAsync(long bytes, CancellationToken cancellationToken)
     {
-        // This member may not have applied a compaction or the end of the alarm yet.
+        // This member may not have applied a compaction or the alarm's deactivation yet.
         if (await member.Proposals.ConfirmLeadershipAsync(cancellationToken) is { } failed)
         {
             throw RpcErrors.Of(failed);
@@ -53,7 +53,7 @@ internal sealed class V3Quota(Member member)
                 break;
             }
 
-            // Backpressure: only writes in flight are in the way, and they may write nothing.
+            // Backpressure: only the reservations of in-flight writes block this one, and those may end up writing nothing.
             if (member.Clock.GetElapsedTime(startedAt) >= member.RequestTimeout)
             {
                 throw RpcErrors.Of(ProposalResult.TooManyRequests);

@@ -11,7 +11,7 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>Writes errors in the JSON forms of etcd's gateway.</summary>
 internal static class GatewayErrors
 {
-    /// <summary>Writes what comes where another answer was to come.</summary>
+    /// <summary>Writes the error that ends a response stream.</summary>
     public static void WriteEnd(IBufferWriter<byte> output, Status status)
     {
         var httpStatus = HttpStatus.Of(status.StatusCode);
@@ -24,18 +24,20 @@ internal static class GatewayErrors
         json.Text(Encoding.UTF8.GetBytes(status.Detail));
         json.Raw(",\"http_status\":"u8);
         json.Text(Encoding.UTF8.GetBytes(ReasonPhrases.GetReasonPhrase(httpStatus)));
-        json.Raw("}}"u8); // Without the end of a line, as in etcd.
+        json.Raw("}}"u8); // No trailing newline, as in etcd.
         json.Flush();
     }
 
-    /// <summary>Answers a call that was refused: as in etcd with the trailer of the server behind the gateway.</summary>
+    /// <summary>
+    /// Responds with the error of a failed call. As in etcd, it includes the trailer of the gRPC server behind the gateway.
+    /// </summary>
     public static void PassOnRefusal(HttpExchange exchange, Status status)
     {
         exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
         Refuse(exchange, status);
     }
 
-    /// <summary>Answers what was no call, or came too late to be one.</summary>
+    /// <summary>Responds with an error of the gateway itself, such as a malformed request or an expired deadline.</summary>
     public static void Refuse(HttpExchange exchange, Status status)
     {
         exchange.StatusCode = HttpStatus.Of(status.StatusCode);

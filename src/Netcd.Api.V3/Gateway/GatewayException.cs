@@ -1,4 +1,4 @@
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>The JSON of a request is no message of the API; the text is that of etcd's gateway.</summary>
+/// <summary>Thrown when a request's JSON is not a valid API message. The text matches etcd's gateway.</summary>
 internal sealed class GatewayException(string text) : FormatException(text);

@@ -5,7 +5,7 @@ using Netcd.Http;
 
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>Reads the HTTP headers that stand for gRPC metadata.</summary>
+/// <summary>Reads gRPC metadata from HTTP headers.</summary>
 internal static class GatewayMetadata
 {
     private static readonly byte[] LeaderHeader = Encoding.ASCII.GetBytes($"Grpc-Metadata-{CallMetadata.LeaderHeader}");

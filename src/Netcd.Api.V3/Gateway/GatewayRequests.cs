@@ -7,14 +7,14 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>The requests of one HTTP body or WebSocket message, transcoded to protobuf.</summary>
 internal sealed class GatewayRequests
 {
-    /// <summary>What the parser takes for one JSON token at most.</summary>
+    /// <summary>The parser's maximum memory per JSON token.</summary>
     private const long TokenBytes = 64;
 
     private readonly Queue<ReadOnlyMemory<byte>> _messages;
     private readonly int _bytesMax;
 
-    /// <exception cref="GatewayException">The first JSON value is not a request of the method.</exception>
-    /// <exception cref="RpcException">There is no memory to parse it.</exception>
+    /// <exception cref="GatewayException">The first JSON value is not a valid request for the method.</exception>
+    /// <exception cref="RpcException">There is not enough memory to parse it.</exception>
     public GatewayRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Reservation memory)
     {
         var tokens = json.Count((byte)',') + json.Count((byte)':') + (2L * (json.Count((byte)'{') + json.Count((byte)'[')));

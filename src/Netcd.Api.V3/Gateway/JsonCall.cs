@@ -22,7 +22,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (OperationCanceledException) when (exchange.Aborted.IsCancellationRequested || _isInResponse)
         {
-            exchange.Abort(); // The client sees that the end is missing.
+            exchange.Abort(); // Lets the client detect that the response is truncated.
         }
         catch (OperationCanceledException) when (_hasHeaders)
         {
@@ -54,7 +54,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
 
         _isInResponse = true;
-        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, FlushPieceAsync);
+        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, FlushChunkAsync);
         _isInResponse = false;
         if (method.HasResponseStream)
         {
@@ -66,7 +66,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private async ValueTask FlushPieceAsync()
+    private async ValueTask FlushChunkAsync()
     {
         await exchange.FlushAsync();
         if (exchange.IsResponseAborted)

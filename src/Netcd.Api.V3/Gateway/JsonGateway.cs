@@ -10,8 +10,8 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>Serves the calls of the v3 API as JSON over HTTP/1.1 and over WebSockets, as etcd's gateway does.</summary>
 internal sealed class JsonGateway : IHttpHandler
 {
-    /// <summary>What etcd has there, too.</summary>
-    private static readonly string[] NotYet =
+    /// <summary>Path prefixes that etcd serves but netcd does not yet.</summary>
+    private static readonly string[] UnimplementedPrefixes =
     [
         "auth/", "lock/", "election/",
     ];
@@ -42,7 +42,7 @@ internal sealed class JsonGateway : IHttpHandler
 
         if (method is null)
         {
-            RefusePath(exchange, Encoding.UTF8.GetString(name));
+            RejectPath(exchange, Encoding.UTF8.GetString(name));
         }
         else if (exchange.Method != RequestMethod.Post)
         {
@@ -60,9 +60,9 @@ internal sealed class JsonGateway : IHttpHandler
         return ValueTask.CompletedTask;
     }
 
-    private static void RefusePath(HttpExchange exchange, string name)
+    private static void RejectPath(HttpExchange exchange, string name)
     {
-        if (Array.Exists(NotYet, start => name.StartsWith(start, StringComparison.Ordinal)))
+        if (Array.Exists(UnimplementedPrefixes, start => name.StartsWith(start, StringComparison.Ordinal)))
         {
             GatewayErrors.Refuse(exchange, RpcErrors.Unimplemented($"/v3/{name}").Status);
         }
@@ -85,7 +85,7 @@ internal sealed class JsonGateway : IHttpHandler
         return null;
     }
 
-    private Status? ProblemOf(in RequestBody body) => body.Status switch
+    private Status? ErrorOf(in RequestBody body) => body.Status switch
     {
         BodyStatus.Complete => null,
         BodyStatus.TooLarge => RpcErrors.RequestTooLarge(body.Bytes.Length, _bodyBytesMax).Status,
@@ -100,7 +100,7 @@ internal sealed class JsonGateway : IHttpHandler
         }
 
         var body = await exchange.ReadBodyAsync(_bodyBytesMax);
-        if (ProblemOf(body) is { } problem)
+        if (ErrorOf(body) is { } problem)
         {
             GatewayErrors.Refuse(exchange, problem);
             return;

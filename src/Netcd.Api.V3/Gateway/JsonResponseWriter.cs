@@ -42,7 +42,7 @@ internal sealed class JsonResponseWriter
 
                 if (writer._position > 0)
                 {
-                    await Task.Yield(); // Leave the thread to other requests between pieces.
+                    await Task.Yield(); // Yield to other requests between pieces.
                 }
 
                 chunk = chunk[writer.WritePiece(output, chunk.Span, ref buffered)..];
@@ -55,7 +55,7 @@ internal sealed class JsonResponseWriter
         output.Write(method.HasResponseStream ? "}"u8 : default);
     }
 
-    /// <summary>Writes fields up to the size of a piece, and returns how many input bytes they took.</summary>
+    /// <summary>Writes fields up to the size of a piece, and returns the number of input bytes consumed.</summary>
     private int WritePiece(IBufferWriter<byte> output, ReadOnlySpan<byte> fields, ref long written)
     {
         var json = new GoJsonWriter(output);

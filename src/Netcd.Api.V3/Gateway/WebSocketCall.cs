@@ -8,12 +8,12 @@ using Netcd.Http;
 
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>One call over a WebSocket. A client message has one or more requests, a server message one response.</summary>
+/// <summary>One call over a WebSocket. A client message carries one or more requests; a server message carries one response.</summary>
 /// <param name="socket">The connection, which closes with the call.</param>
-/// <param name="method">The method that is called.</param>
-/// <param name="bytesMax">The limits for a client message as JSON, and for a request as protobuf.</param>
+/// <param name="method">The called method.</param>
+/// <param name="bytesMax">The size limits for a client message as JSON, and for a request as protobuf.</param>
 /// <param name="closed">Canceled when the client closes the connection.</param>
-/// <param name="memory">Accounts for the current client message.</param>
+/// <param name="memory">The memory reservation for the current client message.</param>
 internal sealed class WebSocketCall(
     WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory)
     : ICallTransport
@@ -53,7 +53,7 @@ internal sealed class WebSocketCall(
         }
         catch (Exception error) when (error is WebSocketException or IOException or OperationCanceledException)
         {
-            // The client is gone, or the server is stopping.
+            // The client has disconnected, or the server is stopping.
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class WebSocketCall(
         }
         catch (RpcException)
         {
-            return null; // Nothing can follow half a message.
+            return null; // An error cannot be sent after a partial message.
         }
         catch (OperationCanceledException) when (!closed.IsCancellationRequested && !_isInResponse)
         {
@@ -150,7 +150,7 @@ internal sealed class WebSocketCall(
         {
             return await socket.ReceiveAsync(buffer, cancellationToken);
         }
-        catch (Exception gone) when (gone is WebSocketException or IOException)
+        catch (Exception error) when (error is WebSocketException or IOException)
         {
             return null;
         }

@@ -76,7 +76,7 @@ internal sealed class MethodTable
     private static V3Access AlarmAccess(object? request) =>
         request is AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Get } ? V3Access.Anyone : V3Access.RootLinearizable;
 
-    /// <summary>A key method. It uses the applier's decoder, and its response is encoded from the stored bytes.</summary>
+    /// <summary>Describes a KV method. It uses the applier's decoder, and its response is encoded from the stored bytes.</summary>
     private V3Method Keys<TRequest>(
         string name,
         Func<object?, V3Access> access,

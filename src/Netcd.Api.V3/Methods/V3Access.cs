@@ -1,7 +1,8 @@
 namespace Netcd.Api.V3.Methods;
 
 /// <summary>
-/// Who may make a request, and at which members. Root is the v2 API's, and is required only while v2 authentication is on.
+/// The access rule of a request: who may send it, and to which members. Root is the v2 root user, and is required only while v2
+/// authentication is enabled.
 /// </summary>
 internal enum V3Access
 {

@@ -28,7 +28,7 @@ internal sealed record V3Method(
 
     public bool IsAudited { get; init; } = true;
 
-    /// <summary>Whether the request has a password, so that its bytes must be wiped.</summary>
+    /// <summary>Whether the request contains a password, so that its bytes must be zeroed.</summary>
     public bool HasSecret { get; init; }
 
     public static string PathOf(MethodDescriptor method) => $"/{method.Service.FullName}/{method.Name}";

@@ -5,7 +5,7 @@ namespace Netcd.Api.V3.Responses;
 /// <summary>Writes protobuf fields with numbers below 16 into a buffer that is large enough. As in proto3, a zero is omitted.</summary>
 internal ref struct FieldWriter(Span<byte> buffer)
 {
-    /// <summary>The longest tag with a varint or a length.</summary>
+    /// <summary>The maximum size of a tag plus a varint or a length.</summary>
     public const int VarintFieldBytesMax = 11;
 
     private readonly Span<byte> _buffer = buffer;
@@ -24,8 +24,8 @@ internal ref struct FieldWriter(Span<byte> buffer)
     {
         if (value != 0)
         {
-            Put((ulong)field << 3);
-            Put(value);
+            WriteRawVarint((ulong)field << 3);
+            WriteRawVarint(value);
         }
     }
 
@@ -38,8 +38,8 @@ internal ref struct FieldWriter(Span<byte> buffer)
     /// <summary>Writes the tag and length of a nested message, whose content follows.</summary>
     public void BeginMessage(int field, long length)
     {
-        Put(((ulong)field << 3) | 2);
-        Put((ulong)length);
+        WriteRawVarint(((ulong)field << 3) | 2);
+        WriteRawVarint((ulong)length);
     }
 
     /// <summary>Copies encoded fields.</summary>
@@ -52,5 +52,5 @@ internal ref struct FieldWriter(Span<byte> buffer)
         return _buffer.Slice(Length - length, length);
     }
 
-    private void Put(ulong number) => Length += ProtoWriter.PutVarint(_buffer[Length..], number);
+    private void WriteRawVarint(ulong number) => Length += ProtoWriter.PutVarint(_buffer[Length..], number);
 }

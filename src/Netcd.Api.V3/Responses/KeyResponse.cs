@@ -6,13 +6,13 @@ namespace Netcd.Api.V3.Responses;
 
 /// <summary>The response to a range, put, delete or transaction. Keys are copied from the store as they are sent.</summary>
 /// <remarks>
-/// The constructor encodes the framing: everything but the keys. It works backwards, so the length of a nested message is known
-/// when its prefix is written. Runs of keys are noted with their position in the framing.
+/// The constructor encodes the framing: everything but the keys. It works backwards, so the length of a nested message is known when
+/// its prefix is written. Each run of keys is recorded with its position in the framing.
 /// </remarks>
 internal sealed class KeyResponse : V3Response
 {
     private byte[] _framing = new byte[64];
-    private int _framingBytes; // Not sent yet; they fill the end of the array.
+    private int _framingBytes; // The number of unsent bytes, at the end of the array.
     private KeyRun? _run; // The first run that is not sent completely.
     private int _nextKey;
 

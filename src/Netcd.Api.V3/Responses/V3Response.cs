@@ -1,6 +1,6 @@
 namespace Netcd.Api.V3.Responses;
 
-/// <summary>A protobuf response that is encoded once, chunk by chunk, so that a large one is never whole in memory.</summary>
+/// <summary>A protobuf response that is encoded once, chunk by chunk, so that a large one is never fully buffered.</summary>
 /// <remarks>A chunk may end inside a nested message, but never inside a scalar or bytes field.</remarks>
 internal abstract class V3Response
 {

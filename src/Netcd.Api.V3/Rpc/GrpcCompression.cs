@@ -31,7 +31,7 @@ internal static class GrpcCompression
             throw Failure(StatusCode.Internal, $"failed to decompress the received message: {corrupt.Message}");
         }
 
-        // .NET takes truncated input for the end of the data, and a cut request can still be valid protobuf.
+        // .NET treats truncated input as the end of the data, and a truncated request can still be valid protobuf.
         return output.WrittenCount > bytesMax
             ? throw Failure(StatusCode.ResourceExhausted, $"received message after decompression larger than max {bytesMax}")
             : HasTrailer(encoding, message, output.WrittenSpan) ? output.WrittenMemory

@@ -14,7 +14,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 {
     private const string ContentType = "application/grpc";
 
-    /// <summary>Services of etcd that netcd lacks, wholly or mostly.</summary>
+    /// <summary>The etcd services that netcd does not implement, or only in small part.</summary>
     private static readonly string[] MissingServices = ["etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election"];
 
     public Task HandleAsync(HttpContext context)
@@ -89,7 +89,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         };
     }
 
-    /// <summary>The messages are those of Go's gRPC server.</summary>
+    /// <summary>Returns the status for an unknown method, with the messages of Go's gRPC server.</summary>
     private Status UnknownMethod(string path)
     {
         var end = path.LastIndexOf('/');
@@ -113,7 +113,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
     private static void SetStatus(HttpResponse response, Status status)
     {
         var fields = response.HasStarted
-            // HTTP/2 has it.
+            // HTTP/2 always provides this feature.
             ? ((IHttpResponseTrailersFeature)response.HttpContext.Features[typeof(IHttpResponseTrailersFeature)]!).Trailers
             : response.Headers;
         fields.GrpcStatus = status.StatusCode == StatusCode.OK ? "0" : $"{(int)status.StatusCode}";
@@ -123,7 +123,7 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         }
     }
 
-    /// <summary>Percent-encodes only what a header cannot hold: some clients decode no more than that.</summary>
+    /// <summary>Percent-encodes only the bytes that a header cannot contain, because some clients decode nothing else.</summary>
     private static string Escape(string text) => string.Concat(Encoding.UTF8.GetBytes(text).Select(
         static code => code is >= (byte)' ' and <= (byte)'~' and not (byte)'%' ? $"{(char)code}" : $"%{code:X2}"));
 }

@@ -29,13 +29,13 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
             var excess = read.Buffer.Length - PrefixBytes - length;
             try
             {
-                var received = Math.Min(read.Buffer.Length, length); // Not what is only announced.
+                var received = Math.Min(read.Buffer.Length, length); // Count the bytes received, not the declared length.
                 buffered.Resize(length <= requestBytesMax ? 2 * received : throw RpcErrors.RequestTooLarge(length, requestBytesMax));
             }
             catch (RpcException)
             {
                 body.AdvanceTo(read.Buffer.Start);
-                await SkipAsync(body, PrefixBytes + length, cancellationToken); // Else the client sees a reset instead of the status.
+                await SkipAsync(body, PrefixBytes + length, cancellationToken); // Otherwise the client sees a reset instead of the status.
                 throw;
             }
 

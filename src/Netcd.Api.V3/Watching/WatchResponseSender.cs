@@ -6,13 +6,13 @@ using Netcd.Server.Stats;
 
 namespace Netcd.Api.V3.Watching;
 
-/// <summary>Sends what watches have to say, one answer after the other.</summary>
-/// <param name="headers">Names this member in answers.</param>
-/// <param name="counts">Counts what is sent.</param>
+/// <summary>Sends the responses of a watch stream, one at a time.</summary>
+/// <param name="headers">Builds response headers.</param>
+/// <param name="counters">The metrics for events and slow watches.</param>
 /// <param name="watches">The watches of the stream.</param>
 /// <param name="call">The stream.</param>
-/// <param name="bytesMax">How long an answer to a client may be that takes it in pieces.</param>
-internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters counts, WatchSet watches, V3Call call, int bytesMax)
+/// <param name="bytesMax">The maximum response size for a watch that allows fragments.</param>
+internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters counters, WatchSet watches, V3Call call, int bytesMax)
 {
     private const long NoWatchId = -1;
     private const int BufferedBytesMax = 64 * 1024;
@@ -46,15 +46,15 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     public async ValueTask SendEventsAsync(V3Watch watch, List<MvccChange> changes, long revision)
     {
         watch.HasSentEvents = true;
-        counts.CountEvents(changes.Count);
-        counts.AddPendingEvents(changes.Count);
+        counters.CountEvents(changes.Count);
+        counters.AddPendingEvents(changes.Count);
         try
         {
             await SendAsync(watch, changes, revision);
         }
         finally
         {
-            counts.AddPendingEvents(-changes.Count);
+            counters.AddPendingEvents(-changes.Count);
         }
     }
 
@@ -115,14 +115,14 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private async ValueTask WaitForClientAsync(ValueTask write)
     {
         var slow = watches.All.Count;
-        counts.AddSlowWatches(slow);
+        counters.AddSlowWatches(slow);
         try
         {
             await write;
         }
         finally
         {
-            counts.AddSlowWatches(-slow);
+            counters.AddSlowWatches(-slow);
         }
     }
 }

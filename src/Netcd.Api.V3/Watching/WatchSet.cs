@@ -9,8 +9,8 @@ namespace Netcd.Api.V3.Watching;
 /// <summary>The watches of a stream, indexed by ID and by key range, and the queue of new revisions for them.</summary>
 internal sealed class WatchSet : IDisposable
 {
-    private readonly MvccCounters _counts;
-    private readonly RevisionSignal _pulse;
+    private readonly MvccCounters _counters;
+    private readonly RevisionSignal _signal;
     private readonly ChangeFeed _feed;
     private readonly Dictionary<long, V3Watch> _byId = [];
     private readonly IntervalTree<V3Watch> _byKeys = new();
@@ -20,8 +20,8 @@ internal sealed class WatchSet : IDisposable
 
     public WatchSet(V3Components member, V3Options options)
     {
-        (_counts, _pulse) = (member.MvccCounters, member.CreateWatchSignal());
-        _feed = new ChangeFeed(member.Revisions, options.WatchQueueBytesMax, _pulse.Notify);
+        (_counters, _signal) = (member.MvccCounters, member.CreateWatchSignal());
+        _feed = new ChangeFeed(member.Revisions, options.WatchQueueBytesMax, _signal.Notify);
     }
 
     public IReadOnlyCollection<V3Watch> All => _byId.Values;
@@ -30,7 +30,7 @@ internal sealed class WatchSet : IDisposable
     public IReadOnlyCollection<V3Watch> Unsynced => _unsynced;
 
     /// <summary>Completes when <see cref="TakeChanges"/> has new changes.</summary>
-    public Task Changed => _pulse.Next;
+    public Task Changed => _signal.Next;
 
     public FeedBatch TakeChanges() => _feed.Take();
 
@@ -50,7 +50,7 @@ internal sealed class WatchSet : IDisposable
     public void Add(V3Watch watch)
     {
         _byId.Add(watch.Id, watch);
-        _counts.AddWatches(1);
+        _counters.AddWatches(1);
         if (_byKeys.Add(watch.Keys, watch))
         {
             _feed.Subscribe(watch.Keys);
@@ -76,7 +76,7 @@ internal sealed class WatchSet : IDisposable
             return false;
         }
 
-        _counts.AddWatches(-1);
+        _counters.AddWatches(-1);
         MarkSynced(watch); // Stop reading history for it.
         if (_byKeys.Remove(watch.Keys, watch))
         {

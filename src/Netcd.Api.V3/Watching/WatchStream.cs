@@ -152,9 +152,8 @@ internal sealed class WatchStream(
             }
         }
 
-        for (var left = fullPass
-            ? _catchUpQueue.Count
-            : options.WatchesPerCatchUpMax; left > 0 && _catchUpQueue.TryDequeue(out var watch); left--)
+        var watchesMax = fullPass ? _catchUpQueue.Count : options.WatchesPerCatchUpMax;
+        for (var left = watchesMax; left > 0 && _catchUpQueue.TryDequeue(out var watch); left--)
         {
             for (var i = 0; i < _readsPerWatch && watch.IsUnsynced; i++)
             {

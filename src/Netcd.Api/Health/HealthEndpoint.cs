@@ -8,8 +8,8 @@ using Netcd.Store;
 namespace Netcd.Api.Health;
 
 /// <summary>
-/// Serves <c>/health</c>: whether there is a leader, the member gets its work done and no alarm of the v3 API stands, of which
-/// <c>?exclude=NOSPACE</c> leaves out a kind. <c>?serializable=true</c> is a liveness probe: it needs no leader or quorum.
+/// Serves <c>/health</c>. The member is healthy if there is a leader, it is making progress and no v3 alarm is active.
+/// <c>?exclude=NOSPACE</c> ignores an alarm type. <c>?serializable=true</c> is a liveness probe: it needs no leader or quorum.
 /// </summary>
 internal sealed class HealthEndpoint
 {

@@ -19,7 +19,7 @@ internal sealed record ProbeQuery(bool IsVerbose, bool IsSerializable, HashSet<s
             isVerbose |= reader.Name.SequenceEqual("verbose"u8);
             if (reader.Name.SequenceEqual("serializable"u8))
             {
-                isSerializable ??= reader.Value.SequenceEqual("true"u8); // As in etcd: the first value, spelled exactly so.
+                isSerializable ??= reader.Value.SequenceEqual("true"u8); // As in etcd: only the first value counts, and it must match exactly.
             }
             else if (reader.Name.SequenceEqual("exclude"u8))
             {

@@ -1,6 +1,6 @@
 namespace Netcd.Client.Statistics;
 
-/// <summary>What a netcd reports about itself beyond etcd's API. Immutable.</summary>
+/// <summary>Information that a netcd member reports about itself beyond etcd's API. Immutable.</summary>
 public sealed class NetcdInfo
 {
     internal NetcdInfo(string version, string commit, bool servesV3) => (Version, Commit, ServesV3) = (version, commit, servesV3);

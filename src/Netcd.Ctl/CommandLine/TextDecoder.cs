@@ -16,7 +16,9 @@ internal static class TextDecoder
         new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
     ];
 
-    /// <exception cref="FormatException">It is in another encoding. The message names that, and quotes nothing of the text.</exception>
+    /// <exception cref="FormatException">
+    /// The text is in another encoding. The message names the encoding and never quotes the text.
+    /// </exception>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
         foreach (var encoding in MarkedEncodings)

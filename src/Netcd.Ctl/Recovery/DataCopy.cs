@@ -15,7 +15,7 @@ namespace Netcd.Ctl.Recovery;
 
 /// <summary>A member's data for a new cluster: the whole v2 store as a snapshot, and the v3 entries that its <c>db</c> lacks.</summary>
 /// <remarks>
-/// Every entry counts as committed. The old cluster may have committed and acknowledged it before this member learned of that.
+/// Every entry is treated as committed, because the old cluster may have committed and acknowledged it without this member knowing.
 /// </remarks>
 internal sealed class DataCopy
 {
@@ -28,23 +28,23 @@ internal sealed class DataCopy
     private readonly HardState _state;
 
     /// <param name="content">The old snapshot and log.</param>
-    /// <param name="founders">The members that replace the old ones; none for a backup.</param>
+    /// <param name="initialMembers">The members that replace the old ones; none for a backup.</param>
     /// <param name="dialect">The format of the copy.</param>
     /// <param name="v3After">The index after which v3 entries are copied; null to drop them.</param>
-    public DataCopy(Disk.RecoveredState content, IReadOnlyList<RestoredMember> founders, Dialect dialect, ulong? v3After)
+    public DataCopy(Disk.RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, ulong? v3After)
     {
         // Replay first: changing the members advances the store's index, which later writes may compare with.
         var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
-        RestoredMember.ReplaceMembership(store, founders);
+        RestoredMember.ReplaceMembership(store, initialMembers);
         if (dialect == Dialect.Etcd23)
         {
             RestoredMember.DowngradeTo23(store);
         }
 
         var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
-        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. founders.Select(founder => founder.Id).Order()] };
+        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(founder => founder.Id).Order()] };
         _v2Store = store.Freeze();
-        _cluster = RestoredMember.ClusterOf(store, founders);
+        _cluster = RestoredMember.ClusterOf(store, initialMembers);
         _v3Entries =
         [
             .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry))

@@ -5,7 +5,7 @@ using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>Finds a directory's v3 data: it is in <c>db</c> up to some entry, and in the log after it.</summary>
+/// <summary>Finds a directory's v3 data, which is in <c>db</c> up to the consistent index and in the log after it.</summary>
 internal static class V3Entries
 {
     public static bool IsV3(Entry entry) =>

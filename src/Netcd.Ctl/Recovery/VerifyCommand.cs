@@ -72,10 +72,10 @@ internal static class VerifyCommand
         return faults;
     }
 
-    /// <param name="call">The command, whose output takes the result.</param>
+    /// <param name="call">The command invocation, which prints the result.</param>
     /// <param name="reader">Reads the data directory.</param>
     /// <param name="options">The paths of the data directory.</param>
-    /// <param name="log">The snapshot and entries that a start would use; null if they cannot be read.</param>
+    /// <param name="log">The snapshot and entries that startup would load; null if they cannot be read.</param>
     private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out Disk.RecoveredState? log)
     {
         log = null;

@@ -47,7 +47,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         || (reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is { Bytes: >= sizeof(ulong) } compaction
             && ReadUInt64(file, compaction.Offset) > 1);
 
-    /// <summary>Whether the file comes from a netcd that was running or had crashed, and another program has changed it.</summary>
+    /// <summary>Returns whether the file was copied from a running or crashed netcd, and then modified by another program.</summary>
     public bool IsLaggingCopy()
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
@@ -55,10 +55,10 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         return !reader.IsUnmodified && !(CurrentFlag.Read(file, reader) ?? FindMarkerOffset(reader) is null);
     }
 
-    /// <summary>Records whether the file has every v3 write of the log; durable when it returns.</summary>
+    /// <summary>Records whether the file contains every v3 write in the log. Durable on return.</summary>
     public void SetCurrent(bool isCurrent)
     {
-        using var raising = _gate.EnterScope();
+        using var scope = _gate.EnterScope();
         using var file = fileSystem.Open(_path, FileOpenMode.Edit);
         CurrentFlag.Write(file, isCurrent);
     }
@@ -242,7 +242,9 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         _isSynced = true;
     }
 
-    /// <summary>Whether a v2 backup made the file: etcd 3.4's has only the consistent index, and 3.5's adds the cluster.</summary>
+    /// <summary>
+    /// Returns whether the file is from a v2 backup: etcd 3.4's has only the consistent index, and 3.5's adds the membership.
+    /// </summary>
     private static bool IsFromBackup(BoltReader reader) =>
         reader.Buckets.Except(BackendMembership.Buckets).SequenceEqual([BoltLayout.MetaBucket])
         && reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is null;

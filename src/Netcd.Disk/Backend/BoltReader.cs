@@ -18,7 +18,7 @@ internal sealed class BoltReader
     private readonly ulong _rootPage;
     private readonly ulong _pages;
 
-    /// <summary>Throws <see cref="DataDirectoryException"/> if it is not a bbolt file.</summary>
+    /// <summary>Throws <see cref="DataDirectoryException"/> if the file is not a bbolt file.</summary>
     public BoltReader(IFile file)
     {
         _file = file;
@@ -119,9 +119,9 @@ internal sealed class BoltReader
         return page != 0 ? Offset(page) : bucket.ValueOffset + BoltLayout.BucketHeaderBytes;
     }
 
-    /// <param name="nodeOffset">The top of a tree.</param>
-    /// <param name="seen">The nodes met so far: none has two parents, or damage could make a walk without end.</param>
-    /// <param name="depth">How many more levels the tree may have.</param>
+    /// <param name="nodeOffset">The offset of the tree's root.</param>
+    /// <param name="seen">The visited nodes, to detect cycles in a corrupt file. No node has two parents.</param>
+    /// <param name="depth">The maximum remaining depth.</param>
     private List<Element> LeafElements(long nodeOffset, HashSet<long> seen, int depth = DepthMax)
     {
         if (!seen.Add(nodeOffset))
@@ -132,10 +132,10 @@ internal sealed class BoltReader
         var node = ReadNode(nodeOffset);
         return node.IsLeaf
             ? node.Elements
-            : [.. node.Elements.SelectMany(element => LeafElements(Offset(element.ChildPage), seen, Deeper(depth)))];
+            : [.. node.Elements.SelectMany(element => LeafElements(Offset(element.ChildPage), seen, DecrementDepth(depth)))];
     }
 
-    private int Deeper(int depth) => depth > 1 ? depth - 1 : throw Malformed("its tree has no end");
+    private int DecrementDepth(int depth) => depth > 1 ? depth - 1 : throw Malformed("its tree has no end");
 
     private Element? FindElement(long nodeOffset, byte[] key, int depth)
     {
@@ -146,7 +146,7 @@ internal sealed class BoltReader
         }
 
         var child = node.Elements.FindLast(element => element.Key.AsSpan().SequenceCompareTo(key) <= 0);
-        return child is null ? null : FindElement(Offset(child.ChildPage), key, Deeper(depth));
+        return child is null ? null : FindElement(Offset(child.ChildPage), key, DecrementDepth(depth));
     }
 
     private Node ReadNode(long offset)

@@ -9,8 +9,8 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
     private byte[] _node = new byte[reader.PageBytes];
     private long _nodes;
 
-    /// <param name="nodeOffset">The top of the tree.</param>
-    /// <param name="depth">The number of pages above it. A cycle must not overflow the stack.</param>
+    /// <param name="nodeOffset">The offset of the tree's root.</param>
+    /// <param name="depth">The number of pages above it. Limited so that a cycle cannot overflow the stack.</param>
     public void Read(long nodeOffset, int depth = 0)
     {
         if (++_nodes > (file.Length / reader.PageBytes) + 1 || depth > BoltReader.DepthMax)

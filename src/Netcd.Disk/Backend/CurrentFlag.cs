@@ -4,14 +4,19 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The key in a <c>db</c> that says whether the file has every v3 write of its member. All zeros: the log may have more.</summary>
+/// <summary>
+/// The key in a <c>db</c> that records whether the file contains all of its member's v3 writes. All zeros means that the log may have
+/// more.
+/// </summary>
 internal static class CurrentFlag
 {
     public static readonly byte[] Key = Encoding.ASCII.GetBytes(Name);
 
     private const string Name = "netcd_current";
 
-    /// <summary>Two words, so that one aligned word lies inside wherever bbolt puts the value. It cannot span two sectors.</summary>
+    /// <summary>
+    /// Two words, so that the value contains an aligned word wherever bbolt puts it. An aligned word cannot span two sectors.
+    /// </summary>
     private const int ValueBytes = 2 * sizeof(ulong);
 
     /// <summary>The CRC-32C polynomial. XORing it into a file at any offset leaves the <see cref="BackendChecksums"/> valid.</summary>
@@ -23,7 +28,7 @@ internal static class CurrentFlag
     /// <summary>The value for a new file.</summary>
     public static byte[] ValueOf(bool isCurrent) => ValueOf(isCurrent, wordOffset: 0);
 
-    /// <summary>Null if the file has no flag: etcd or an older netcd wrote it.</summary>
+    /// <summary>Reads the flag. Returns null if there is none, because etcd or an older netcd wrote the file.</summary>
     public static bool? Read(IFile file, BoltReader reader)
     {
         if (Find(reader) is not { } offset)

@@ -48,9 +48,9 @@ public sealed class LockedBackend : IDisposable
         return null;
     }
 
-    /// <summary>Copies it without what it says of the cluster; durable on return.</summary>
+    /// <summary>Copies the file without its cluster membership. Durable on return.</summary>
     /// <param name="path">The new file.</param>
-    /// <param name="newIndex">Its consistent index in the new log.</param>
+    /// <param name="newIndex">The copy's consistent index in the new log.</param>
     public void CopyTo(string path, ulong newIndex)
     {
         using var copy = _fileSystem.Open(path, FileOpenMode.CreatePrivate);

@@ -9,11 +9,13 @@ public static class SnapshotBackend
 {
     private static readonly byte[] ConsistentIndex = Encoding.ASCII.GetBytes(BoltLayout.ConsistentIndexKey);
 
-    /// <summary>Writes one whose consistent index is the snapshot's: with a lower one, etcd 3.4 could not restart from it.</summary>
+    /// <summary>
+    /// Writes a <c>db</c> with the snapshot's index as its consistent index. etcd 3.4 could not restart from a lower one.
+    /// </summary>
     /// <param name="snapshotIndex">The index of the snapshot.</param>
-    /// <param name="cluster">As it is in the snapshot.</param>
-    /// <param name="revisions">The buckets of the v3 API.</param>
-    /// <param name="output">Takes it.</param>
+    /// <param name="cluster">The membership as of the snapshot.</param>
+    /// <param name="revisions">The v3 buckets.</param>
+    /// <param name="output">The destination.</param>
     public static void Write(
         ulong snapshotIndex, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, IBufferWriter<byte> output) =>
         BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(snapshotIndex, cluster, revisions), snapshotIndex, output);

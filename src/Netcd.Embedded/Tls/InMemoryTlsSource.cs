@@ -3,7 +3,7 @@ using Netcd.Host.Tls;
 
 namespace Netcd.Embedded.Tls;
 
-/// <summary>Gives the host the certificates that the program has in memory.</summary>
+/// <summary>Provides the host with the application's in-memory certificates.</summary>
 internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
 {
     public TlsPolicy Policy { get; } = new()

@@ -23,7 +23,7 @@ public sealed record HostUrl(string Scheme, string Host, int Port)
         ? string.Create(CultureInfo.InvariantCulture, $"[{Host}]:{Port}")
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}"));
 
-    /// <summary>Parses one URL. The problem has etcd's text, which ends with the URL.</summary>
+    /// <summary>Parses one URL. The error message is etcd's, and ends with the URL.</summary>
     public static bool TryParse(
         string text, [NotNullWhen(true)] out HostUrl? url, [NotNullWhen(false)] out string? problem)
     {

@@ -17,7 +17,7 @@ public static class ListenAddress
         return resolved.GroupBy(other => WidenToWildcard(other.EndPoint, other.Url, resolved), other => other.Url);
     }
 
-    /// <summary>Whether binding one rules out binding the other.</summary>
+    /// <summary>Returns whether two addresses conflict, so that only one can be bound.</summary>
     public static bool Overlap(EndPoint one, EndPoint other) =>
         one.Equals(other) || (one is IPEndPoint first && other is IPEndPoint second && first.Port == second.Port
             && (IsWildcard(first.Address) || IsWildcard(second.Address)));

@@ -5,9 +5,9 @@ using Netcd.Host.Tls;
 namespace Netcd.Host.Ports;
 
 /// <summary>One listening socket.</summary>
-/// <param name="Kind">Whom it serves.</param>
-/// <param name="Urls">The URLs that resolve to it; their schemes say whether it speaks http, https or both.</param>
-/// <param name="Socket">The socket, which listens already.</param>
+/// <param name="Kind">The kind of traffic that it serves.</param>
+/// <param name="Urls">The URLs that resolve to it. Their schemes determine whether it serves http, https or both.</param>
+/// <param name="Socket">The socket, already listening.</param>
 /// <param name="Tls">The certificates; may be null if no URL is secure.</param>
 public sealed record ListenPort(PortKind Kind, IReadOnlyList<HostUrl> Urls, Socket Socket, ITlsSource? Tls)
 {

@@ -13,7 +13,7 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
     public IReadOnlyList<ListenPort> this[PortKind kind] => _ports.FindAll(port => port.Kind == kind);
 
     /// <summary>Listens on every URL, or on none if one fails. URLs that resolve to one address share a socket.</summary>
-    /// <param name="kind">Whom they serve.</param>
+    /// <param name="kind">The kind of traffic that they serve.</param>
     /// <param name="urls">The URLs.</param>
     /// <param name="setting">The flag or option that lists them, for error messages.</param>
     /// <param name="tls">The certificates; may be null if no URL is secure.</param>
@@ -23,9 +23,9 @@ public sealed class ListenPorts(Func<EndPoint, Socket> listen) : IDisposable
         var before = _ports.Count;
         try
         {
-            foreach (var same in ListenAddress.Group(urls, setting))
+            foreach (var group in ListenAddress.Group(urls, setting))
             {
-                _ports.Add(new ListenPort(kind, [.. same], Listen(same.Key, same.First(), setting), tls));
+                _ports.Add(new ListenPort(kind, [.. group], Listen(group.Key, group.First(), setting), tls));
             }
         }
         catch

@@ -1,6 +1,6 @@
 namespace Netcd.Host.Ports;
 
-/// <summary>Whom a port serves.</summary>
+/// <summary>The kind of traffic that a port serves.</summary>
 public enum PortKind
 {
     Peer,

@@ -9,7 +9,7 @@ using Netcd.Http.Tls;
 namespace Netcd.Host.Ports;
 
 /// <summary>Serves ports with the protocols that their URLs name. Each method serves until its result is disposed.</summary>
-public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedConnectionListener refusals, ILoggerFactory loggers)
+public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedConnectionListener rejections, ILoggerFactory loggers)
 {
     private static readonly byte[] TlsHandshake = [22]; // The type of the first record (RFC 8446 §5.1).
     private static readonly byte[] Http2Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray(); // RFC 9113 §3.4.
@@ -46,7 +46,7 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     private ConnectionHandler CreateHandler(ListenPort port, IHttpHandler api, ConnectionHandler? http2)
     {
         var time = TimeProvider.System;
-        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), refusals);
+        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), rejections);
         if (http2 is not null)
         {
             http = new ProtocolMultiplexer([(Http2Preface, new BridgingHttp2Handler(http2, http, time))], http, time);
@@ -58,7 +58,7 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
         }
 
         var tls = port.Tls ?? throw new InvalidOperationException($"{port.Urls[0]} has no certificate.");
-        var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), refusals, time);
+        var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), rejections, time);
         return port.ServesHttp ? new ProtocolMultiplexer([(TlsHandshake, https)], http, time) : https;
     }
 }

@@ -9,7 +9,7 @@ namespace Netcd.Host.Ports;
 /// <summary>Logs rejected connections with the reason. It limits the rate, because rejected clients retry. Thread-safe.</summary>
 public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : IRejectedConnectionListener
 {
-    /// <summary>The most lines in one period. Each address gets one line for each reason.</summary>
+    /// <summary>The maximum number of lines per period. Each address gets one line per reason.</summary>
     internal const int LinesMax = 50;
 
     private readonly LogThrottle _lines = new(time);
@@ -20,12 +20,12 @@ public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : I
         ArgumentNullException.ThrowIfNull(connection);
         var address = (connection.From as IPEndPoint)?.Address.ToString() ?? "unknown";
         var cause = connection.Reason.Split(": current time", 2)[0];
-        if (_lines.ShouldLog($"{address} {cause}", linesMax: 1, out var held) &&
-            _allLines.ShouldLog("all", LinesMax, out var heldOfAll))
+        if (_lines.ShouldLog($"{address} {cause}", linesMax: 1, out var suppressed) &&
+            _allLines.ShouldLog("all", LinesMax, out var suppressedTotal))
         {
             MemberHostLog.ConnectionRejected(
                 logger, connection.From?.ToString() ?? "unknown", connection.Reason, Sanitize(connection.ServerName),
-                AdviceOn(connection), new SuppressedLines(held + heldOfAll));
+                AdviceOn(connection), new SuppressedLines(suppressed + suppressedTotal));
         }
     }
 

@@ -19,7 +19,7 @@ public static class CertificateChecks
     public static bool HasWeakSignature(X509Certificate2 certificate) =>
         WeakSignatures.Contains(certificate.SignatureAlgorithm.Value ?? "");
 
-    /// <summary>Returns Go's text if the certificate has expired or is not yet valid; else null.</summary>
+    /// <summary>Returns Go's error message if the certificate has expired or is not yet valid; otherwise null.</summary>
     public static string? FindValidityProblem(X509Certificate2 certificate, DateTimeOffset now)
     {
         var (from, to) = (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());

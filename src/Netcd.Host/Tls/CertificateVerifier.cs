@@ -5,11 +5,11 @@ using Netcd.Http.Tls;
 
 namespace Netcd.Host.Tls;
 
-/// <summary>Verifies the other side's certificate in one handshake, with Go's rules and error texts.</summary>
-/// <param name="rules">What a certificate needs besides a CA's signature.</param>
+/// <summary>Verifies the remote certificate in one handshake, with Go's rules and error texts.</summary>
+/// <param name="rules">The requirements besides a CA's signature.</param>
 /// <param name="material">The CAs and the revoked serial numbers.</param>
-/// <param name="time">Checks the validity period.</param>
-/// <param name="hosts">The names of which a server must have one; null to verify a client.</param>
+/// <param name="time">The clock for the validity period.</param>
+/// <param name="hosts">The server's certificate must match one of these names; null to verify a client.</param>
 public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, TimeProvider time, string[]? hosts)
 {
     public const string ServerUse = "1.3.6.1.5.5.7.3.1";

@@ -9,6 +9,6 @@ namespace Netcd.Host.Tls;
 /// </remarks>
 public sealed record DiscoveryDomain(string Domain, bool HostsAreKnown)
 {
-    /// <summary>Returns the names of which the peer's certificate must have one.</summary>
+    /// <summary>Returns the accepted names. The peer's certificate must match one of them.</summary>
     public string[] NamesFor(string host) => HostsAreKnown ? [Domain, host] : [Domain];
 }

@@ -6,7 +6,7 @@ namespace Netcd.Host.Tls;
 /// <summary>The rules for TLS on one kind of port, and for dialing such ports. Immutable.</summary>
 public sealed record TlsPolicy
 {
-    /// <summary>The TLS versions. They are named, so that older ones stay off whatever the system allows.</summary>
+    /// <summary>The TLS versions. They are explicit, so that older ones stay disabled even if the system allows them.</summary>
 #pragma warning disable CA5398
     public SslProtocols Protocols { get; init; } = SslProtocols.Tls12 | SslProtocols.Tls13;
 #pragma warning restore CA5398

@@ -3,10 +3,10 @@ namespace Netcd.Http.Http2;
 /// <summary>The limits and counters of an <see cref="Http2Server"/>. The defaults are etcd's. Immutable.</summary>
 public sealed record Http2Options
 {
-    /// <summary>The most concurrent streams on one connection.</summary>
+    /// <summary>The maximum number of concurrent streams on one connection.</summary>
     public int MaxStreams { get; init; } = int.MaxValue;
 
-    /// <summary>The least time between two pings of a client. As in etcd, it holds only for connections without TLS.</summary>
+    /// <summary>The minimum interval between client pings. As in etcd, it applies only to connections without TLS.</summary>
     public TimeSpan MinClientPingInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The idle time after which the server pings a client; at least 1 s.</summary>

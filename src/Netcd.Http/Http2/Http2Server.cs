@@ -20,7 +20,7 @@ namespace Netcd.Http.Http2;
 /// </remarks>
 public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
 {
-    /// <summary>Stands for no timeout: given an infinite one, Kestrel closes idle connections at once. Pings find dead clients.</summary>
+    /// <summary>Effectively no timeout: with an infinite one, Kestrel closes idle connections at once. Pings detect dead clients.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromDays(365);
 
     private readonly Http2Options _options;

@@ -1,7 +1,7 @@
 namespace Netcd.Http.Http2;
 
 /// <summary>Enforces gRPC's keepalive policy on one connection, with the rules of grpc-go. Thread-safe.</summary>
-/// <param name="minInterval">The least time between two pings of a client that has open streams and receives nothing.</param>
+/// <param name="minInterval">The minimum interval between pings of a client that has open streams and receives nothing.</param>
 /// <param name="time">Measures the intervals.</param>
 internal sealed class PingPolicy(TimeSpan minInterval, TimeProvider time)
 {

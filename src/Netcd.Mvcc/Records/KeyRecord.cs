@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.Mvcc.Records;
 
-/// <summary>One change of a key, where it is stored. Its bytes stay as long as somebody holds this value.</summary>
+/// <summary>A reference to one stored version of a key. Its bytes stay valid as long as this value is held.</summary>
 /// <remarks>
-/// The header has five words: the address of the key's previous version, the main revision, the main revision of its next version
-/// (0 for none), the sub revision with the length, and a jump pointer with its level.
+/// The header has five words: the address of the key's previous version, the main revision, the main revision of its next version (0
+/// for none), the sub revision with the length, and a jump pointer with its level.
 /// </remarks>
 public readonly struct KeyRecord
 {

@@ -3,7 +3,7 @@ using Netcd.Wire;
 
 namespace Netcd.Mvcc.Requests;
 
-/// <summary>Reads the v3 API's requests about keys (etcdserverpb), as clients send them and the log has them.</summary>
+/// <summary>Decodes v3 KV requests (etcdserverpb), from clients and from the log.</summary>
 /// <remarks>Keys and values are slices of the input, not copies. Malformed input throws <see cref="WireFormatException"/>.</remarks>
 public static class MvccRequestCodec
 {

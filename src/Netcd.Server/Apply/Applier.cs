@@ -11,18 +11,16 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Apply;
 
-/// <summary>
-/// Carries out committed entries, the same way on every member: decodes each, and hands its command on. Driver thread only.
-/// </summary>
-/// <param name="v2Applier">Carries out requests of the v2 API.</param>
-/// <param name="v3Applier">Carries out those of the v3 API; null where the data directory keeps no v3 data.</param>
-/// <param name="membership">The members of the cluster, which some entries change.</param>
-/// <param name="roster">The members that this one talks to.</param>
-/// <param name="pending">The requests that wait for an answer.</param>
-/// <param name="tracer">Tells the trace of a write that it is applied.</param>
-/// <param name="allowV3">Whether writes of the v3 API that are not carried out are passed over.</param>
-/// <param name="membershipLog">Tells an operator what changed.</param>
-/// <param name="logger">For what an operator should know.</param>
+/// <summary>Decodes committed entries and dispatches their commands, deterministically on every member. Driver thread only.</summary>
+/// <param name="v2Applier">Applies v2 requests.</param>
+/// <param name="v3Applier">Applies v3 requests; null if the data directory keeps no v3 data.</param>
+/// <param name="membership">The cluster membership, which some entries change.</param>
+/// <param name="roster">The peers that this member communicates with.</param>
+/// <param name="pending">The proposals that wait for a result.</param>
+/// <param name="tracer">Traces the apply step of a write.</param>
+/// <param name="allowV3">Whether to skip v3 writes that cannot be applied, instead of failing.</param>
+/// <param name="membershipLog">Logs membership changes.</param>
+/// <param name="logger">Logs skipped requests.</param>
 internal sealed class Applier(
     V2Applier v2Applier,
     V3Applier? v3Applier,
@@ -135,11 +133,11 @@ internal sealed class Applier(
     }
 
     /// <summary>Runs a decoder, and adds the entry's ID to any format error.</summary>
-    private static T DecodeOrThrow<T>(Entry entry, Func<Entry, T> read)
+    private static T DecodeOrThrow<T>(Entry entry, Func<Entry, T> decode)
     {
         try
         {
-            return read(entry);
+            return decode(entry);
         }
         catch (Exception malformed) when (malformed is WireFormatException or JsonException)
         {

@@ -3,25 +3,25 @@ using Netcd.Server.Snapshots;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>The turns of a driver, one after another, until the member ends.</summary>
-/// <param name="driver">Does the work of a turn.</param>
-/// <param name="inbox">Where the driver's own thread waits between turns.</param>
-/// <param name="snapshots">What may be under way at the end.</param>
-/// <param name="onStopped">Told how the member ended.</param>
-/// <param name="onFailed">Told why it had to end.</param>
+/// <summary>Runs the driver's iterations until the member stops.</summary>
+/// <param name="driver">Does the work of an iteration.</param>
+/// <param name="inbox">Where the driver thread waits between iterations.</param>
+/// <param name="snapshots">May still be saving a snapshot at shutdown.</param>
+/// <param name="onStopped">Called with the reason when the member stops.</param>
+/// <param name="onFailed">Called with the exception when the member fails.</param>
 internal sealed class DriverLoop(
     MemberDriver driver, DriverInbox inbox, Snapshotter snapshots, Action<MemberStopReason> onStopped, Action<Exception> onFailed)
 {
-    private MemberStopReason? _end;
+    private MemberStopReason? _stopReason;
     private bool _isFinished;
 
     /// <summary>For the simulator, which inspects it between iterations.</summary>
     public RaftNode Node => driver.Node;
 
     /// <summary>Whether there is work to do now.</summary>
-    public bool HasWork => !_isFinished && (_end is null ? driver.HasWork : !snapshots.IsSaving);
+    public bool HasWork => !_isFinished && (_stopReason is null ? driver.HasWork : !snapshots.IsSaving);
 
-    private bool IsRunning => !_isFinished && _end is null;
+    private bool IsRunning => !_isFinished && _stopReason is null;
 
     /// <summary>Runs iterations until the member stops, and waits for work in between.</summary>
     public void Run()
@@ -50,12 +50,12 @@ internal sealed class DriverLoop(
     {
         try
         {
-            _end ??= driver.RunIteration();
-            if (_end is { } end && !snapshots.IsSaving)
+            _stopReason ??= driver.RunIteration();
+            if (_stopReason is { } reason && !snapshots.IsSaving)
             {
                 snapshots.Saving.GetAwaiter().GetResult(); // The task is complete. This rethrows any unhandled failure.
                 _isFinished = true;
-                onStopped(end);
+                onStopped(reason);
             }
         }
 #pragma warning disable CA1031 // Top-level handler of the thread: any exception must stop the member and be reported.

@@ -10,18 +10,18 @@ using Netcd.Server.Storage;
 namespace Netcd.Server.Driver;
 
 /// <summary>
-/// What a leader does besides replicating: it lets keys and leases expire, gives up old revisions, makes voters of learners, and
-/// gives all members one time. Driver thread only.
+/// The leader's work besides replication: expires keys and leases, compacts old revisions, promotes learners, and synchronizes the
+/// members' time. Driver thread only.
 /// </summary>
-/// <param name="node">Consensus.</param>
-/// <param name="expiry">Says which keys of the v2 API are due.</param>
-/// <param name="leases">Ends leases of the v3 API.</param>
-/// <param name="compaction">Gives up its old revisions.</param>
-/// <param name="quota">Raises the alarm when memory runs short, at followers too.</param>
-/// <param name="capabilities">Probes the other members, at followers too.</param>
-/// <param name="learners">Sees when they have caught up.</param>
-/// <param name="time">The time that the leader tells, which followers take over.</param>
-/// <param name="clock">By which keys expire.</param>
+/// <param name="node">The Raft node.</param>
+/// <param name="expiry">Finds the v2 keys that are due to expire.</param>
+/// <param name="leases">Expires v3 leases.</param>
+/// <param name="compaction">Compacts old v3 revisions.</param>
+/// <param name="quota">Raises the alarm when memory runs low, on followers too.</param>
+/// <param name="capabilities">Probes the other members, on followers too.</param>
+/// <param name="learners">Detects when learners have caught up.</param>
+/// <param name="time">Distributes the leader's time, which followers adopt.</param>
+/// <param name="clock">The clock for key expiry.</param>
 internal sealed class LeaderDuties(
     RaftNode node,
     V2ExpirySweep expiry,

@@ -3,8 +3,8 @@ using Netcd.Mvcc.Leases;
 
 namespace Netcd.Server.Leases;
 
-/// <summary>How long the leases of the v3 API have to live. Only a leader knows. Thread-safe.</summary>
-/// <remarks>Deadlines are in lease time, which stops while the leader cannot confirm renewals.</remarks>
+/// <summary>Tracks the remaining TTLs of v3 leases. Only the leader has them. Thread-safe.</summary>
+/// <remarks>Deadlines are in lease time, which pauses while the leader cannot confirm renewals.</remarks>
 public sealed class LeaseClocks
 {
     private const long NsPerSecond = 1_000_000_000;
@@ -20,8 +20,8 @@ public sealed class LeaseClocks
     private long _renewed;
     private long _expired;
     private long _leaseTimeNs;
-    private long _advancedAtNs; // By the clock, as is the next.
-    private long _stopsAtNs = long.MaxValue; // Unless a renewal is confirmed before.
+    private long _advancedAtNs; // In clock time, like the next field.
+    private long _stopsAtNs = long.MaxValue; // When lease time pauses, unless a renewal is confirmed first.
     private bool _isRunning;
 
     /// <param name="revisions">The store with the replicated leases.</param>
@@ -196,13 +196,13 @@ public sealed class LeaseClocks
     /// <summary>
     /// Returns expired leases. Each is returned again after a delay if it still exists, since its revocation may be lost.
     /// </summary>
-    internal List<long> TakeExpired(int countMax, TimeSpan comesAgainAfter)
+    internal List<long> TakeExpired(int countMax, TimeSpan retryDelay)
     {
-        var over = new List<long>();
+        var expired = new List<long>();
         lock (_gate)
         {
             var nowNs = NowNs();
-            while (over.Count < countMax && _checkQueue.TryPeek(out var id, out var lookNs) && lookNs <= nowNs)
+            while (expired.Count < countMax && _checkQueue.TryPeek(out var id, out var checkNs) && checkNs <= nowNs)
             {
                 _checkQueue.Dequeue();
                 if (!_expiries.TryGetValue(id, out var endNs))
@@ -216,15 +216,15 @@ public sealed class LeaseClocks
                 }
                 else if (endNs <= nowNs)
                 {
-                    over.Add(id);
-                    endNs = nowNs + (comesAgainAfter.Ticks * TimeSpan.NanosecondsPerTick);
+                    expired.Add(id);
+                    endNs = nowNs + (retryDelay.Ticks * TimeSpan.NanosecondsPerTick);
                 }
 
                 _checkQueue.Enqueue(id, endNs);
             }
         }
 
-        return over;
+        return expired;
     }
 
     /// <summary>Advances lease time and returns it. Call it under the lock.</summary>
@@ -248,7 +248,7 @@ public sealed class LeaseClocks
 
     private bool IsAlive(long id) => _expiries.TryGetValue(id, out var endNs) && (endNs > NowNs() || _renewalsInFlight.ContainsKey(id));
 
-    /// <summary>Gives a live lease its whole TTL. Returns that in seconds, or 0 if the lease is not alive.</summary>
+    /// <summary>Resets a live lease to its full TTL. Returns the TTL in seconds, or 0 if the lease is not alive.</summary>
     private long Extend(long id)
     {
         if (!IsAlive(id) || !_revisions.Leases.TryFind(id, out var lease))

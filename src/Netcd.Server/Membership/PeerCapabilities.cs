@@ -9,9 +9,11 @@ using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Holds back the first v3 write until every member is known to keep v3 data: any other would stop at it. Thread-safe.</summary>
+/// <summary>
+/// Blocks the first v3 write until every member is known to keep v3 data: any other member would stop at that entry. Thread-safe.
+/// </summary>
 /// <remarks>
-/// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result stays
+/// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result is kept
 /// while the peer is down, and across restarts. Nothing is checked once there is a key.
 /// </remarks>
 internal sealed class PeerCapabilities(
@@ -83,10 +85,10 @@ internal sealed class PeerCapabilities(
             Task probes;
             lock (_gate)
             {
-                var doubtful = UpdatePeers().FindAll(
+                var unconfirmed = UpdatePeers().FindAll(
                     peer => peer.Support != Support.KeepsV3 || HasReconnected(peer) || !peer.Probe.IsCompleted);
-                isFinal = round > 1 || doubtful.TrueForAll(static peer => peer.Probe.IsCompleted);
-                probes = Task.WhenAll(doubtful.Select(Probe));
+                isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
+                probes = Task.WhenAll(unconfirmed.Select(Probe));
             }
 
             await probes.WaitAsync(cancellationToken);
@@ -118,7 +120,7 @@ internal sealed class PeerCapabilities(
 
     private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
 
-    /// <summary>Follows the membership, and returns the other members.</summary>
+    /// <summary>Syncs the peer table with the membership, and returns the other members.</summary>
     private List<Peer> UpdatePeers()
     {
         var members = membership.Current.Members;
@@ -151,7 +153,7 @@ internal sealed class PeerCapabilities(
         (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
         foreach (var url in peer.Record.PeerUrls)
         {
-            if (await AskAsync(url, isConnected: peer.ProbedConnection is not null) is not Support.Unknown and var support)
+            if (await QuerySupportAsync(url, isConnected: peer.ProbedConnection is not null) is not Support.Unknown and var support)
             {
                 lock (_gate)
                 {
@@ -164,7 +166,7 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    private async Task<Support> AskAsync(string url, bool isConnected)
+    private async Task<Support> QuerySupportAsync(string url, bool isConnected)
     {
         try
         {

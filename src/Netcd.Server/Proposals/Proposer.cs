@@ -21,15 +21,15 @@ public sealed class Proposer
     private readonly RaftLogWriter _log;
     private readonly PeerCapabilities _capabilities;
 
-    /// <param name="inbox">Where the driver finds what is proposed.</param>
-    /// <param name="pending">The requests that wait for an answer.</param>
-    /// <param name="requestIds">Numbers that no other request has.</param>
-    /// <param name="membership">Says whether this member is alone.</param>
-    /// <param name="progress">Says whether it leads.</param>
-    /// <param name="clock">By which keys expire.</param>
-    /// <param name="clockSynchronized">Ends when that clock is the cluster's.</param>
-    /// <param name="log">Says whether the disk is full.</param>
-    /// <param name="capabilities">Says whether all members know requests of the v3 API.</param>
+    /// <param name="inbox">Queues proposals for the driver.</param>
+    /// <param name="pending">The proposals that wait for a result.</param>
+    /// <param name="requestIds">Generates unique request IDs.</param>
+    /// <param name="membership">Reports whether this is the only member.</param>
+    /// <param name="progress">Reports whether this member is the leader.</param>
+    /// <param name="clock">The clock for key expiry.</param>
+    /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
+    /// <param name="log">Reports whether the disk is full.</param>
+    /// <param name="capabilities">Checks that all members support v3 requests.</param>
     internal Proposer(
         DriverInbox inbox,
         PendingProposals pending,
@@ -94,12 +94,12 @@ public sealed class Proposer
         EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
         ProposeRequestAsync(field, request, bytesMax, completeInline: false, cancellationToken);
 
-    /// <summary>Has a request of the v3 API replicated and applied, in the same way.</summary>
-    /// <param name="field">What is asked for.</param>
-    /// <param name="request">Its message.</param>
-    /// <param name="bytesMax">How long the entry in the log may be.</param>
+    /// <summary>Proposes a v3 request and waits until it is applied. Failures are returned, not thrown.</summary>
+    /// <param name="field">The kind of request.</param>
+    /// <param name="request">The encoded request.</param>
+    /// <param name="bytesMax">The maximum size of the log entry.</param>
     /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
         EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, bool completeInline, CancellationToken cancellationToken)
     {

@@ -6,8 +6,8 @@ namespace Netcd.Server.Proposals;
 
 /// <summary>Decides which v3 entries create data, and so must not be skipped or left out of a backup.</summary>
 /// <remarks>
-/// Many come without anybody using that API: an etcd compacts on its own, and a look at the alarms goes through the log.
-/// Where no v3 data was ever written, they change nothing, and neither does deleting or changing what is not there.
+/// Many v3 entries appear even if no client uses that API: etcd compacts on its own, and listing alarms goes through the log. If no v3
+/// data was ever written, they are no-ops, as are deletes and updates of data that does not exist.
 /// </remarks>
 public static class UnservedV3Request
 {

@@ -23,7 +23,7 @@ internal static class Pipelining
         {
             while (true)
             {
-                // The end of the requests, and a failure to read them, come after the responses to earlier ones.
+                // Report the end of the input, or a read failure, only after the responses to earlier requests.
                 var hasEnded = read is { IsCompleted: true } && !(read.IsCompletedSuccessfully && await read);
                 if (inFlight.TryPeek(out var oldest) && (oldest.IsCompleted || hasEnded || inFlight.Count >= window()))
                 {

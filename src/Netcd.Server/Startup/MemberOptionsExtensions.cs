@@ -23,10 +23,10 @@ internal static class MemberOptionsExtensions
         SegmentBytes = options.SegmentBytes,
     };
 
-    /// <param name="options">The member's.</param>
-    /// <param name="instruments">Measures how long others take to answer; null if nobody wants to know.</param>
-    /// <param name="version">What the member announces.</param>
-    /// <param name="identity">The member and its cluster.</param>
+    /// <param name="options">The member's options.</param>
+    /// <param name="instruments">Records peer round-trip times; null to record none.</param>
+    /// <param name="version">The version that the member announces.</param>
+    /// <param name="identity">The member ID and cluster ID.</param>
     public static TransportOptions ForTransport(
         this MemberOptions options, PeerInstruments? instruments, AnnouncedVersion version, WalMetadata identity) => new()
         {

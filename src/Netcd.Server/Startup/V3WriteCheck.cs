@@ -7,12 +7,14 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Finds v3 writes that this member cannot apply, before it meets the others: it would have to stop at the first.</summary>
+/// <summary>
+/// Finds v3 writes that this member cannot apply, before it connects to its peers: it would have to stop at the first one.
+/// </summary>
 internal static class V3WriteCheck
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Looks at all entries: what is not committed yet most likely will be.</summary>
+    /// <summary>Checks all entries, since uncommitted ones will most likely be committed.</summary>
     /// <exception cref="MemberStartException">The log has such a write.</exception>
     public static void CheckLog(IEnumerable<Entry> entries, bool keepsV3Data)
     {
@@ -27,11 +29,11 @@ internal static class V3WriteCheck
         }
     }
 
-    /// <summary>Asks the cluster that a member joins. Members that do not tell are passed over.</summary>
-    /// <param name="others">Its members.</param>
-    /// <param name="inquiry">Asks them.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="MemberStartException">An etcd there holds v3 keys.</exception>
+    /// <summary>Checks the cluster that this member is joining. Skips members that do not report their v3 state.</summary>
+    /// <param name="others">The cluster's members.</param>
+    /// <param name="inquiry">Queries them.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MemberStartException">An etcd in the cluster holds v3 keys.</exception>
     public static async Task CheckClusterAsync(
         IReadOnlyCollection<MemberRecord> others, IClusterInquiry inquiry, CancellationToken cancellationToken)
     {

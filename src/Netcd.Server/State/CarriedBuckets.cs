@@ -4,8 +4,8 @@ using Netcd.Mvcc.Persistence;
 namespace Netcd.Server.State;
 
 /// <summary>
-/// Carries along, unchanged, what an etcd left in <c>db</c> and needs when it takes over again: v3 users and roles, and the
-/// metadata of 3.5. It takes every key that it is offered, so it is the last owner.
+/// Preserves, unchanged, the data that etcd left in <c>db</c> and needs if it takes over again: v3 users and roles, and the metadata of
+/// 3.5. It accepts every key, so it must be the last owner.
 /// </summary>
 internal sealed class CarriedBuckets : IBucketOwner
 {
@@ -26,11 +26,11 @@ internal sealed class CarriedBuckets : IBucketOwner
     }
 
     public IEnumerable<BucketSource> Freeze() => _pairs.GroupBy(static pair => pair.Bucket).Select(
-        static bucket => new BucketSource(bucket.Key, take =>
+        static bucket => new BucketSource(bucket.Key, emit =>
         {
             foreach (var (_, key, value) in bucket)
             {
-                take(key, value);
+                emit(key, value);
             }
         }));
 

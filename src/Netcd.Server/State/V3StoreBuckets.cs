@@ -38,7 +38,7 @@ internal sealed class V3StoreBuckets : IBucketOwner
     public IEnumerable<BucketSource> Freeze()
     {
         var snapshot = Store.Freeze();
-        return Buckets.Select(name => new BucketSource(name, take => snapshot.Read(name, take)));
+        return Buckets.Select(name => new BucketSource(name, emit => snapshot.Read(name, emit)));
     }
 
     public void Restore(IBucketOwner loaded) => Store.Restore(((V3StoreBuckets)loaded).Store);

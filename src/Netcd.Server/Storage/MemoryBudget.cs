@@ -23,7 +23,7 @@ internal readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>How much more log skipped snapshots may leave. A start reads all of it into memory.</summary>
     public long ReplayBytesMax => LimitBytes / 8;
 
-    /// <summary>Says how much memory this much data needs, and how to provide it.</summary>
+    /// <summary>Describes how much memory this much data needs, and how to provide it.</summary>
     public string DescribeNeed(long dataBytes) => Describe(BaseBytes + (Shares * Math.Min(dataBytes, long.MaxValue / 8)));
 
     /// <summary>Explains an <see cref="OutOfMemoryException"/>. The limit has proved too low, whatever the estimate says.</summary>

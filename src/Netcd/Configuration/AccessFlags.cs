@@ -4,7 +4,7 @@ using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
-/// <summary>The flags that restrict access. None is dropped silently: it acts, stops the start, or gets a warning.</summary>
+/// <summary>The flags that restrict access. None is ignored silently: each takes effect, fails startup, or logs a warning.</summary>
 internal static class AccessFlags
 {
     private static readonly Flag[] All =

@@ -4,11 +4,11 @@ using Netcd.Server.Compaction;
 
 namespace Netcd.Configuration;
 
-/// <summary>How the v3 API is served. Immutable.</summary>
+/// <summary>The settings of the v3 API. Immutable.</summary>
 /// <param name="Options">Its limits.</param>
-/// <param name="HasGateway">Whether it is there as JSON, too.</param>
+/// <param name="HasGateway">Whether the JSON gateway is enabled.</param>
 /// <param name="QuotaBytes">The quota: 0 for the default, negative for none.</param>
-/// <param name="CompactionRule">Which old revisions are given up.</param>
+/// <param name="CompactionRule">The auto-compaction rule.</param>
 internal sealed record V3Settings(V3Options Options, bool HasGateway, long QuotaBytes, CompactionRule CompactionRule)
 {
     private static readonly TimeSpan PingTimeMin = TimeSpan.FromSeconds(1); // As in grpc-go and Kestrel.

@@ -7,12 +7,12 @@ using Netcd.Raft.Tests.Cluster;
 namespace Netcd.Raft.Tests.Scenarios;
 
 /// <summary>
-/// Carries out the commands of a scenario. The output of a block is what its commands print, then one line for each
-/// member whose state is not what it was after the block before. The README lists the commands.
+/// Runs the commands of a scenario. The output of a block is what its commands print, then one line for each member whose state changed
+/// since the previous block. The README lists the commands.
 /// </summary>
 internal sealed class ScenarioRunner
 {
-    private readonly Dictionary<MemberId, string> _described = [];
+    private readonly Dictionary<MemberId, string> _lastDescriptions = [];
     private readonly List<string> _output = [];
     private RaftCluster? _cluster;
 
@@ -44,7 +44,7 @@ internal sealed class ScenarioRunner
         {
             case "cluster":
                 _cluster = NewCluster(arguments);
-                _described.Clear();
+                _lastDescriptions.Clear();
                 break;
             case "log":
                 StartWithLog(arguments);
@@ -255,9 +255,9 @@ internal sealed class ScenarioRunner
         foreach (var member in Cluster.Members)
         {
             var description = Describe.Member(member);
-            if (_described.GetValueOrDefault(member.Id) != description)
+            if (_lastDescriptions.GetValueOrDefault(member.Id) != description)
             {
-                _described[member.Id] = description;
+                _lastDescriptions[member.Id] = description;
                 _output.Add(description);
             }
         }

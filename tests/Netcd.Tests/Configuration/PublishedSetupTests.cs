@@ -93,7 +93,7 @@ public sealed class PublishedSetupTests : IDisposable
     };
 
     [Theory, MemberData(nameof(Setups))]
-    public void It_starts_with_no_more_than_a_warning(string arguments, string variables, string[] warnings)
+    public void The_setup_is_accepted_with_only_the_expected_warnings(string arguments, string variables, string[] warnings)
     {
         var authority = _directory.NewAuthority("ca");
         var issued = authority.Issue("node");
@@ -105,7 +105,7 @@ public sealed class PublishedSetupTests : IDisposable
                 .Select(variable => variable.Split('=', count: 2)).ToDictionary(parts => parts[0], parts => parts[1]),
             memberExists: _ => false);
 
-        Assert.Equal([], read is CommandLine.Invalid refused ? refused.Syntax.Concat(refused.Problems) : []);
+        Assert.Equal([], read is CommandLine.Invalid invalid ? invalid.Syntax.Concat(invalid.Problems) : []);
         Assert.Equal(
             warnings,
             Assert.IsType<CommandLine.RunServer>(read).Notes

@@ -141,7 +141,7 @@ public sealed class ListenPortTests : IDisposable
         ports.Open(PortKind.Client, list.Urls, Flag, tls);
     }
 
-    /// <summary>Listens as a server of its own.</summary>
+    /// <summary>Opens the URLs in a new <see cref="ListenPorts"/>, as a separate server would.</summary>
     private IReadOnlyList<ListenPort> Open(string urls)
     {
         _servers.Add(new ListenPorts(ListenSocket.Open));

@@ -1,3 +1,5 @@
+using Netcd.Server.Auth;
+
 namespace Netcd.Api.V3;
 
 /// <summary>Options of the v3 API: its limits and how clients are authenticated. Immutable.</summary>
@@ -47,8 +49,11 @@ public sealed record V3Options
     /// </summary>
     public bool ClientCertAuth { get; init; }
 
-    /// <summary>How long a token from <c>Authenticate</c> is valid (<c>--auth-token-ttl</c>). Default 1 h.</summary>
-    public TimeSpan TokenTtl { get; init; } = TimeSpan.FromHours(1);
+    /// <summary>How long a simple token stays valid without use. Default 5 min, as in etcd (<c>--auth-token-ttl</c>).</summary>
+    public TimeSpan TokenTtl { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The cost of the hashes of new v3 passwords. Default 10, as in etcd (<c>--bcrypt-cost</c>).</summary>
+    public int BcryptCost { get; init; } = PasswordHash.DefaultCost;
 
     /// <summary>
     /// The maximum number of revisions that a watch reads from history in one batch, and so in one response. The default is etcd's.

@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
@@ -29,6 +30,12 @@ public class MvccReader
     public LeaseTable Leases => Data.Leases;
 
     public AlarmStore Alarms => Data.Alarms;
+
+    /// <summary>The current users and roles.</summary>
+    public V3AuthState Auth => Data.Auth;
+
+    /// <summary>The current simple tokens.</summary>
+    public TokenTable Tokens => Data.Tokens;
 
     internal ChangePublisher Feeds { get; } = new();
 

@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Compaction;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Leases;
@@ -34,6 +35,18 @@ internal sealed class MvccState
     public LeaseTable Leases { get; } = new();
 
     public AlarmStore Alarms { get; } = new();
+
+    public V3AuthState Auth
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = V3AuthState.Empty;
+
+    public TokenTable Tokens
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = TokenTable.Empty;
 
     /// <summary>The newest revision visible to readers. 1 before the first change.</summary>
     public long CurrentRevision

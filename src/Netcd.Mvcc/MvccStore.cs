@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Persistence;
@@ -33,7 +34,7 @@ public sealed class MvccStore : MvccReader
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
     public MvccSnapshot Freeze() => new(
-        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(), Alarms.List(AlarmKind.None));
+        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(), Alarms.List(AlarmKind.None), Auth, Tokens);
 
     /// <summary>
     /// Takes over the state of <paramref name="loaded"/>, which must not be used afterwards. Reads in progress finish on the old state.
@@ -151,6 +152,24 @@ public sealed class MvccStore : MvccReader
     /// <summary>Deactivates an alarm.</summary>
     /// <returns>False if it was not active.</returns>
     public bool DeactivateAlarm(Alarm alarm) => Alarms.Deactivate(alarm);
+
+    /// <summary>Replaces the users and roles, and wakes the watches, which check their permissions.</summary>
+    internal void SetAuth(V3AuthState auth)
+    {
+        if (Auth.IsEnabled && !auth.IsEnabled)
+        {
+            Data.Tokens = TokenTable.Empty;
+        }
+
+        lock (Feeds.Gate)
+        {
+            Data.Auth = auth;
+            Feeds.WakeAll();
+        }
+    }
+
+    /// <summary>Records a login or the renewal of a token.</summary>
+    internal void AddToken(TokenRecord token) => Data.Tokens = Tokens.Apply(token);
 
     private V3Error? FindAlarm(MvccRequest request) =>
         Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt

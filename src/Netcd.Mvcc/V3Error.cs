@@ -20,4 +20,38 @@ public enum V3Error
 
     /// <summary>The CORRUPT alarm is active.</summary>
     Corrupt,
+
+    /// <summary>The caller has no credentials, or a new user has no name.</summary>
+    UserNameEmpty,
+
+    PermissionDenied,
+
+    /// <summary>Users or roles have changed since the caller was authenticated.</summary>
+    AuthRevisionOld,
+
+    UserNotFound,
+
+    UserExists,
+
+    RootUserMissing,
+
+    RootRoleMissing,
+
+    /// <summary>The change would leave no root while authentication is on, or the range of a permission is empty.</summary>
+    InvalidAuthManagement,
+
+    /// <summary>The user has no password, or the hash in the request is not base64.</summary>
+    NoPasswordUser,
+
+    RoleNameEmpty,
+
+    RoleNotFound,
+
+    RoleExists,
+
+    RoleNotGranted,
+
+    PermissionNotGiven,
+
+    PermissionNotGranted,
 }

@@ -46,7 +46,7 @@ public abstract record V3Result
     /// <summary>A lease was granted.</summary>
     public sealed record Granted(long Revision, Lease Lease) : V3Result;
 
-    /// <summary>A lease was revoked or checkpointed.</summary>
+    /// <summary>A lease was revoked or checkpointed, or users or roles were changed.</summary>
     public sealed record Done(long Revision) : V3Result;
 
     /// <summary>The history was compacted.</summary>
@@ -56,6 +56,9 @@ public abstract record V3Result
 
     /// <summary>The alarms that were listed, or the one that was changed.</summary>
     public sealed record Alarms(IReadOnlyList<Alarm> List) : V3Result;
+
+    /// <summary>A token was issued or renewed by the entry at an index.</summary>
+    public sealed record LoggedIn(ulong Index) : V3Result;
 
     /// <summary>The request was rejected and changed nothing.</summary>
     public sealed record Rejected(V3Error Error) : V3Result;

@@ -2,6 +2,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
 using Netcd.Server.Apply;
+using Netcd.Server.Auth;
 using Netcd.Server.Compaction;
 using Netcd.Server.Driver;
 using Netcd.Server.Leases;
@@ -13,7 +14,7 @@ using Netcd.Server.Storage;
 
 namespace Netcd.Server;
 
-/// <summary>A member's v3 components: keys, leases and counters. Thread-safe.</summary>
+/// <summary>A member's v3 components: keys, leases, users and counters. Thread-safe.</summary>
 public sealed class V3Components
 {
     private readonly RaftNode _node;
@@ -28,6 +29,8 @@ public sealed class V3Components
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
         IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
         Revisions = shared.State.Revisions;
+        Users = new V3UserDirectory(Revisions);
+        Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(id, options, Revisions, MvccCounters, shared.Proposals, shared.Logger);
         _taskOptions = options.Threads.CompletionOptions;
         LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
@@ -47,6 +50,12 @@ public sealed class V3Components
 
     /// <summary>Read access to the v3 keys.</summary>
     public MvccReader Revisions { get; }
+
+    /// <summary>The v3 users that have a password.</summary>
+    public IUserDirectory Users { get; }
+
+    /// <summary>Verifies the passwords of v3 users.</summary>
+    public PasswordAuthenticator Passwords { get; }
 
     /// <summary>The names of active alarms. None with the API off: they affect no client, and no client could end them.</summary>
     public IEnumerable<string> AlarmNames => IsServed ? Revisions.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name) : [];

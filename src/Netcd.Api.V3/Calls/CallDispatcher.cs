@@ -1,12 +1,12 @@
 using Grpc.Core;
-using Netcd.Api.V3.Methods;
+using Netcd.Api.V3.Auth;
 using Netcd.Raft;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Runs every call, on any transport, through one pipeline: decode, admit, execute, count, audit. Thread-safe.</summary>
-internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemory memory, V3AuditLog? audit)
+internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, RequestMemory memory, V3AuditLog? audit)
 {
     private readonly StreamLeaderMonitor _streamLeader = new(member);
 
@@ -53,7 +53,7 @@ internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemo
     private async ValueTask AdmitAsync(V3Call call)
     {
         var access = call.Method.AccessOf(call.Request);
-        if (member.IsLearner && access != V3Access.AnyoneAtAnyMember)
+        if (member.IsLearner && !access.AllowsLearner)
         {
             throw RpcErrors.NotSupportedForLearner();
         }
@@ -63,11 +63,7 @@ internal sealed class CallDispatcher(Member member, AuthCalls users, RequestMemo
             throw RpcErrors.NoLeader();
         }
 
-        if (access is V3Access.Root or V3Access.RootLinearizable)
-        {
-            await users.RequireRootAsync(call, isLinearizable: access == V3Access.RootLinearizable);
-        }
-
+        await authorizer.AdmitAsync(call, access);
         if (call.Origin.IsPastDeadline)
         {
             throw new OperationCanceledException();

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
@@ -9,7 +10,8 @@ namespace Netcd.Api.V3.Calls;
 
 /// <summary>The handlers of the KV service. Thread-safe.</summary>
 /// <remarks>A rejected request throws an <see cref="Grpc.Core.RpcException"/> with etcd's code and message.</remarks>
-internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftRequests raft, V3Quota quota, V3Options options)
+internal sealed class KvCalls(
+    Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota, V3Options options)
 {
     public async ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
     {
@@ -20,6 +22,7 @@ internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftReques
     public async ValueTask<V3Result> PutAsync(PutRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
+        await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
         return await raft.ProposeAsync(EntryKind.Put, call);
     }
@@ -27,6 +30,7 @@ internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftReques
     public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
+        await AuthorizeAsync(request, isCurrent: false, call);
         return await raft.ProposeAsync(EntryKind.DeleteRange, call);
     }
 
@@ -34,11 +38,6 @@ internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftReques
     {
         await KvWorkEstimate.ToCheck(request);
         KvRequestValidator.Check(request, options.TxnOpsMax);
-        if (!member.V3.Revisions.IsWithinScanLimit(request))
-        {
-            throw RpcErrors.TxnScansTooMuch();
-        }
-
         var result = request.IsReadOnly
             ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
             : await WriteAsync(request, call);
@@ -55,6 +54,7 @@ internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftReques
 
     private async ValueTask<V3Result> WriteAsync(TxnRequest request, V3Call call)
     {
+        await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
         return await raft.ProposeAsync(EntryKind.Txn, call);
     }
@@ -68,10 +68,28 @@ internal sealed class KvCalls(Member member, ResponseHeaders headers, RaftReques
         }
 
         var store = member.V3.Revisions;
+        var auth = store.Auth;
+        await AuthorizeAsync(request, isCurrent: true, call);
         await KvWorkEstimate.ForRead(store, request);
         call.CancellationToken.ThrowIfCancellationRequested();
-        var result = RaftRequests.Unwrap<V3Result>(request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request));
+        var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);
+        if (store.Auth != auth)
+        {
+            await authorizer.RecheckAsync(call); // The read may have seen writes that followed a revocation.
+        }
+
+        var result = RaftRequests.Unwrap<V3Result>(read);
         member.V3.MvccCounters.Count(result);
         return result;
+    }
+
+    /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>
+    private async ValueTask AuthorizeAsync(MvccRequest request, bool isCurrent, V3Call call)
+    {
+        await authorizer.RequireAsync(call, a => a.Check(request), isCurrent);
+        if (request is TxnRequest txn && !member.V3.Revisions.IsWithinScanLimit(txn))
+        {
+            throw RpcErrors.TxnScansTooMuch();
+        }
     }
 }

@@ -1,16 +1,19 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Netcd.Api.V3.Responses;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 using Netcd.Server.Scheduling;
 using Netcd.Wire;
+using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Implements the Lease service: grants, renews, revokes and lists leases. Thread-safe.</summary>
-internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, V3Quota quota)
+internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota)
 {
     public async ValueTask<IMessage> GrantAsync(LeaseGrantRequest request, V3Call call)
     {
@@ -32,6 +35,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
+        await RequireWriteAsync(request.ID, call);
         var done = await raft.ProposeAsync<V3Result.Done>(EntryKind.LeaseRevoke, request, call);
         return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
@@ -39,17 +43,18 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     /// <summary>Renews a lease for each request of the stream.</summary>
     public async Task KeepAliveAsync(V3Call call)
     {
-        await foreach (var (lease, result) in member.V3.LeaseTimes.RenewAllAsync(ReadLeasesAsync(call), call.CancellationToken))
+        await foreach (var (lease, result) in member.V3.LeaseTimes.RenewAllAsync(ReadLeasesAsync(), call.CancellationToken))
         {
             var time = result ?? throw RpcErrors.NoLeader();
             var ttl = time.IsNotFound ? 0 : time.SecondsLeft; // A missing lease is not an error.
             await call.SendAndFlushAsync(new LeaseKeepAliveResponse { Header = headers.AtCurrentRevision(), ID = lease, TTL = ttl });
         }
 
-        static async IAsyncEnumerable<long> ReadLeasesAsync(V3Call call, [EnumeratorCancellation] CancellationToken stop = default)
+        async IAsyncEnumerable<long> ReadLeasesAsync([EnumeratorCancellation] CancellationToken stop = default)
         {
             await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(stop))
             {
+                await RequireWriteAsync(request.ID, call);
                 yield return request.ID;
             }
         }
@@ -60,6 +65,10 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     {
         var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw RpcErrors.NoLeader();
         await LongWork.ForResponse(time.Keys.Count, bytes: 0);
+
+        // Check the keys that the leader sent: this member may not have them all yet.
+        await authorizer.RequireAsync(
+            call, a => a.CheckUser() ?? FirstDenial(time.Keys.Select(key => a.CheckRead(KeyRange.Of(key)))), isCurrent: false);
         var response = new LeaseTimeToLiveResponse
         {
             Header = headers.AtCurrentRevision(),
@@ -76,6 +85,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         await raft.WaitForReadIndexAsync(call);
         await LongWork.ForResponse(member.V3.Revisions.Leases.Count, bytes: 0);
         call.CancellationToken.ThrowIfCancellationRequested();
+        await authorizer.RequireAsync(call, CheckAllLeases, isCurrent: true);
         var response = new LeaseLeasesResponse { Header = headers.AtCurrentRevision() };
         var leases = member.V3.LeaseClocks.IsRunning
             ? member.V3.LeaseClocks.List()
@@ -83,4 +93,13 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         response.Leases.AddRange(leases.Select(static id => new LeaseStatus { ID = id }));
         return response;
     }
+
+    private static V3Error? FirstDenial(IEnumerable<V3Error?> checks) => checks.FirstOrDefault(static denial => denial is not null);
+
+    private V3Error? CheckAllLeases(V3Authorizer caller) => caller.CheckRoot() is null
+        ? null
+        : caller.CheckUser() ?? FirstDenial(member.V3.Revisions.Leases.List().Select(lease => caller.CheckLease(lease.Id, isWrite: false)));
+
+    private ValueTask RequireWriteAsync(long lease, V3Call call) =>
+        authorizer.RequireAsync(call, a => a.CheckUser() ?? a.CheckLease(lease, isWrite: true), isCurrent: false);
 }

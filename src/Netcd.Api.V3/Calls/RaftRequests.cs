@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Google.Protobuf;
+using Netcd.Api.V3.Auth;
 using Netcd.Mvcc;
 using Netcd.Server.Proposals;
 using Netcd.Wire;
@@ -8,7 +9,7 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Proposals and read indexes for the handlers. A failure is thrown as etcd's status. Thread-safe.</summary>
-internal sealed class RaftRequests(Member member, V3Options options)
+internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3Options options)
 {
     public static TResult Unwrap<TResult>(V3Result result)
         where TResult : V3Result => result switch
@@ -34,13 +35,33 @@ internal sealed class RaftRequests(Member member, V3Options options)
         }
     }
 
+    /// <summary>Proposes again if users or roles changed before the entry was applied. A rejected entry has changed nothing.</summary>
     private async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, ReadOnlyMemory<byte> body, bool completeInline, V3Call call)
-        where TResult : V3Result =>
-        await member.Proposals.ProposeRequestAsync(field, body, options.RequestBytesMax, completeInline, call.CancellationToken) switch
+        where TResult : V3Result
+    {
+        while (true)
         {
-            ProposalResult.V3Applied applied => Unwrap<TResult>(applied.Result),
-            ProposalResult.Failed failed => throw RpcErrors.Of(failed),
-            ProposalResult.Malformed malformed => throw RpcErrors.Malformed(malformed.Reason),
-            var other => throw new UnreachableException($"A v3 request ended as {other}."),
-        };
+            var caller = call.Identity;
+            var result = ResultOf(await member.Proposals.ProposeRequestAsync(
+                field, body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
+            if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
+            {
+                await authorizer.RecheckAsync(call);
+                if (call.Identity != caller)
+                {
+                    continue;
+                }
+            }
+
+            return Unwrap<TResult>(result);
+        }
+    }
+
+    private static V3Result ResultOf(ProposalResult proposal) => proposal switch
+    {
+        ProposalResult.V3Applied applied => applied.Result,
+        ProposalResult.Failed failed => throw RpcErrors.Of(failed),
+        ProposalResult.Malformed malformed => throw RpcErrors.Malformed(malformed.Reason),
+        _ => throw new UnreachableException($"A v3 request ended as {proposal}."),
+    };
 }

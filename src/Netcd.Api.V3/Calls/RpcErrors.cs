@@ -19,6 +19,22 @@ internal static class RpcErrors
         V3Error.FutureRevision => New(StatusCode.OutOfRange, "mvcc: required revision is a future revision"),
         V3Error.NoSpace => New(StatusCode.ResourceExhausted, "mvcc: database space exceeded"),
         V3Error.Corrupt => New(StatusCode.DataLoss, "corrupt cluster"),
+        V3Error.UserNameEmpty => New(StatusCode.InvalidArgument, "user name is empty"),
+        V3Error.PermissionDenied => PermissionDenied(),
+        V3Error.AuthRevisionOld => New(StatusCode.InvalidArgument, "revision of auth store is old"),
+        V3Error.UserNotFound => New(StatusCode.FailedPrecondition, "user name not found"),
+        V3Error.UserExists => New(StatusCode.FailedPrecondition, "user name already exists"),
+        V3Error.RootUserMissing => New(StatusCode.FailedPrecondition, "root user does not exist"),
+        V3Error.RootRoleMissing => New(StatusCode.FailedPrecondition, "root user does not have root role"),
+        V3Error.InvalidAuthManagement => New(StatusCode.InvalidArgument, "invalid auth management"),
+        V3Error.NoPasswordUser =>
+            new(new Status(StatusCode.Unknown, "auth: authentication failed, password was given for no password user")),
+        V3Error.RoleNameEmpty => New(StatusCode.InvalidArgument, "role name is empty"),
+        V3Error.RoleNotFound => New(StatusCode.FailedPrecondition, "role name not found"),
+        V3Error.RoleExists => New(StatusCode.FailedPrecondition, "role name already exists"),
+        V3Error.RoleNotGranted => New(StatusCode.FailedPrecondition, "role is not granted to the user"),
+        V3Error.PermissionNotGiven => New(StatusCode.InvalidArgument, "permission not given"),
+        V3Error.PermissionNotGranted => New(StatusCode.FailedPrecondition, "permission is not granted to the role"),
         _ => throw new UnreachableException($"{error} has no text."),
     };
 
@@ -66,6 +82,11 @@ internal static class RpcErrors
     public static RpcException InvalidToken() => New(StatusCode.Unauthenticated, "invalid auth token");
 
     public static RpcException TooManyLogins() => New(StatusCode.ResourceExhausted, "too many requests");
+
+    public static RpcException PasswordTooLong() => new(new Status(StatusCode.Unknown, "bcrypt: password length exceeds 72 bytes"));
+
+    public static RpcException TooManyUsersAndRoles(long bytesMax) =>
+        New(StatusCode.ResourceExhausted, $"users and roles would take more than {bytesMax >> 20} MiB; delete some first");
 
     public static RpcException NoLeader() => New(StatusCode.Unavailable, "no leader");
 

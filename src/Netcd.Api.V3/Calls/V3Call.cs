@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
+using Netcd.Mvcc.Auth;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
@@ -34,6 +36,15 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
 
     /// <summary>The user whose password was rejected or not verified, for the audit log.</summary>
     public string? RefusedUser { get; set; }
+
+    /// <summary>The v3 user that the credentials prove. Null before the first check, and without credentials.</summary>
+    public Principal? Principal { get; set; }
+
+    /// <summary>The caller as of the last check. It goes into the header of the call's log entries.</summary>
+    public V3Identity Identity { get; set; }
+
+    /// <summary>The last check, which is repeated if users or roles change during the call.</summary>
+    public PermissionCheck? Check { get; set; }
 
     /// <summary>Receives and decodes the next <see cref="Request"/>. Returns false at the end.</summary>
     /// <exception cref="Grpc.Core.RpcException">The request is malformed or too large.</exception>

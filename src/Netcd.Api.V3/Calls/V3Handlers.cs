@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Watching;
@@ -17,17 +18,19 @@ internal sealed class V3Handlers
     public V3Handlers(
         Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
     {
-        var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, options), new V3Quota(member));
-        Keys = new KvCalls(member, headers, raft, quota, options);
-        Watches = new WatchCalls(member, headers, options);
-        Leases = new LeaseCalls(member, headers, raft, quota);
+        var authenticator = new CallAuthenticator(member, options, logFailedLogin);
+        var authorizer = new CallAuthorizer(member, authenticator);
+        var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options), new V3Quota(member));
+        Keys = new KvCalls(member, headers, raft, authorizer, quota, options);
+        Watches = new WatchCalls(member, headers, authorizer, options);
+        Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Backups = new BackupCalls(member);
-        Users = new AuthCalls(member, headers, raft, options, logFailedLogin);
+        Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
         Methods = new MethodTable(this, headers, member.V3.CallCounters);
         Dispatcher = new CallDispatcher(
-            member, Users, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
+            member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
     }
 
     public MethodTable Methods { get; }

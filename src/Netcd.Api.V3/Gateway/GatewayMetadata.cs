@@ -22,8 +22,16 @@ internal static class GatewayMetadata
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
             CommonNames = exchange.ClientCommonNames,
-            ReadCredentials = () => exchange.Header("Authorization"u8).ToArray(),
+            ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;
     }
+
+    /// <summary>A browser cannot set headers in a WebSocket handshake, so it sends the subprotocols <c>Bearer, TOKEN</c>.</summary>
+    private static byte[] ReadCredentials(HttpExchange exchange) =>
+        exchange.Header("Grpc-Metadata-Token"u8) is { IsEmpty: false } token ? token.ToArray()
+        : exchange.Header("Authorization"u8) is { IsEmpty: false } authorization ? authorization.ToArray()
+        : exchange.Header("Sec-WebSocket-Protocol"u8) is var protocols && protocols.StartsWith("Bearer,"u8)
+            ? protocols["Bearer,"u8.Length..].Trim((byte)' ').ToArray()
+        : [];
 }

@@ -5,6 +5,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Server.Stats;
+using Netcd.Wire;
 using MvccRequestCodec = Netcd.Mvcc.Requests.MvccRequestCodec;
 
 namespace Netcd.Api.V3.Methods;
@@ -12,10 +13,18 @@ namespace Netcd.Api.V3.Methods;
 /// <summary>Describes each method of the v3 API once: name, access rule, handler and JSON paths.</summary>
 internal sealed class MethodTable
 {
-    private static readonly Func<object?, V3Access> Anyone = static _ => V3Access.Anyone;
-    private static readonly Func<object?, V3Access> AnyoneAtAnyMember = static _ => V3Access.AnyoneAtAnyMember;
-    private static readonly Func<object?, V3Access> Root = static _ => V3Access.Root;
-    private static readonly Func<object?, V3Access> RootLinearizable = static _ => V3Access.RootLinearizable;
+    private static readonly Func<object?, V3Access> Anyone = Always(new(V3Right.None));
+    private static readonly Func<object?, V3Access> AnyoneAtAnyMember = Always(new(V3Right.None) { AllowsLearner = true });
+    private static readonly Func<object?, V3Access> ByKeys = Always(new(V3Right.Keys));
+    private static readonly Func<object?, V3Access> ByKeysAtAnyMember = Always(new(V3Right.Keys) { AllowsLearner = true });
+    private static readonly Func<object?, V3Access> User = Always(new(V3Right.User));
+    private static readonly Func<object?, V3Access> OwnAuthAccess =
+        Always(new(V3Right.User) { NeedsV2Root = true, IsLinearizable = true });
+    private static readonly Func<object?, V3Access> V3RootAtAnyMember = Always(new(V3Right.Root) { AllowsLearner = true });
+    private static readonly Func<object?, V3Access> V3RootLinearizable = Always(new(V3Right.Root) { IsLinearizable = true });
+    private static readonly Func<object?, V3Access> Root = Always(new(V3Right.Root) { NeedsV2Root = true });
+    private static readonly Func<object?, V3Access> RootLinearizable =
+        Always(new(V3Right.Root) { NeedsV2Root = true, IsLinearizable = true });
 
     private readonly Dictionary<string, V3Method> _byPath;
     private readonly ResponseHeaders _headers;
@@ -25,30 +34,31 @@ internal sealed class MethodTable
     {
         (_headers, _metrics) = (headers, metrics);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
+        var auth = calls.Users;
         All =
         [
             Keys("KV/Range", RangeAccess, MvccRequestCodec.DecodeRange, keys.RangeAsync, "kv/range"),
-            Keys("KV/Put", Anyone, MvccRequestCodec.DecodePut, keys.PutAsync, "kv/put"),
-            Keys("KV/DeleteRange", Anyone, MvccRequestCodec.DecodeDeleteRange, keys.DeleteRangeAsync, "kv/deleterange"),
-            Keys("KV/Txn", Anyone, MvccRequestCodec.DecodeTxn, keys.TxnAsync, "kv/txn"),
+            Keys("KV/Put", ByKeys, MvccRequestCodec.DecodePut, keys.PutAsync, "kv/put"),
+            Keys("KV/DeleteRange", ByKeys, MvccRequestCodec.DecodeDeleteRange, keys.DeleteRangeAsync, "kv/deleterange"),
+            Keys("KV/Txn", ByKeys, MvccRequestCodec.DecodeTxn, keys.TxnAsync, "kv/txn"),
             Unary<CompactionRequest>("KV/Compact", RootLinearizable, keys.CompactAsync, "kv/compaction"),
 
-            Streaming("Watch/Watch", Anyone, calls.Watches.RunAsync, "watch"),
+            Streaming("Watch/Watch", ByKeys, calls.Watches.RunAsync, "watch"),
 
-            Unary<LeaseGrantRequest>("Lease/LeaseGrant", Anyone, leases.GrantAsync, "lease/grant"),
-            Unary<LeaseRevokeRequest>("Lease/LeaseRevoke", Anyone, leases.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
-            Streaming("Lease/LeaseKeepAlive", Anyone, leases.KeepAliveAsync, "lease/keepalive"),
+            Unary<LeaseGrantRequest>("Lease/LeaseGrant", User, leases.GrantAsync, "lease/grant"),
+            Unary<LeaseRevokeRequest>("Lease/LeaseRevoke", User, leases.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
+            Streaming("Lease/LeaseKeepAlive", ByKeys, leases.KeepAliveAsync, "lease/keepalive"),
             Unary<LeaseTimeToLiveRequest>(
-                "Lease/LeaseTimeToLive", Anyone, leases.TimeToLiveAsync, "lease/timetolive", "kv/lease/timetolive"),
-            Unary<LeaseLeasesRequest>("Lease/LeaseLeases", Anyone, leases.ListAsync, "lease/leases", "kv/lease/leases"),
+                "Lease/LeaseTimeToLive", User, leases.TimeToLiveAsync, "lease/timetolive", "kv/lease/timetolive"),
+            Unary<LeaseLeasesRequest>("Lease/LeaseLeases", User, leases.ListAsync, "lease/leases", "kv/lease/leases"),
 
-            Unary<MemberListRequest>("Cluster/MemberList", Anyone, cluster.ListAsync, "cluster/member/list"),
+            Unary<MemberListRequest>("Cluster/MemberList", User, cluster.ListAsync, "cluster/member/list"),
             Unary<MemberAddRequest>("Cluster/MemberAdd", RootLinearizable, cluster.AddAsync, "cluster/member/add"),
             Unary<MemberRemoveRequest>("Cluster/MemberRemove", RootLinearizable, cluster.RemoveAsync, "cluster/member/remove"),
             Unary<MemberUpdateRequest>("Cluster/MemberUpdate", RootLinearizable, cluster.UpdateAsync, "cluster/member/update"),
             Unary<MemberPromoteRequest>("Cluster/MemberPromote", RootLinearizable, cluster.PromoteAsync, "cluster/member/promote"),
 
-            Unary<StatusRequest>("Maintenance/Status", AnyoneAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
+            Unary<StatusRequest>("Maintenance/Status", V3RootAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
             Unary<AlarmRequest>("Maintenance/Alarm", AlarmAccess, maintenance.AlarmAsync, "maintenance/alarm"),
             Unary<DefragmentRequest>("Maintenance/Defragment", Root, MaintenanceCalls.DefragmentAsync, "maintenance/defragment"),
             Unary<HashRequest>("Maintenance/Hash", Root, maintenance.HashAsync, "maintenance/hash"),
@@ -56,13 +66,33 @@ internal sealed class MethodTable
             Unary<MoveLeaderRequest>("Maintenance/MoveLeader", Root, maintenance.MoveLeaderAsync, "maintenance/transfer-leadership"),
             Streaming("Maintenance/Snapshot", Root, calls.Backups.SendAsync, "maintenance/snapshot"),
 
-            Unary<AuthenticateRequest>("Auth/Authenticate", Anyone, calls.Users.AuthenticateAsync, "auth/authenticate")
+            Unary<AuthenticateRequest>("Auth/Authenticate", Anyone, auth.AuthenticateAsync, "auth/authenticate")
                 with { HasSecret = true },
+            Unary<AuthStatusRequest>("Auth/AuthStatus", V3RootLinearizable, auth.StatusAsync, "auth/status"),
+            Unary<AuthUserAddRequest>("Auth/UserAdd", RootLinearizable, auth.AddUserAsync, "auth/user/add") with { HasSecret = true },
+            Unary<AuthUserChangePasswordRequest>(
+                "Auth/UserChangePassword", RootLinearizable, auth.ChangePasswordAsync, "auth/user/changepw") with { HasSecret = true },
+            Unary<AuthUserGetRequest>("Auth/UserGet", OwnAuthAccess, auth.GetUserAsync, "auth/user/get"),
+            Unary<AuthUserListRequest>("Auth/UserList", RootLinearizable, auth.ListUsersAsync, "auth/user/list"),
+            Unary<AuthRoleGetRequest>("Auth/RoleGet", OwnAuthAccess, auth.GetRoleAsync, "auth/role/get"),
+            Unary<AuthRoleListRequest>("Auth/RoleList", RootLinearizable, auth.ListRolesAsync, "auth/role/list"),
+            AuthChange(EntryKind.AuthEnable, "auth/enable"),
+            AuthChange(EntryKind.AuthDisable, "auth/disable"),
+            AuthChange(EntryKind.UserDelete, "auth/user/delete"),
+            AuthChange(EntryKind.UserGrantRole, "auth/user/grant"),
+            AuthChange(EntryKind.UserRevokeRole, "auth/user/revoke"),
+            AuthChange(EntryKind.RoleAdd, "auth/role/add"),
+            AuthChange(EntryKind.RoleDelete, "auth/role/delete"),
+            AuthChange(EntryKind.RoleGrantPermission, "auth/role/grant"),
+            AuthChange(EntryKind.RoleRevokePermission, "auth/role/revoke"),
 
             Unary<HealthCheckRequest>("Health/Check", AnyoneAtAnyMember, HealthCalls.CheckAsync) with { IsAudited = false },
             Streaming("Health/Watch", AnyoneAtAnyMember, HealthCalls.WatchAsync) with { IsAudited = false },
         ];
         _byPath = All.ToDictionary(static method => method.Path, StringComparer.Ordinal);
+
+        V3Method AuthChange(EntryKind kind, string jsonPath) =>
+            Unary<IMessage>($"Auth/{kind}", RootLinearizable, (request, call) => auth.ChangeAsync(kind, request, call), jsonPath);
     }
 
     public IReadOnlyList<V3Method> All { get; }
@@ -70,11 +100,13 @@ internal sealed class MethodTable
     /// <summary>Finds a method by its gRPC path.</summary>
     public V3Method? Find(string path) => _byPath.GetValueOrDefault(path);
 
+    private static Func<object?, V3Access> Always(V3Access access) => _ => access;
+
     private static V3Access RangeAccess(object? request) =>
-        request is Mvcc.Requests.RangeRequest { IsSerializable: true } ? V3Access.AnyoneAtAnyMember : V3Access.Anyone;
+        request is Mvcc.Requests.RangeRequest { IsSerializable: true } ? ByKeysAtAnyMember(request) : ByKeys(request);
 
     private static V3Access AlarmAccess(object? request) =>
-        request is AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Get } ? V3Access.Anyone : V3Access.RootLinearizable;
+        request is AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Get } ? User(request) : RootLinearizable(request);
 
     /// <summary>Describes a KV method. It uses the applier's decoder, and its response is encoded from the stored bytes.</summary>
     private V3Method Keys<TRequest>(

@@ -1,20 +1,30 @@
 namespace Netcd.Api.V3.Methods;
 
-/// <summary>
-/// The access rule of a request: who may send it, and to which members. Root is the v2 root user, and is required only while v2
-/// authentication is enabled.
-/// </summary>
-internal enum V3Access
+/// <summary>Who may make a request, and at which members.</summary>
+/// <param name="Right">What the caller needs while v3 authentication is on.</param>
+internal sealed record V3Access(V3Right Right)
 {
-    /// <summary>Any client, at a voting member.</summary>
-    Anyone,
+    /// <summary>Whether a learner serves the request.</summary>
+    public bool AllowsLearner { get; init; }
 
-    /// <summary>Any client, also at a learner.</summary>
-    AnyoneAtAnyMember,
+    /// <summary>Whether the caller must be root of the v2 API while only v2 authentication is on.</summary>
+    public bool NeedsV2Root { get; init; }
 
-    /// <summary>Root, according to the users that this member has applied. It needs no quorum.</summary>
+    /// <summary>Whether the check follows a read index: authentication may just have been enabled, or the right revoked.</summary>
+    public bool IsLinearizable { get; init; }
+}
+
+internal enum V3Right
+{
+    /// <summary>Nothing: credentials are ignored.</summary>
+    None,
+
+    /// <summary>Permissions on the keys of the request, which the handler checks.</summary>
+    Keys,
+
+    /// <summary>Any user. The handler may need more, such as permissions on the keys of a lease.</summary>
+    User,
+
+    /// <summary>The role root.</summary>
     Root,
-
-    /// <summary>Root, checked after a read index: authentication may just have been enabled, or the role revoked.</summary>
-    RootLinearizable,
 }

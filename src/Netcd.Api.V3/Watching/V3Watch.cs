@@ -1,4 +1,6 @@
 using Netcd.Api.V3.Messages;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 
@@ -39,6 +41,15 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
 
     /// <summary>The changes to send next, all from one revision.</summary>
     public List<MvccChange> Changes { get; } = [];
+
+    /// <summary>The user who created the watch; null if authentication was off.</summary>
+    public string? User { get; init; }
+
+    /// <summary>The users and roles that the watch was last checked against.</summary>
+    public V3AuthState? CheckedAuth { get; set; }
+
+    /// <summary>Why the watch must be canceled; null while its user may read its keys.</summary>
+    public V3Error? Denial { get; set; }
 
     public bool Accepts(bool isDeletion) => isDeletion ? !_filtersDeletions : !_filtersPuts;
 }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
@@ -7,7 +8,7 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Watching;
 
 /// <summary>Implements the Watch service for gRPC and the JSON gateway. Thread-safe.</summary>
-internal sealed class WatchCalls(Member member, ResponseHeaders headers, V3Options options)
+internal sealed class WatchCalls(Member member, ResponseHeaders headers, CallAuthorizer authorizer, V3Options options)
 {
     private const int QueuedRequestsMax = 128;
 
@@ -28,6 +29,7 @@ internal sealed class WatchCalls(Member member, ResponseHeaders headers, V3Optio
                 watches,
                 member.V3.Revisions,
                 _history,
+                new WatchAccess(call, authorizer, member.V3.Revisions),
                 new WatchResponseSender(headers, member.V3.MvccCounters, watches, call, options.MessageBytesMax),
                 options,
                 member.Clock)

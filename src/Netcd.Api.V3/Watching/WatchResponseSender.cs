@@ -26,8 +26,8 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     public ValueTask SendRejectedAsync(string reason, long revision) => SendAsync(
         new WatchResponse { WatchId = NoWatchId, Created = true, Canceled = true, CancelReason = reason }, revision);
 
-    public ValueTask SendCanceledAsync(long id, long revision) =>
-        SendAsync(new WatchResponse { WatchId = id, Canceled = true }, revision);
+    public ValueTask SendCanceledAsync(long id, long revision, string reason = "") =>
+        SendAsync(new WatchResponse { WatchId = id, Canceled = true, CancelReason = reason }, revision);
 
     /// <summary>Reports that a watch is canceled because revisions that it has not received were compacted.</summary>
     public ValueTask SendCompactedAsync(long id, long compacted) =>

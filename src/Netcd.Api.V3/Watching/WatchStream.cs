@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.History;
@@ -13,8 +14,8 @@ namespace Netcd.Api.V3.Watching;
 /// is unsynced: it reads from history until it has caught up with the others. Only a compaction can prevent that.
 /// </remarks>
 internal sealed class WatchStream(
-    WatchSet watches, MvccReader revisions, WatchHistoryReader historyReader, WatchResponseSender sender, V3Options options,
-    TimeProvider time)
+    WatchSet watches, MvccReader revisions, WatchHistoryReader historyReader, WatchAccess access, WatchResponseSender sender,
+    V3Options options, TimeProvider time)
 {
     private const int RequestsPerIterationMax = 128; // A client that keeps sending requests must still receive events.
     private const long NoCompaction = -1; // In etcd, this start revision means "from now on".
@@ -56,6 +57,10 @@ internal sealed class WatchStream(
 
             // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
             await CatchUpAsync(fullPass: _isProgressRequested && batch.FirstMissed is not null, cancellationToken);
+            if (access.HasChanged())
+            {
+                await CancelDeniedAsync(); // Before any progress, which would cover events that were withheld.
+            }
 
             // Send progress and flush in every iteration: under steady writes, there may never be one without changes.
             if (_isProgressRequested && watches.Unsynced.Count == 0)
@@ -105,6 +110,12 @@ internal sealed class WatchStream(
     {
         var current = revisions.CurrentRevision;
         var keys = new KeyRange(request.Key.IsEmpty ? FirstKey : request.Key.Memory, request.RangeEnd.Memory);
+        if (await access.FindDenialAsync(keys) is { } denial)
+        {
+            await sender.SendRejectedAsync(denial, current);
+            return;
+        }
+
         if (!keys.IsOneKey && !keys.IsOpen && keys.End.Span.SequenceCompareTo(keys.Key.Span) <= 0)
         {
             await sender.SendRejectedAsync("mvcc: watcher range is empty", current);
@@ -126,7 +137,7 @@ internal sealed class WatchStream(
         var id = request.WatchId == 0 ? watches.AllocateId() : request.WatchId;
         var isFromNow = request.StartRevision == 0
             || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        var watch = new V3Watch(id, keys, request);
+        var watch = new V3Watch(id, keys, request) { User = access.User };
         watches.Add(watch);
         current = revisions.CurrentRevision; // Read it again: only later revisions are guaranteed to be queued.
         watch.NextRevision = isFromNow ? current + 1 : request.StartRevision;
@@ -182,7 +193,7 @@ internal sealed class WatchStream(
             watches.MarkSynced(watch);
         }
 
-        if (changes.Count > 0)
+        if (changes.Count > 0 && access.Allows(watch))
         {
             await sender.SendEventsAsync(watch, changes, history.Revision);
         }
@@ -204,7 +215,11 @@ internal sealed class WatchStream(
 
             foreach (var watch in _withChanges)
             {
-                await sender.SendEventsAsync(watch, watch.Changes, revision);
+                if (access.Allows(watch))
+                {
+                    await sender.SendEventsAsync(watch, watch.Changes, revision);
+                }
+
                 watch.Changes.Clear();
             }
 
@@ -239,6 +254,17 @@ internal sealed class WatchStream(
             }
 
             watch.Changes.Add(change);
+        }
+    }
+
+    /// <summary>Cancels the watches whose user has lost the permission.</summary>
+    private async Task CancelDeniedAsync()
+    {
+        foreach (var watch in watches.All.Where(watch => !access.Allows(watch)).ToList())
+        {
+            watches.TryRemove(watch.Id, out _);
+            var status = RpcErrors.Of(watch.Denial.GetValueOrDefault()).Status;
+            await sender.SendCanceledAsync(watch.Id, revisions.CurrentRevision, WatchAccess.ReasonOf(status));
         }
     }
 

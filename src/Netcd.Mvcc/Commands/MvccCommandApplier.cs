@@ -1,14 +1,22 @@
+using Netcd.Mvcc.Auth;
+
 namespace Netcd.Mvcc.Commands;
 
 /// <summary>Applies v3 commands from the Raft log to the store, as etcd 3.4 does. Driver thread only.</summary>
 /// <param name="store">The MVCC store.</param>
 /// <param name="leaseTtlSecondsMin">The minimum lease TTL. It is derived from the election timeout, which all members share.</param>
-public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin)
+/// <param name="hashPassword">Hashes the clear text that an etcd 3.4 proposes, alike on all members. If null, none matches.</param>
+public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin, Func<V3AuthChange, string>? hashPassword = null)
 {
     /// <param name="command">A committed command.</param>
     /// <param name="hasWaiter">Whether a client of this member waits for the result.</param>
     public V3Result Apply(V3Command command, bool hasWaiter = true)
     {
+        if (store.Auth.IsEnabled && FindDenial(command) is { } denial)
+        {
+            return new V3Result.Rejected(denial);
+        }
+
         switch (command)
         {
             case V3Command.Keys keys:
@@ -32,10 +40,40 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin)
                 return new V3Result.Alarms(store.ActivateAlarm(alarm) ? [alarm] : []);
             case V3Command.AlarmCommand { Action: AlarmAction.Deactivate, Alarm: var alarm }:
                 return new V3Result.Alarms(store.DeactivateAlarm(alarm) ? [alarm] : []);
-            case V3Command.Malformed:
+            case V3Command.AuthChange auth:
+                return ChangeAuth(auth.Change);
+            case V3Command.Login { Token: { } token } login:
+                store.AddToken(token);
+                return new V3Result.LoggedIn(login.Index);
+            case V3Command.Login or V3Command.Malformed:
                 return new V3Result.Done(store.CurrentRevision);
             default:
                 return new V3Result.Alarms([]); // An action that etcd does not know either.
         }
+    }
+
+    /// <summary>The checks that etcd makes when it applies an entry. All others precede the proposal.</summary>
+    private V3Error? FindDenial(V3Command command)
+    {
+        var authorizer = new V3Authorizer(store.Auth, store.Leases, command.Caller);
+        return command switch
+        {
+            V3Command.Keys keys => authorizer.Check(keys.Request),
+            V3Command.Revocation revocation => authorizer.CheckLease(revocation.Lease, isWrite: true),
+            V3Command.AuthChange => authorizer.CheckRoot(),
+            _ => null,
+        };
+    }
+
+    private V3Result ChangeAuth(V3AuthChange change)
+    {
+        var (next, error) = V3AuthTransition.Of(store.Auth, change, hashPassword ?? (static _ => ""));
+        if (error is { } rejection)
+        {
+            return new V3Result.Rejected(rejection);
+        }
+
+        store.SetAuth(next);
+        return new V3Result.Done(store.CurrentRevision);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
 using Netcd.Wire;
 
@@ -14,6 +15,9 @@ public abstract record V3Command
 
     /// <summary>Lets the proposing member find the request's waiter.</summary>
     public ulong RequestId { get; init; }
+
+    /// <summary>Whose permissions count when the command is applied.</summary>
+    public V3Identity Caller { get; init; }
 
     /// <summary>A range, put, delete or transaction.</summary>
     public sealed record Keys(MvccRequest Request) : V3Command;
@@ -31,6 +35,16 @@ public abstract record V3Command
 
     /// <summary>Lists, activates or deactivates alarms.</summary>
     public sealed record AlarmCommand(AlarmAction Action, Alarm Alarm) : V3Command;
+
+    /// <summary>Changes users or roles, or switches authentication.</summary>
+    public sealed record AuthChange(V3AuthChange Change) : V3Command;
+
+    /// <summary>Issues or renews a simple token. It is null for a login at an etcd.</summary>
+    public sealed record Login(TokenRecord? Token) : V3Command
+    {
+        /// <summary>The index of the entry, which is part of the token.</summary>
+        public ulong Index { get; init; }
+    }
 
     /// <summary>A request of a known kind whose body cannot be decoded. It is never proposed, and is a no-op in an older log.</summary>
     public sealed record Malformed(EntryKind Field, string Reason) : V3Command;

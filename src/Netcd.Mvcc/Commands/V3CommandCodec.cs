@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Text;
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
 using Netcd.Wire;
 
@@ -13,27 +15,29 @@ public static class V3CommandCodec
     /// <param name="requestId">Lets the proposing member find the request's waiter.</param>
     /// <param name="field">The type of request.</param>
     /// <param name="request">The serialized v3 request.</param>
-    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request) =>
-        EntryEnvelope.Encode(field, request, new EntryHeader(requestId));
+    /// <param name="caller">The authenticated user, if any.</param>
+    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request, V3Identity caller = default) =>
+        EntryEnvelope.Encode(field, request, new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision));
 
     /// <summary>Encodes an entry that revokes a lease.</summary>
-    public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease) =>
-        EncodeNumber(requestId, EntryKind.LeaseRevoke, lease);
+    public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease, V3Identity caller = default) =>
+        EncodeNumber(requestId, EntryKind.LeaseRevoke, lease, caller);
 
     /// <summary>Encodes an entry that compacts old revisions.</summary>
     public static ReadOnlyMemory<byte> EncodeCompaction(ulong requestId, long revision) =>
-        EncodeNumber(requestId, EntryKind.Compaction, revision);
+        EncodeNumber(requestId, EntryKind.Compaction, revision, caller: default);
 
-    /// <summary>Decodes an entry. Returns null if it is not for this store: v2 keys, the cluster, users, or an unknown kind.</summary>
+    /// <summary>Decodes an entry. Returns null for v2 keys, the cluster, a read of users, or an unknown kind.</summary>
     /// <exception cref="WireFormatException">
     /// The envelope is malformed. A malformed body is a <see cref="V3Command.Malformed"/>.
     /// </exception>
     public static V3Command? Decode(ReadOnlyMemory<byte> data) => Decode(EntryEnvelope.Decode(data));
 
     /// <summary>Decodes the body of an entry. Returns null if it is not for this store. Never throws.</summary>
-    public static V3Command? Decode(EntryEnvelope entry) => entry.Kind is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint
-        ? DecodeBody(entry.Kind, entry.Body) with { RequestId = entry.Header.RequestId }
-        : null;
+    public static V3Command? Decode(EntryEnvelope entry) =>
+        entry.Kind is (>= EntryKind.Range and <= EntryKind.LeaseCheckpoint) or EntryKind.Authenticate || IsAuthChange(entry.Kind)
+            ? DecodeBody(entry.Kind, entry.Body) with { RequestId = entry.Header.RequestId, Caller = CallerOf(entry.Header) }
+            : null;
 
     /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
     public static V3Command DecodeBody(EntryKind field, ReadOnlyMemory<byte> body)
@@ -53,6 +57,8 @@ public static class V3CommandCodec
                 EntryKind.Alarm when ReadVarints(body.Span, fields: 3) is [var action, var member, var kind] =>
                     new V3Command.AlarmCommand((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
                 EntryKind.LeaseCheckpoint => new V3Command.Checkpoint(DecodeCheckpoints(body.Span)),
+                EntryKind.Authenticate => new V3Command.Login(TokenRecord.DecodeEntry(body.Span)),
+                _ when IsAuthChange(field) => new V3Command.AuthChange(V3AuthCodec.DecodeChange(field, body)),
                 _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Not a request of the v3 store."),
             };
         }
@@ -62,11 +68,18 @@ public static class V3CommandCodec
         }
     }
 
-    private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, EntryKind field, long number)
+    private static bool IsAuthChange(EntryKind kind) => kind is EntryKind.AuthEnable or EntryKind.AuthDisable
+        or EntryKind.UserAdd or EntryKind.UserDelete or EntryKind.UserChangePassword or EntryKind.UserGrantRole or EntryKind.UserRevokeRole
+        or EntryKind.RoleAdd or EntryKind.RoleDelete or EntryKind.RoleGrantPermission or EntryKind.RoleRevokePermission;
+
+    private static V3Identity CallerOf(EntryHeader header) =>
+        new(header.UserName.IsEmpty ? null : Encoding.UTF8.GetString(header.UserName.Span), header.AuthRevision);
+
+    private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, EntryKind field, long number, V3Identity caller)
     {
         var request = new ArrayBufferWriter<byte>();
         new ProtoWriter(request).Varint(field: 1, (ulong)number);
-        return Encode(requestId, field, request.WrittenSpan);
+        return Encode(requestId, field, request.WrittenSpan, caller);
     }
 
     private static ImmutableArray<(long Lease, long RemainingTtlSeconds)> DecodeCheckpoints(ReadOnlySpan<byte> data)

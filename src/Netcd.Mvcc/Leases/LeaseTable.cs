@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Leases;
 
@@ -58,6 +59,20 @@ public sealed class LeaseTable
         lock (_gate)
         {
             return [.. _leases.GetValueOrDefault(id)?.Keys ?? []];
+        }
+    }
+
+    /// <summary>Returns the first key of a lease that is not below <paramref name="from"/>, in O(log n). Null if there is none.</summary>
+    internal ReadOnlyMemory<byte>? FindKeyFrom(long id, ReadOnlyMemory<byte> from)
+    {
+        lock (_gate)
+        {
+            if (_leases.GetValueOrDefault(id)?.Keys is not { Count: > 0 } keys || KeyComparer.Instance.Compare(from, keys.Max) > 0)
+            {
+                return null;
+            }
+
+            return keys.GetViewBetween(from, keys.Max).Min;
         }
     }
 
@@ -131,12 +146,5 @@ public sealed class LeaseTable
 
         /// <summary>Allocated with the first key, since most leases that expire unused have none.</summary>
         public SortedSet<ReadOnlyMemory<byte>>? Keys { get; set; }
-    }
-
-    private sealed class KeyComparer : IComparer<ReadOnlyMemory<byte>>
-    {
-        public static readonly KeyComparer Instance = new();
-
-        public int Compare(ReadOnlyMemory<byte> x, ReadOnlyMemory<byte> y) => x.Span.SequenceCompareTo(y.Span);
     }
 }

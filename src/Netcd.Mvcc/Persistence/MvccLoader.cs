@@ -12,7 +12,7 @@ public sealed class MvccLoader
 {
     /// <summary>The buckets in the order in which they must be added.</summary>
     public static readonly IReadOnlyList<string> Buckets =
-        [MvccBuckets.Meta, MvccBuckets.Alarms, MvccBuckets.Leases, MvccBuckets.Keys];
+        [MvccBuckets.Meta, MvccBuckets.Alarms, MvccBuckets.Leases, MvccBuckets.Keys, .. AuthBuckets.Names];
 
     private readonly MvccState _data = new();
     private Revision _last;
@@ -20,7 +20,7 @@ public sealed class MvccLoader
     /// <summary>Whether a key is the store's. It shares the <c>meta</c> bucket with others.</summary>
     public static bool Owns(string bucket, ReadOnlySpan<byte> key) => bucket == MvccBuckets.Meta
         ? key.SequenceEqual(MvccBuckets.ScheduledCompaction) || key.SequenceEqual(MvccBuckets.FinishedCompaction)
-        : bucket is MvccBuckets.Keys or MvccBuckets.Leases or MvccBuckets.Alarms;
+        : bucket is MvccBuckets.Keys or MvccBuckets.Leases or MvccBuckets.Alarms || AuthBuckets.Names.Contains(bucket);
 
     /// <summary>Adds one entry of a bucket. Skips entries that do not belong to the store.</summary>
     /// <exception cref="MvccFormatException">The entry is not in etcd's format for that bucket.</exception>
@@ -40,6 +40,9 @@ public sealed class MvccLoader
             case MvccBuckets.Meta when Owns(bucket, key):
                 // etcd may not have finished the compaction, so it is restarted here.
                 _data.CompactedRevision = Math.Max(_data.CompactedRevision, RevisionKey.Read(value, out _).Main);
+                break;
+            default:
+                AuthBuckets.Load(_data, bucket, key, value);
                 break;
         }
     }

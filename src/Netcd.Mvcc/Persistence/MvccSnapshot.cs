@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
 
@@ -14,10 +15,14 @@ public sealed class MvccSnapshot
     private readonly BlockList _blocks;
     private readonly Lease[] _leases;
     private readonly IReadOnlyList<Alarm> _alarms;
+    private readonly V3AuthState _auth;
+    private readonly TokenTable _tokens;
 
-    internal MvccSnapshot(BlockList blocks, long current, long compacted, Lease[] leases, IReadOnlyList<Alarm> alarms)
+    internal MvccSnapshot(
+        BlockList blocks, long current, long compacted, Lease[] leases, IReadOnlyList<Alarm> alarms, V3AuthState auth, TokenTable tokens)
     {
         (_blocks, CurrentRevision, CompactedRevision, _leases, _alarms) = (blocks, current, compacted, leases, alarms);
+        (_auth, _tokens) = (auth, tokens);
     }
 
     public long CurrentRevision { get; }
@@ -47,6 +52,9 @@ public sealed class MvccSnapshot
                 var bytes = RevisionKey.Write(new Revision(CompactedRevision, Sub: 0), isTombstone: false, revision);
                 visit(MvccBuckets.FinishedCompaction, revision[..bytes]);
                 visit(MvccBuckets.ScheduledCompaction, revision[..bytes]);
+                break;
+            default:
+                AuthBuckets.Write(bucket, _auth, _tokens, visit);
                 break;
         }
     }

@@ -84,4 +84,6 @@ public sealed class ChangeFeed : IDisposable
         _firstMissed ??= revision;
         _wake();
     }
+
+    internal void Wake() => _wake();
 }

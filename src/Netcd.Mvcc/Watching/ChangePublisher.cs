@@ -65,6 +65,15 @@ internal sealed class ChangePublisher
         (_lowest, _highest) = (default, default); // They would keep their blocks alive.
     }
 
+    /// <summary>Wakes all feeds, although they have no changes. The caller holds the lock.</summary>
+    public void WakeAll()
+    {
+        foreach (var feed in All)
+        {
+            feed.Wake();
+        }
+    }
+
     /// <summary>Makes all feeds read from the history, starting at this revision. The caller holds the lock.</summary>
     public void MarkMissedFrom(long revision)
     {

@@ -55,7 +55,7 @@ internal sealed class Applier(
 
         if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
         {
-            ApplyV3(v3Applier, v3, entry.Index);
+            ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Index);
         }
         else if (UnservedV3Request.FindWrite(envelope) is { } written)
         {

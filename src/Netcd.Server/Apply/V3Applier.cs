@@ -1,5 +1,6 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
+using Netcd.Server.Auth;
 using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
@@ -12,7 +13,10 @@ namespace Netcd.Server.Apply;
 internal sealed class V3Applier(
     AppliedState state, LeaseClocks leases, MvccCounters counts, StorageQuota quota, TimeProvider time, TimeSpan electionTimeout)
 {
-    private readonly MvccCommandApplier _commands = new(state.Revisions, LeaseTtlSecondsMin(electionTimeout));
+    private readonly MvccCommandApplier _commands = new(
+        state.Revisions,
+        LeaseTtlSecondsMin(electionTimeout),
+        change => PasswordHash.CreateDeterministic(change.Password.Span, $"{state.Revisions.Auth.Revision} {change.User}"));
 
     private long? _compactingSince; // When the compaction was applied. Null once its memory is freed.
 

@@ -11,7 +11,7 @@ namespace Netcd.Server.Auth;
 /// Every request reads the store, so a change takes effect as soon as it is applied. Only the parsed form is cached, weakly keyed by
 /// the stored value, so it is collected with that value.
 /// </remarks>
-public sealed class AuthRecords(V2StoreReader store)
+public sealed class AuthRecords(V2StoreReader store) : IUserDirectory
 {
     private readonly ConditionalWeakTable<byte[], UserRecord> _users = [];
     private readonly ConditionalWeakTable<byte[], AuthRole> _roles = [];
@@ -49,7 +49,7 @@ public sealed class AuthRecords(V2StoreReader store)
     }
 
     /// <summary>Like <see cref="FindUser"/>, but not counted in the statistics. For rechecking a user.</summary>
-    internal UserRecord? PeekUser(ReadOnlySpan<byte> name) =>
+    public UserRecord? PeekUser(ReadOnlySpan<byte> name) =>
         AuthKeys.TryGetPath(AuthKeys.Users, name, out var path) && store.Peek(path)?.Value is { } value
             ? GetOrParse(_users, value, ParseUser)
             : null;

@@ -16,7 +16,7 @@ public sealed class PasswordAuthenticator
     /// </summary>
     private static readonly TimeSpan RenewalAge = TimeSpan.FromMinutes(9);
 
-    private readonly AuthRecords _records;
+    private readonly IUserDirectory _records;
     private readonly TimeProvider _time;
     private readonly PasswordDigestCache _digests;
     private readonly LoginQueue _queue;
@@ -28,12 +28,12 @@ public sealed class PasswordAuthenticator
     /// <summary>A dummy hash, so that an unknown name takes as long to check as a real one.</summary>
     private readonly string _dummyHash = PasswordHash.CreateDummy();
 
-    public PasswordAuthenticator(AuthRecords records, TimeProvider time)
+    public PasswordAuthenticator(IUserDirectory records, TimeProvider time)
         : this(records, time, threadsMax: Math.Max(Environment.ProcessorCount / 4, 1), PasswordHash.Verify)
     {
     }
 
-    internal PasswordAuthenticator(AuthRecords records, TimeProvider time, int threadsMax, PasswordVerifier verify)
+    internal PasswordAuthenticator(IUserDirectory records, TimeProvider time, int threadsMax, PasswordVerifier verify)
     {
         _queue = new LoginQueue(threadsMax, verify);
         _known = new KnownLogins(time);

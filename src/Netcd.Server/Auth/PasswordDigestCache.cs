@@ -13,13 +13,13 @@ internal sealed class PasswordDigestCache
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
 
-    private readonly AuthRecords _records;
+    private readonly IUserDirectory _records;
     private readonly TimeProvider _time;
     private readonly ITimer _sweeper;
     private readonly Lock _gate = new();
     private readonly Dictionary<UserRecord, byte[]> _names = [];
 
-    public PasswordDigestCache(AuthRecords records, TimeProvider time)
+    public PasswordDigestCache(IUserDirectory records, TimeProvider time)
     {
         _records = records;
         _time = time;

@@ -9,11 +9,12 @@ namespace Netcd.Server.Auth;
 public static class PasswordHash
 {
     /// <summary>The input limit of Blowfish's key schedule. The rest of a longer password is ignored.</summary>
-    internal const int KeyBytesMax = 72;
+    public const int KeyBytesMax = 72;
 
-    private const int Cost = 10;
-    private const int CostMin = 4;
-    private const int CostMax = 31;
+    public const int DefaultCost = 10;
+    public const int CostMin = 4;
+    public const int CostMax = 31;
+
     private const int SaltBytes = 16;
     private const int SaltChars = 22;
     private const int HashBytes = 23; // bcrypt yields 24 bytes, and all implementations drop the last one.
@@ -22,16 +23,16 @@ public static class PasswordHash
     private static ReadOnlySpan<byte> Alphabet => "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"u8;
 
     /// <summary>Hashes a password with a new random salt.</summary>
-    public static string Create(ReadOnlySpan<byte> password)
-    {
-        Span<byte> salt = stackalloc byte[SaltBytes];
-        RandomNumberGenerator.Fill(salt);
-        return $"$2a${Cost:d2}${Encode(salt)}{Encode(Compute(password, salt, Cost))}";
-    }
+    public static string Create(ReadOnlySpan<byte> password, int cost = DefaultCost) =>
+        Create(password, RandomNumberGenerator.GetBytes(SaltBytes), cost);
+
+    /// <summary>Hashes a password with a salt that follows from <paramref name="seed"/>, so that all members get the same hash.</summary>
+    internal static string CreateDeterministic(ReadOnlySpan<byte> password, string seed) =>
+        Create(password, SHA256.HashData(Encoding.UTF8.GetBytes(seed)).AsSpan(0, SaltBytes), DefaultCost);
 
     /// <summary>Returns a random well-formed hash with no known password. Does not run bcrypt.</summary>
     public static string CreateDummy() =>
-        $"$2a${Cost:d2}${Encode(RandomNumberGenerator.GetBytes(SaltBytes))}{Encode(RandomNumberGenerator.GetBytes(HashBytes))}";
+        $"$2a${DefaultCost:d2}${Encode(RandomNumberGenerator.GetBytes(SaltBytes))}{Encode(RandomNumberGenerator.GetBytes(HashBytes))}";
 
     /// <summary>Whether <paramref name="hash"/> matches the password. False if it is not a bcrypt hash.</summary>
     public static bool Verify(ReadOnlySpan<byte> password, string hash)
@@ -44,6 +45,9 @@ public static class PasswordHash
         var actual = Encode(Compute(password, salt, cost));
         return CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(actual), Encoding.ASCII.GetBytes(expected));
     }
+
+    private static string Create(ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, int cost) =>
+        $"$2a${cost:d2}${Encode(salt)}{Encode(Compute(password, salt, cost))}";
 
     private static bool TryParse(string hash, out int cost, out byte[] salt, out string expected)
     {

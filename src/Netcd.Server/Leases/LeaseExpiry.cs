@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
@@ -44,7 +45,7 @@ internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSe
             _checkedAt = time.GetTimestamp();
             foreach (var lease in clocks.TakeExpired(RevocationsPerCheckMax, RetryInterval))
             {
-                node.Propose(V3CommandCodec.EncodeRevocation(requestIds.Next(), lease));
+                node.Propose(V3CommandCodec.EncodeRevocation(requestIds.Next(), lease, V3Identity.Leader));
             }
         }
     }

@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Roles;
 using Netcd.Server.Driver;
@@ -89,19 +90,21 @@ public sealed class Proposer
         return await result.WaitAsync(cancellationToken);
     }
 
-    /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, int, bool, CancellationToken)"/>
+    /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, V3Identity, int, bool, CancellationToken)"/>
     public ValueTask<ProposalResult> ProposeRequestAsync(
         EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
-        ProposeRequestAsync(field, request, bytesMax, completeInline: false, cancellationToken);
+        ProposeRequestAsync(field, request, caller: default, bytesMax, completeInline: false, cancellationToken);
 
     /// <summary>Proposes a v3 request and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <param name="field">The kind of request.</param>
     /// <param name="request">The encoded request.</param>
+    /// <param name="caller">Whose permissions count when the entry is applied.</param>
     /// <param name="bytesMax">The maximum size of the log entry.</param>
     /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
-        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, bool completeInline, CancellationToken cancellationToken)
+        EntryKind field, ReadOnlyMemory<byte> request, V3Identity caller, int bytesMax, bool completeInline,
+        CancellationToken cancellationToken)
     {
         // Every v3 request passes here, so the log gets none that the applier cannot decode.
         if (V3CommandCodec.DecodeBody(field, request) is V3Command.Malformed malformed)
@@ -120,7 +123,7 @@ public sealed class Proposer
         }
 
         var requestId = _requestIds.Next();
-        var data = V3CommandCodec.Encode(requestId, field, request.Span);
+        var data = V3CommandCodec.Encode(requestId, field, request.Span, caller);
         if (data.Length > bytesMax)
         {
             return _pending.Reject(ProposalResult.TooLarge);

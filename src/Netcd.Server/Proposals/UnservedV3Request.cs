@@ -13,22 +13,22 @@ public static class UnservedV3Request
 {
     private const string Key = "a key";
     private const string Lease = "a lease";
+    private const string Users = "users or roles";
 
     /// <summary>Names what an entry creates, for a message; null if it changes nothing in a store without v3 data.</summary>
     public static string? FindWrite(EntryEnvelope entry) => entry.Kind switch
     {
-        EntryKind.UserAdd or EntryKind.RoleAdd => "users or roles", // Without one, all other auth requests fail.
         var kind when !Enum.IsDefined(kind) => $"what only a later version of etcd knows (field {(int)kind})",
         _ => FindWrite(V3CommandCodec.Decode(entry)),
     };
 
-    /// <summary>Whether an entry may create a key, a lease or an alarm.</summary>
+    /// <summary>Whether an entry may create a key, a lease, a user, a role or an alarm.</summary>
     public static bool CreatesStoreData(EntryEnvelope entry) => V3CommandCodec.Decode(entry) is { } command
         && (command is V3Command.AlarmCommand { Action: AlarmAction.Activate } || FindWrite(command) is not null);
 
     /// <summary>Explains why such a request stops the member and what to do, as a sentence fragment.</summary>
     public static string DescribeError(string written) =>
-        $"it writes {written} by a request of the v3 API, which " + (written is Key or Lease
+        $"it writes {written} by a request of the v3 API, which " + (written is Key or Lease or Users
             ? "the 2.3 dialect does not have; start with --dialect=3.4 to apply it, or with --allow-v3-keys to skip it"
             : "netcd does not serve yet; replace this member with an etcd or, if nobody needs v3 keys there, start with --allow-v3-keys "
                 + "to skip it");
@@ -37,6 +37,7 @@ public static class UnservedV3Request
     {
         V3Command.Keys keys when MayPut(keys.Request) => Key,
         V3Command.Grant => Lease,
+        V3Command.AuthChange { Change.Kind: EntryKind.UserAdd or EntryKind.RoleAdd } => Users, // Without one, all other changes fail.
         _ => null,
     };
 

@@ -53,7 +53,7 @@ internal static class V3WriteCheck
         try
         {
             var envelope = EntryEnvelope.Decode(entry.Data);
-            return keepsV3Data && envelope.Kind is EntryKind.Put or EntryKind.Txn or EntryKind.LeaseGrant
+            return keepsV3Data && Enum.IsDefined(envelope.Kind)
                 ? null
                 : UnservedV3Request.FindWrite(envelope);
         }

@@ -4,14 +4,14 @@ using Netcd.Mvcc.Persistence;
 namespace Netcd.Server.State;
 
 /// <summary>
-/// Preserves, unchanged, the data that etcd left in <c>db</c> and needs if it takes over again: v3 users and roles, and the metadata of
-/// 3.5. It accepts every key, so it must be the last owner.
+/// Preserves, unchanged, the metadata that etcd 3.5 left in <c>db</c> and needs if it takes over again. It accepts every key, so it must
+/// be the last owner.
 /// </summary>
 internal sealed class CarriedBuckets : IBucketOwner
 {
     private List<(string Bucket, byte[] Key, byte[] Value)> _pairs = []; // Immutable once loaded.
 
-    public IReadOnlyList<string> Buckets { get; } = [MvccBuckets.Meta, "auth", "authRoles", "authUsers"];
+    public IReadOnlyList<string> Buckets { get; } = [MvccBuckets.Meta];
 
     public bool IsReplicated => false;
 

@@ -1,0 +1,98 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Netcd.Api.V3.Calls;
+using Netcd.Http.Requests;
+using Netcd.Server.Auth;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Auth;
+
+/// <summary>Identifies the caller by a token, Basic credentials or a client certificate, in this order. Thread-safe.</summary>
+/// <param name="member">Has the users of both APIs.</param>
+/// <param name="options">Says which tokens and certificates count.</param>
+/// <param name="logFailedLogin">Logs the address, user name and status of a failed login.</param>
+internal sealed class CallAuthenticator(Member member, V3Options options, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
+{
+    private readonly SimpleTokens _tokens = new(member, options);
+
+    /// <summary>Verifies a password and issues a token.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The login failed.</exception>
+    public async ValueTask<string> LogInAsync(byte[] name, byte[] password, bool isV3User, V3Call call)
+    {
+        var user = await VerifyPasswordAsync(name, password, isV3User, call);
+        return await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
+    }
+
+    /// <summary>Identifies a v3 user. Returns null for a caller without credentials.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
+    public async ValueTask<Principal?> IdentifyV3Async(V3Call call) =>
+        await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
+        : options.ClientCertAuth && call.Origin.CommonName is { } name ? new Principal(name)
+        : null;
+
+    /// <summary>Identifies a v2 user. Returns null for a caller without credentials.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
+    public async ValueTask<AuthUser?> IdentifyV2Async(V3Call call) =>
+        await IdentifyAsync(call, isV3User: false)
+            ?? (options.ClientCertAuth ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
+
+    private async ValueTask<AuthUser?> IdentifyAsync(V3Call call, bool isV3User)
+    {
+        var credentials = call.Origin.ReadCredentials();
+        try
+        {
+            return credentials.Length == 0 ? null
+                : BasicCredentials.TryRead(credentials, credentials, out var name, out var password)
+                    ? await VerifyPasswordAsync(name, password, isV3User, call)
+                : await VerifyTokenAsync(TokenOf(credentials), isV3User ? member.V3.Users : member.AuthRecords, call);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(credentials);
+        }
+    }
+
+    private static string TokenOf(ReadOnlySpan<byte> credentials) => Encoding.Latin1.GetString(
+        credentials.Length > 7 && Ascii.EqualsIgnoreCase(credentials[..7], "Bearer "u8) ? credentials[7..] : credentials);
+
+    private async ValueTask<AuthUser> VerifyTokenAsync(string token, IUserDirectory users, V3Call call)
+    {
+        if (_tokens.Verify(token, users) is { } user)
+        {
+            return user;
+        }
+
+        if (_tokens.IsAheadOfLog(token) && await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is { } failed)
+        {
+            throw RpcErrors.Of(failed);
+        }
+
+        return _tokens.Verify(token, users) ?? throw RpcErrors.InvalidToken();
+    }
+
+    private ValueTask<AuthUser> VerifyPasswordAsync(ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, bool isV3User, V3Call call)
+    {
+        var verifying = (isV3User ? member.V3.Passwords : member.Passwords).CheckAsync(
+            name,
+            password,
+            call,
+            static call => call.Origin.Remote is IPEndPoint remote ? LoginOrigin.Of(remote.Address) : default,
+            static call => call.CancellationToken);
+        return CompleteLoginAsync(name.ToArray(), verifying, call);
+    }
+
+    private async ValueTask<AuthUser> CompleteLoginAsync(byte[] name, ValueTask<LoginResult> verifying, V3Call call)
+    {
+        call.RefusedUser = Encoding.UTF8.GetString(name);
+        var login = await verifying;
+        if (login.User is not { } user)
+        {
+            logFailedLogin(call.Origin.Remote, name, login.Status);
+            throw login.Status == LoginStatus.TooMany ? RpcErrors.TooManyLogins() : RpcErrors.LoginFailed();
+        }
+
+        call.RefusedUser = null;
+        return user;
+    }
+}

@@ -1,0 +1,164 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Netcd.Api.V3.Calls;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Server.Auth;
+using Netcd.Server.Proposals;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Auth;
+
+/// <summary>Issues and verifies etcd's simple tokens: 16 random letters, a dot and the log index of the login. Thread-safe.</summary>
+/// <remarks>
+/// Logins and renewals go through the log, so every member accepts a token, also after a restart or a snapshot. A token in use is
+/// renewed once per quarter of its TTL, so it expires between 1 and 1.25 TTLs after its last use.
+/// </remarks>
+internal sealed class SimpleTokens(Member member, V3Options options)
+{
+    private const string Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    private const int LetterCount = 16;
+    private const int CachedTokensMax = 10_000;
+
+    private readonly long _renewalMs = (long)options.TokenTtl.TotalMilliseconds / 4;
+    private readonly ConcurrentDictionary<string, CachedToken> _cache = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private volatile TokenTable _localTokens = TokenTable.Empty;
+
+    private long NowMs => member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Issues a token for a user whose password was just verified.</summary>
+    /// <param name="user">The user, with the hash that the password matched.</param>
+    /// <param name="isV3User">False for a user of the v2 API, whom an etcd that applies the entry must not take for a v3 user.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<string> IssueAsync(AuthUser user, bool isV3User, CancellationToken cancellationToken)
+    {
+        var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
+        var record = NewRecord(DigestOf(letters), user.Name, DigestOf(user.PasswordHash));
+        switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), cancellationToken))
+        {
+            case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
+                return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index}");
+            case ProposalResult.Failed failed when isV3User:
+                throw RpcErrors.Of(failed);
+            default:
+                ApplyLocally(record); // Such as beside an etcd, where no v3 entry may be proposed. Only this member accepts the token.
+                return $"{letters}.0";
+        }
+    }
+
+    /// <summary>Returns the user of a valid token, and renews the token in the background. Null if it is not valid here.</summary>
+    public AuthUser? Verify(string token, IUserDirectory users)
+    {
+        if (!_cache.TryGetValue(token, out var cached))
+        {
+            if (!TryParse(token, out var letters, out _))
+            {
+                return null;
+            }
+
+            cached = new CachedToken(DigestOf(letters));
+        }
+
+        var now = NowMs;
+        var replicated = member.V3.Revisions.Tokens.Find(cached.Digest);
+        if ((replicated ?? _localTokens.Find(cached.Digest)) is not { } record || record.ExpiresAtMs <= now
+            || users.PeekUser(cached.UserName ??= Encoding.UTF8.GetBytes(record.User))?.User is not { } user)
+        {
+            return null;
+        }
+
+        if (!ReferenceEquals(cached.VerifiedHash, user.PasswordHash))
+        {
+            if (DigestOf(user.PasswordHash) != record.PasswordDigest)
+            {
+                return null;
+            }
+
+            cached.VerifiedHash = user.PasswordHash;
+            AddToCache(token, cached);
+        }
+
+        if (now - record.ProposedAtMs >= _renewalMs && cached.TryBeginRenewal())
+        {
+            _ = RenewAsync(cached, isLocal: replicated is null);
+        }
+
+        return user;
+    }
+
+    /// <summary>Whether a token names a login that this member has not applied yet.</summary>
+    public bool IsAheadOfLog(string token) => TryParse(token, out _, out var index) && index > member.Progress.AppliedIndex;
+
+    private static bool TryParse(string token, out string letters, out ulong index)
+    {
+        (letters, index) = (token.Length > LetterCount && token[LetterCount] == '.' ? token[..LetterCount] : "", 0);
+        return letters.Length > 0 && token.Length <= LetterCount + 21
+            && ulong.TryParse(token.AsSpan(LetterCount + 1), NumberStyles.None, CultureInfo.InvariantCulture, out index);
+    }
+
+    private static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private TokenRecord NewRecord(string digest, string user, string passwordDigest)
+    {
+        var now = NowMs;
+        return new TokenRecord(digest, user, passwordDigest, now, now + (long)options.TokenTtl.TotalMilliseconds + _renewalMs);
+    }
+
+    /// <summary>Never throws. If the proposal fails, the next use of the token tries again.</summary>
+    private async Task RenewAsync(CachedToken token, bool isLocal)
+    {
+        var renewal = NewRecord(token.Digest, user: "", passwordDigest: "");
+        if (isLocal)
+        {
+            ApplyLocally(renewal);
+        }
+        else
+        {
+            await ProposeAsync(renewal.EncodeEntry(letters: null), CancellationToken.None);
+        }
+
+        token.EndRenewal();
+    }
+
+    private ValueTask<ProposalResult> ProposeAsync(byte[] body, CancellationToken cancellationToken) =>
+        member.Proposals.ProposeRequestAsync(EntryKind.Authenticate, body, options.RequestBytesMax, cancellationToken);
+
+    private void ApplyLocally(TokenRecord record)
+    {
+        lock (_gate)
+        {
+            _localTokens = _localTokens.Apply(record);
+        }
+    }
+
+    private void AddToCache(string token, CachedToken cached)
+    {
+        if (_cache.Count >= CachedTokensMax)
+        {
+            _cache.Clear();
+        }
+
+        _cache[token] = cached;
+    }
+
+    /// <summary>Saves hashing a token, and its user's password hash, for each request.</summary>
+    private sealed class CachedToken(string digest)
+    {
+        private int _isRenewing;
+
+        public string Digest => digest;
+
+        public byte[]? UserName { get; set; }
+
+        /// <summary>The password hash that the token's record was last found to match.</summary>
+        public string? VerifiedHash { get; set; }
+
+        public bool TryBeginRenewal() => Interlocked.Exchange(ref _isRenewing, 1) == 0;
+
+        public void EndRenewal() => Volatile.Write(ref _isRenewing, 0);
+    }
+}

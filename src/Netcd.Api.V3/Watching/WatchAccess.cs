@@ -1,0 +1,50 @@
+using Grpc.Core;
+using Netcd.Api.V3.Auth;
+using Netcd.Api.V3.Calls;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Api.V3.Watching;
+
+/// <summary>Checks that the caller of a watch stream may read what it watches: at creation, and after each change of permissions.</summary>
+internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, MvccReader store)
+{
+    private V3AuthState _lastSeen = store.Auth;
+
+    /// <summary>The user whom the last successful <see cref="FindDenialAsync"/> identified; null while authentication is off.</summary>
+    public string? User => call.Identity.User;
+
+    /// <summary>The cancel reason for a status, as Go prints one. Go clients compare it to decide whether to log in again.</summary>
+    public static string ReasonOf(Status status) => $"rpc error: code = {status.StatusCode} desc = {status.Detail}";
+
+    /// <summary>Returns why a new watch is rejected, or null.</summary>
+    public async ValueTask<string?> FindDenialAsync(KeyRange keys)
+    {
+        try
+        {
+            await authorizer.RequireAsync(call, a => a.CheckRead(keys), isCurrent: false);
+            return null;
+        }
+        catch (RpcException denied)
+        {
+            return ReasonOf(denied.Status);
+        }
+    }
+
+    /// <summary>Whether users or roles have changed since the last call.</summary>
+    public bool HasChanged() => Interlocked.Exchange(ref _lastSeen, store.Auth) != _lastSeen;
+
+    /// <summary>Whether a watch may get what has been read for it. Once it may not, it never may again: it has missed events.</summary>
+    public bool Allows(V3Watch watch)
+    {
+        var auth = store.Auth;
+        if (watch.Denial is null && watch.CheckedAuth != auth)
+        {
+            var identity = watch.User is null ? default : new V3Identity(watch.User, auth.Revision);
+            (watch.Denial, watch.CheckedAuth) = (new V3Authorizer(auth, store.Leases, identity).CheckRead(watch.Keys), auth);
+        }
+
+        return watch.Denial is null;
+    }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+
+namespace Netcd.Mvcc.Auth;
+
+/// <summary>The users and roles of the v3 API at one auth revision. Immutable, so any thread reads it without a lock.</summary>
+public sealed class V3AuthState
+{
+    public static readonly V3AuthState Empty = new(
+        isEnabled: false,
+        revision: 1,
+        ImmutableSortedDictionary.Create<string, V3User>(Utf8Order.Instance),
+        ImmutableSortedDictionary.Create<string, V3Role>(Utf8Order.Instance),
+        sizeBytes: 0);
+
+    private const int RecordOverheadBytes = 128;
+    private const int ElementOverheadBytes = 64;
+
+    private readonly ConcurrentDictionary<string, UserPermissions> _permissions =
+        new(concurrencyLevel: 1, capacity: 0, StringComparer.Ordinal);
+
+    private V3AuthState(
+        bool isEnabled,
+        ulong revision,
+        ImmutableSortedDictionary<string, V3User> users,
+        ImmutableSortedDictionary<string, V3Role> roles,
+        long sizeBytes) => (IsEnabled, Revision, Users, Roles, SizeBytes) = (isEnabled, revision, users, roles, sizeBytes);
+
+    public bool IsEnabled { get; }
+
+    /// <summary>Starts at 1, and grows with each change of a user or role, and when authentication is disabled.</summary>
+    public ulong Revision { get; }
+
+    public ImmutableSortedDictionary<string, V3User> Users { get; }
+
+    public ImmutableSortedDictionary<string, V3Role> Roles { get; }
+
+    /// <summary>An estimate of the memory of all users and roles.</summary>
+    public long SizeBytes { get; }
+
+    internal V3AuthState With(bool isEnabled, ulong revision) => new(isEnabled, revision, Users, Roles, SizeBytes);
+
+    /// <summary>Replaces a user, or deletes it if <paramref name="user"/> is null.</summary>
+    internal V3AuthState WithUser(string name, V3User? user) => new(
+        IsEnabled,
+        Revision,
+        user is null ? Users.Remove(name) : Users.SetItem(name, user),
+        Roles,
+        SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)));
+
+    /// <summary>Replaces a role, or deletes it if <paramref name="role"/> is null.</summary>
+    internal V3AuthState WithRole(string name, V3Role? role) => new(
+        IsEnabled,
+        Revision,
+        Users,
+        role is null ? Roles.Remove(name) : Roles.SetItem(name, role),
+        SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)));
+
+    /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>
+    internal UserPermissions? PermissionsOf(string name) =>
+        _permissions.TryGetValue(name, out var cached) ? cached
+        : Users.TryGetValue(name, out var user) ? _permissions.GetOrAdd(name, Merge(user))
+        : null;
+
+    private UserPermissions Merge(V3User user)
+    {
+        V3Permission[] all = [.. user.Roles.SelectMany(role => Roles.GetValueOrDefault(role)?.Permissions ?? [])];
+        return new UserPermissions(user.IsRoot, Allowing(V3PermissionType.Read), Allowing(V3PermissionType.Write));
+
+        KeyIntervals Allowing(V3PermissionType type) =>
+            new(all.Where(granted => granted.Type == type || granted.Type == V3PermissionType.ReadWrite).Select(granted => granted.Keys));
+    }
+
+    private static long SizeOf(V3User? user) => user is null
+        ? 0
+        : RecordOverheadBytes + user.Name.Length + user.PasswordHash.Length + user.Roles.Sum(role => ElementOverheadBytes + role.Length);
+
+    private static long SizeOf(V3Role? role) => role is null
+        ? 0
+        : RecordOverheadBytes + role.Name.Length
+            + role.Permissions.Sum(granted => ElementOverheadBytes + granted.Keys.Key.Length + granted.Keys.End.Length);
+
+    internal sealed record UserPermissions(bool IsRoot, KeyIntervals Readable, KeyIntervals Writable);
+}

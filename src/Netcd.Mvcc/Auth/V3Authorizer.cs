@@ -1,0 +1,87 @@
+using Netcd.Mvcc.Leases;
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Mvcc.Auth;
+
+/// <summary>Checks the permissions of one caller, by the strictest rule of any etcd release. Each check returns null to allow.</summary>
+/// <remarks>The same checks run before a proposal and when its entry is applied. While authentication is off, all of them pass.</remarks>
+public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Identity caller)
+{
+    /// <summary>Requires an authenticated caller.</summary>
+    public V3Error? CheckUser() =>
+        !auth.IsEnabled ? null
+        : string.IsNullOrEmpty(caller.User) ? V3Error.UserNameEmpty
+        : auth.PermissionsOf(caller.User) is null ? V3Error.PermissionDenied
+        : null;
+
+    /// <summary>Requires the role root. As in etcd, the caller's auth revision does not matter.</summary>
+    public V3Error? CheckRoot() =>
+        !auth.IsEnabled ? null
+        : string.IsNullOrEmpty(caller.User) ? V3Error.UserNameEmpty
+        : auth.PermissionsOf(caller.User) is not { } user ? V3Error.UserNotFound
+        : user.IsRoot ? null
+        : V3Error.PermissionDenied;
+
+    public V3Error? CheckRead(KeyRange keys) => CheckKeys(keys, isWrite: false);
+
+    /// <summary>Checks a key request. A transaction needs the permissions of both branches, at every level.</summary>
+    public V3Error? Check(MvccRequest request) => auth.IsEnabled ? Check(request, request is TxnRequest ? [] : null) : null;
+
+    /// <summary>Requires a permission on every key that is attached to a lease.</summary>
+    public V3Error? CheckLease(long id, bool isWrite)
+    {
+        if (CheckRoot() is null)
+        {
+            return null;
+        }
+
+        // One step covers all keys within an interval of the caller's permissions.
+        for (byte[]? from = []; from is not null && leases.FindKeyFrom(id, from) is { } key;)
+        {
+            if (CheckKeys(KeyRange.Of(key), isWrite) is { } error)
+            {
+                return error;
+            }
+
+            var user = auth.PermissionsOf(caller.User!)!; // CheckKeys has found the user.
+            (isWrite ? user.Writable : user.Readable).TryFind(key.Span, out from);
+        }
+
+        return null;
+    }
+
+    private V3Error? Check(MvccRequest request, HashSet<long>? checkedLeases) => request switch
+    {
+        RangeRequest range => CheckRead(range.Keys),
+        PutRequest put => CheckKeys(KeyRange.Of(put.Key), isWrite: true)
+            ?? (put.Lease != 0 && checkedLeases?.Add(put.Lease) != false ? CheckLease(put.Lease, isWrite: true) : null)
+            ?? (put.WithPrevious ? CheckRead(KeyRange.Of(put.Key)) : null),
+        DeleteRangeRequest delete => CheckKeys(delete.Keys, isWrite: true) ?? (delete.WithPrevious ? CheckRead(delete.Keys) : null),
+        TxnRequest txn => CheckTxn(txn, checkedLeases),
+        _ => null,
+    };
+
+    private V3Error? CheckTxn(TxnRequest txn, HashSet<long>? checkedLeases)
+    {
+        V3Error? error = null;
+        foreach (var compare in txn.Compares)
+        {
+            error ??= CheckRead(compare.Keys);
+        }
+
+        foreach (var operation in txn.Success.Concat(txn.Failure))
+        {
+            error ??= Check(operation, checkedLeases);
+        }
+
+        return error;
+    }
+
+    private V3Error? CheckKeys(KeyRange keys, bool isWrite) =>
+        !auth.IsEnabled ? null
+        : caller.AuthRevision == 0 ? V3Error.UserNameEmpty
+        : caller.AuthRevision < auth.Revision ? V3Error.AuthRevisionOld
+        : auth.PermissionsOf(caller.User ?? "") is not { } user ? V3Error.PermissionDenied
+        : user.IsRoot || (isWrite ? user.Writable : user.Readable).Contains(keys) ? null
+        : V3Error.PermissionDenied;
+}

@@ -15,10 +15,13 @@ if [ "${1:-}" != --quick ]; then
     # A shell has its background jobs ignore Ctrl-C, and all that they start; tests send it to netcdctl.
     env --default-signal=INT eng/install-test-tools.sh &
     tools=$!
+    eng/etcd35.sh &
+    etcd35=$!
 fi
 dotnet restore netcd.slnx
 dotnet build netcd.slnx --configuration Release --no-restore
 [ -z "$tools" ] || wait "$tools"
+[ -z "$tools" ] || wait "$etcd35" || true # Without it, the tests that need it fail and say so.
 
 run_tests() { # niceness, options of dotnet test
     niceness=$1

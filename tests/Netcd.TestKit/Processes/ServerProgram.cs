@@ -10,6 +10,10 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
     /// <summary>Debian's etcd 3.4.23 with its v2 API enabled.</summary>
     public static ServerProgram Etcd { get; } = new("etcd", "/usr/bin/etcd", ["--enable-v2"]);
 
+    /// <summary>etcd 3.5 with its v2 API enabled.</summary>
+    /// <inheritdoc cref="Etcd35Tool" path="/exception"/>
+    public static ServerProgram Etcd35 => new("etcd 3.5", Etcd35Tool("etcd"), ["--enable-v2"]);
+
     /// <summary>
     /// The release binary built by <c>eng/package.sh</c>, as named by NETCD_PROGRAM. All process tests then run against it. Null: they
     /// run the binary that was built with them.
@@ -19,10 +23,17 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
         : null;
 
     /// <summary>Returns the netcd under test: the release binary if set, otherwise the one built with <paramref name="tests"/>.</summary>
-    public static ServerProgram Netcd(Assembly tests)
+    public static ServerProgram Netcd(Assembly tests) => new("netcd", Shipped ?? PathIn(tests, "NetcdProgram"), Arguments: []);
+
+    /// <summary>Returns the path of <c>etcd</c>, <c>etcdctl</c> or <c>etcdutl</c> of version 3.5.</summary>
+    /// <exception cref="FileNotFoundException"><c>eng/etcd35.sh</c> has not run.</exception>
+    public static string Etcd35Tool(string name)
     {
-        var built = tests.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "NetcdProgram").Value
-            ?? throw new InvalidOperationException("NetcdProgram.props gave no path.");
-        return new ServerProgram("netcd", Shipped ?? System.IO.Path.GetFullPath(built), Arguments: []);
+        var path = System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Etcd35Folder"), name);
+        return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/etcd35.sh.", path);
     }
+
+    private static string PathIn(Assembly assembly, string key) => System.IO.Path.GetFullPath(
+        assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == key).Value
+        ?? throw new InvalidOperationException($"The project gave no path for {key}."));
 }

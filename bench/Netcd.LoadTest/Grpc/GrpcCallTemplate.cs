@@ -16,6 +16,9 @@ internal sealed class GrpcCallTemplate
     private const byte EndHeaders = 4;
     private const byte EndStream = 1;
 
+    private readonly string _method;
+    private readonly byte[] _message;
+    private readonly bool _isStream;
     private readonly byte[] _first;
     private readonly byte[] _later;
     private readonly int _dataBytes;
@@ -24,8 +27,10 @@ internal sealed class GrpcCallTemplate
     /// <param name="method">The path of the gRPC method.</param>
     /// <param name="message">The request, with a <see cref="CallKey"/> placeholder for the key.</param>
     /// <param name="isStream">Whether more messages follow.</param>
-    public GrpcCallTemplate(string method, ReadOnlySpan<byte> message, bool isStream = false)
+    /// <param name="token">The simple token of a user, or null.</param>
+    public GrpcCallTemplate(string method, ReadOnlySpan<byte> message, bool isStream = false, string? token = null)
     {
+        (_method, _message, _isStream) = (method, message.ToArray(), isStream);
         var data = Frame(type: 0, isStream ? (byte)0 : EndStream, [0, .. BigEndian(message.Length), .. message]);
         byte[] literalHeaders =
         [
@@ -35,13 +40,16 @@ internal sealed class GrpcCallTemplate
             .. Header(nameIndex: 31, "application/grpc"),
             .. Header(nameIndex: 58, "netcd-load-test"),
             0x40, 2, (byte)'t', (byte)'e', 8, .. "trailers"u8,
+            .. token is null ? [] : (byte[])[0x40, 5, .. "token"u8, (byte)token.Length, .. Encoding.ASCII.GetBytes(token)],
         ];
         _first = [.. Frame(type: 1, EndHeaders, literalHeaders), .. data];
-        _later = [.. Frame(type: 1, EndHeaders, [0x83, 0x86, 0xc2, 0xc1, 0xc0, 0xbf, 0xbe]), .. data];
+        _later = [.. Frame(type: 1, EndHeaders, [0x83, 0x86, .. token is null ? [] : (byte[])[0xc3], 0xc2, 0xc1, 0xc0, 0xbf, 0xbe]), .. data];
         _dataBytes = data.Length;
         var keyAt = CallKey.Find(data);
         _keyFromEnd = keyAt < 0 ? 0 : data.Length - keyAt;
     }
+
+    public GrpcCallTemplate WithToken(string? token) => new(_method, _message, _isStream, token);
 
     /// <summary>Writes the frames of a call.</summary>
     public void Write(IBufferWriter<byte> output, int stream, int key)

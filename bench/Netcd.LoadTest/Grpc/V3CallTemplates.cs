@@ -5,9 +5,20 @@ namespace Netcd.LoadTest.Grpc;
 /// <summary>Templates of the v3 calls that the workloads make. Keys look like <c>PREFIX/0012345</c>.</summary>
 internal static class V3CallTemplates
 {
-    public static GrpcCallTemplate Put(string prefix, int valueBytes) => new(
-        "/etcdserverpb.KV/Put",
-        [.. ProtoField.Bytes(field: 1, Key(prefix)), .. ProtoField.Bytes(field: 2, Enumerable.Repeat((byte)'v', valueBytes).ToArray())]);
+    public static GrpcCallTemplate Put(string prefix, int valueBytes) => new("/etcdserverpb.KV/Put", PutRequest(prefix, valueBytes));
+
+    /// <summary>A transaction that puts a key if another one does not exist, which is always so.</summary>
+    public static GrpcCallTemplate Txn(string prefix, int valueBytes) => new(
+        "/etcdserverpb.KV/Txn",
+        [
+            .. ProtoField.Bytes(field: 1, ProtoField.Bytes(field: 3, Encoding.ASCII.GetBytes($"{prefix}/guard"))),
+            .. ProtoField.Bytes(field: 2, ProtoField.Bytes(field: 2, PutRequest(prefix, valueBytes))),
+        ]);
+
+    /// <summary>A login. A <see cref="CallKey"/> placeholder in the password makes each call a different guess.</summary>
+    public static GrpcCallTemplate Authenticate(string user, ReadOnlySpan<byte> password) => new(
+        "/etcdserverpb.Auth/Authenticate",
+        [.. ProtoField.Bytes(field: 1, Encoding.ASCII.GetBytes(user)), .. ProtoField.Bytes(field: 2, password)]);
 
     /// <param name="prefix">The key prefix.</param>
     /// <param name="isSerializable">Whether the read may be stale, so that the member can serve it locally.</param>
@@ -35,6 +46,9 @@ internal static class V3CallTemplates
     public static GrpcCallTemplate Watch(string prefix) => new("/etcdserverpb.Watch/Watch", AddWatch(prefix), isStream: true);
 
     public static byte[] AddWatch(string prefix) => ProtoField.Bytes(field: 1, Range(prefix));
+
+    private static byte[] PutRequest(string prefix, int valueBytes) =>
+        [.. ProtoField.Bytes(field: 1, Key(prefix)), .. ProtoField.Bytes(field: 2, Enumerable.Repeat((byte)'v', valueBytes).ToArray())];
 
     private static byte[] Key(string prefix) => [.. Encoding.ASCII.GetBytes(prefix), (byte)'/', .. CallKey.Digits];
 

@@ -29,7 +29,10 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
             | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name ?? call.RefusedUser);
         json.Raw(",\"method\":\"POST\",\"path\":"u8);
         json.Text(Encoding.UTF8.GetBytes(call.Method.Path));
-        isTruncated |= WriteKeys(ref json, request);
+        var (targetUser, targetRole) = TargetOf(request);
+        isTruncated |= WriteName(ref json, ",\"targetUser\":"u8, targetUser)
+            | WriteName(ref json, ",\"targetRole\":"u8, targetRole)
+            | WriteKeys(ref json, request);
         json.Raw(isTruncated ? ",\"truncated\":true,\"status\":"u8 : ",\"status\":"u8);
         json.Number((long)HttpStatus.Of(code));
         if (code != StatusCode.OK)
@@ -76,12 +79,31 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
         return isTruncated;
     }
 
+    /// <summary>The user and role that a request of the Auth service is about.</summary>
+    private static (string? User, string? Role) TargetOf(object? request) => request switch
+    {
+        Messages.AuthUserAddRequest add => (add.Name, null),
+        Messages.AuthUserGetRequest get => (get.Name, null),
+        Messages.AuthUserDeleteRequest delete => (delete.Name, null),
+        Messages.AuthUserChangePasswordRequest change => (change.Name, null),
+        Messages.AuthUserGrantRoleRequest grant => (grant.User, grant.Role),
+        Messages.AuthUserRevokeRoleRequest revoke => (revoke.Name, revoke.Role),
+        Messages.AuthRoleAddRequest add => (null, add.Name),
+        Messages.AuthRoleGetRequest get => (null, get.Role),
+        Messages.AuthRoleDeleteRequest delete => (null, delete.Role),
+        Messages.AuthRoleGrantPermissionRequest grant => (null, grant.Name),
+        Messages.AuthRoleRevokePermissionRequest revoke => (null, revoke.Role),
+        _ => default,
+    };
+
     private static IEnumerable<ReadOnlyMemory<byte>> KeysOf(object? request) => request switch
     {
         RangeRequest range => [range.Keys.Key],
         PutRequest put => [put.Key],
         DeleteRangeRequest delete => [delete.Keys.Key],
         TxnRequest txn => txn.Success.Concat(txn.Failure).SelectMany(KeysOf),
+        Messages.AuthRoleGrantPermissionRequest { Perm: { } permission } => [permission.Key.Memory],
+        Messages.AuthRoleRevokePermissionRequest revoke => [revoke.Key.Memory],
         _ => [],
     };
 }

@@ -49,7 +49,7 @@ public sealed class V3CommandCodecTests
         Convert.ToHexStringLower(V3CommandCodec.EncodeRevocation(RequestId, lease: 0x641ba2856769a108).Span));
 
     [Theory]
-    [InlineData("a2060b0884c2a6bbd6d0e88de401e2440c0a04726f6f74120272701a00")] // Adds a v3 user.
+    [InlineData("a2060b0884c2a6bbd6d0e88de401924500")] // Lists the v3 users.
     [InlineData("08011203505554")] // A v2 PUT.
     public void Other_kinds_of_entries_decode_to_null(string entry) => Assert.Null(V3CommandCodec.Decode(Convert.FromHexString(entry)));
 
@@ -75,6 +75,17 @@ public sealed class V3CommandCodecTests
         var command = Assert.IsType<V3Command.Keys>(V3CommandCodec.Decode(Convert.FromHexString(entry + Header)));
 
         Assert.Equal("a", Text.Of(Assert.IsType<Mvcc.Requests.PutRequest>(command.Request).Key.Span));
+    }
+
+    [Fact]
+    public void A_clear_text_password_from_etcd_is_hashed_when_it_is_applied()
+    {
+        var store = new MvccStore();
+        var applier = new MvccCommandApplier(store, leaseTtlSecondsMin: 2, static change => $"hash of {Text.Of(change.Password.Span)}");
+
+        applier.Apply(V3CommandCodec.Decode(Convert.FromHexString(Header + "e2440c0a04726f6f74120272701a00"))!); // Adds root:rp.
+
+        Assert.Equal("hash of rp", store.Auth.Users["root"].PasswordHash);
     }
 
     [Fact]

@@ -37,6 +37,8 @@ internal static class V3Workloads
                 server, connectionCount: 64, concurrency: 1, static () => V3CallTemplates.Put(BenchTarget.Prefix, BenchTarget.ValueBytes),
                 keys, duration);
         });
+        yield return new V3AuthWorkload(duration);
+        yield return new V3LoginWorkload(duration);
         yield return new LeaseWorkload(duration);
         yield return new CompactionWorkload(options.KeyCount);
         yield return new CheckpointWorkload(api, options.KeyCount);

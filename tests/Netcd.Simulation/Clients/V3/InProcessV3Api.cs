@@ -1,5 +1,7 @@
+using System.Text;
 using Google.Protobuf;
 using Netcd.Api.V3;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
@@ -15,10 +17,14 @@ internal sealed class InProcessV3Api(Member member)
     /// Small limits, because runs are short. With the defaults, no watch would need a second batch to catch up, and no queue would
     /// fill.
     /// </summary>
-    public static readonly V3Options Options =
-        new() { WatchBatchRevisionsMax = 3, WatchesPerCatchUpMax = 2, WatchQueueBytesMax = 1000, WatchesPerStreamMax = 8 };
-
-    private static readonly CallMetadata Anonymous = new() { ReadCredentials = static () => [] };
+    public static readonly V3Options Options = new()
+    {
+        WatchBatchRevisionsMax = 3,
+        WatchesPerCatchUpMax = 2,
+        WatchQueueBytesMax = 1000,
+        WatchesPerStreamMax = 8,
+        BcryptCost = 4,
+    };
 
     private readonly V3Handlers _api = new(member, Options, writeAudit: null, static (_, _, _) => { });
 
@@ -49,28 +55,37 @@ internal sealed class InProcessV3Api(Member member)
         CallAsync<LeaseTimeToLiveResponse>(request, cancellationToken);
 
     /// <summary>Calls the method that takes <paramref name="request"/> anonymously, and returns its last response.</summary>
-    public async Task<TResponse> CallAsync<TResponse>(IMessage request, CancellationToken cancellationToken)
+    public Task<TResponse> CallAsync<TResponse>(IMessage request, CancellationToken cancellationToken)
+        where TResponse : IMessage => CallAsync<TResponse>(request, token: "", cancellationToken);
+
+    /// <summary>Calls the method that takes <paramref name="request"/> with a token, and returns its last response.</summary>
+    public async Task<TResponse> CallAsync<TResponse>(IMessage request, string token, CancellationToken cancellationToken)
         where TResponse : IMessage
     {
         var method = _api.Methods.All.First(method => method.Descriptor.InputType == request.Descriptor);
         byte[] response = [];
         var transport = new InMemoryTransport([request.ToByteArray()], bytes => Task.FromResult(response = bytes));
-        await _api.Dispatcher.RunAsync(new V3Call(method, Anonymous, transport, cancellationToken));
+        await _api.Dispatcher.RunAsync(new V3Call(method, MetadataOf(token), transport, cancellationToken));
         return (TResponse)method.Descriptor.OutputType.Parser.ParseFrom(response);
     }
 
     /// <param name="receiveAsync">Gets the responses.</param>
-    public WatchStream Watch(Func<WatchResponse, Task> receiveAsync)
+    /// <param name="token">The caller's token, if any.</param>
+    public WatchStream Watch(Func<WatchResponse, Task> receiveAsync, string token = "")
     {
         var transport = new InMemoryTransport(requests: [], bytes => receiveAsync(WatchResponse.Parser.ParseFrom(bytes)));
-        var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, Anonymous, transport, CancellationToken.None);
+        var call = new V3Call(_api.Methods.Find("/etcdserverpb.Watch/Watch")!, MetadataOf(token), transport, CancellationToken.None);
         var watches = new WatchSet(member.V3, Options);
+        var authorizer = new CallAuthorizer(member, new CallAuthenticator(member, Options, static (_, _, _) => { }));
         return new(
             watches,
             member.V3.Revisions,
             new WatchHistoryReader(member.V3.Revisions, Options),
+            new WatchAccess(call, authorizer, member.V3.Revisions),
             new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
             Options,
             member.Clock);
     }
+
+    private static CallMetadata MetadataOf(string token) => new() { ReadCredentials = () => Encoding.UTF8.GetBytes(token) };
 }

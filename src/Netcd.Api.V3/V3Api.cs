@@ -15,6 +15,7 @@ namespace Netcd.Api.V3;
 public sealed class V3Api : IAsyncDisposable
 {
     private readonly Http2Server _http2;
+    private readonly Lazy<V3Handlers> _calls;
 
     /// <param name="member">The member that serves the API.</param>
     /// <param name="options">The limits of the API.</param>
@@ -25,7 +26,7 @@ public sealed class V3Api : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(member);
         ArgumentNullException.ThrowIfNull(options);
-        var calls = new Lazy<V3Handlers>(() => new V3Handlers(member, options, writeAudit, logFailedLogin));
+        var calls = _calls = new Lazy<V3Handlers>(() => new V3Handlers(member, options, writeAudit, logFailedLogin));
         var grpc = new Lazy<GrpcEndpoint>(() => new GrpcEndpoint(calls.Value, options));
         var http2 = new Http2Options
         {
@@ -45,6 +46,9 @@ public sealed class V3Api : IAsyncDisposable
 
     /// <summary>Handles requests under <c>/v3/</c> and <c>/v3beta/</c>.</summary>
     public IHttpHandler Gateway { get; }
+
+    /// <summary>Returns the user of the token in an Authorization header, or null if it is not valid.</summary>
+    public string? FindTokenUser(byte[] authorization) => _calls.Value.Authenticator.FindTokenUser(authorization);
 
     public ValueTask DisposeAsync() => _http2.DisposeAsync();
 

@@ -34,6 +34,14 @@ public sealed record ApiOptions
     /// <summary>Whether <c>/v2/</c> and <c>/new</c> are served (<c>--enable-v2</c>). Default true.</summary>
     public bool ServesV2 { get; init; } = true;
 
+    /// <summary>
+    /// Whether the operator asked for the v2 API. If not, v3 authentication stops anonymous writes unless the cluster has used it.
+    /// </summary>
+    public bool IsV2Requested { get; init; }
+
+    /// <summary>Returns the v3 user of the token in an Authorization header, or null. Null if the v3 API is disabled.</summary>
+    public Func<byte[], string?>? FindV3TokenUser { get; init; }
+
     /// <summary>Whether <c>/new</c> creates discovery tokens for new clusters.</summary>
     public bool IsDiscoveryService { get; init; }
 

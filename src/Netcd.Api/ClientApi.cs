@@ -50,10 +50,12 @@ public sealed class ClientApi : IHttpHandler
         var probes = new ProbeMetrics(reader.Meter);
         Metrics = new MetricsApi(health, metrics, [ProbeEndpoint.Live(member, probes), ProbeEndpoint.Ready(member, probes)]);
         _cors = new Cors(options.CorsOrigins);
-        var access = new V2Authorizer(member, options.ClientCertAuth, logger);
-        _keys = new V2KeysEndpoint(member, access, clusterId, keysMetrics);
-        _members = new V2MembersEndpoint(member, access, clusterId, logger);
-        _auth = new V2AuthEndpoint(member, access, clusterId, logger);
+        var basic = new BasicAuthenticator(new FailedLoginLogger(member.Clock, logger));
+        var access = new V2Authorizer(member, options.ClientCertAuth, basic);
+        var guard = new V3AuthGuard(member, access, basic, options);
+        _keys = new V2KeysEndpoint(member, access, guard, clusterId, keysMetrics);
+        _members = new V2MembersEndpoint(member, guard, clusterId, logger);
+        _auth = new V2AuthEndpoint(member, access, guard, clusterId, logger);
         _audit = options.WriteAudit is { } write ? new AuditLog(member.Clock, write) : null;
         _v3 = options.V3;
         _servesV2 = options.ServesV2;
@@ -68,7 +70,7 @@ public sealed class ClientApi : IHttpHandler
             ("/v2/stats/store"u8.ToArray(), Sync(stats.HandleStore)),
             ("/metrics"u8.ToArray(), Sync(metrics.Handle)),
             ("/debug/vars"u8.ToArray(), Sync(new DebugVarsEndpoint(member, options.CommandLine).Handle)),
-            ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(options.SetLogLevel, logger).HandleAsync),
+            ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(guard, options.SetLogLevel, logger).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
             .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new DiscoveryTokenEndpoint(member).HandleAsync)]

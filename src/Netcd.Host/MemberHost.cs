@@ -32,7 +32,10 @@ public sealed class MemberHost : IAsyncDisposable
                 member, v3 with { ClientCertAuth = options.Api.ClientCertAuth }, options.Api.WriteAudit,
                 new FailedLoginLogger(member.Clock, apiLogger).LogFailure)
             : null;
-        _clientApi = new ClientApi(member, meters, options.Api with { V3 = options.ServesJsonGateway ? _v3Api?.Gateway : null }, apiLogger);
+        var api = _v3Api is null
+            ? options.Api
+            : options.Api with { V3 = options.ServesJsonGateway ? _v3Api.Gateway : null, FindV3TokenUser = _v3Api.FindTokenUser };
+        _clientApi = new ClientApi(member, meters, api, apiLogger);
         _peerApi = new PeerApi(member, raft);
     }
 

@@ -288,12 +288,12 @@ public sealed class Member : IAsyncDisposable
 
     private async Task WarnIfV3IsOpenAsync()
     {
-        if (!AuthRecords.IsEnabledIn(Store))
+        if (!AuthRecords.IsEnabledIn(Store) || V3.HasUsers)
         {
             await Published; // A member that joins, or is behind, learns of it from the leader.
         }
 
-        if (V3.IsServed && AuthRecords.IsEnabledIn(Store))
+        if (V3 is { IsServed: true, IsAuthEnabled: false } && AuthRecords.IsEnabledIn(Store))
         {
             MemberLog.V3IsOpen(_parts.Logger);
         }

@@ -123,7 +123,7 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
         Message = "authentication is on, but it protects only v2 keys: every client can read and write all v3 keys. "
-            + "To close the v3 API, start every member with --enable-v3=false")]
+            + "To close the v3 API, start every member with --enable-v3=false. To protect it, run etcdctl auth enable")]
     public static partial void V3IsOpen(ILogger logger);
 
     [LoggerMessage(EventId = 3023, Level = LogLevel.Information, Message = "compacted raft log at {Index}")]

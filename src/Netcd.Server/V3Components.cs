@@ -51,6 +51,12 @@ public sealed class V3Components
     /// <summary>Read access to the v3 keys.</summary>
     public MvccReader Revisions { get; }
 
+    /// <summary>Whether v3 authentication is on, even if this member does not serve the API.</summary>
+    public bool IsAuthEnabled => Revisions.Auth.IsEnabled;
+
+    /// <summary>Whether there are v3 users. Authentication cannot be on without one.</summary>
+    public bool HasUsers => !Revisions.Auth.Users.IsEmpty;
+
     /// <summary>The v3 users that have a password.</summary>
     public IUserDirectory Users { get; }
 
@@ -80,6 +86,9 @@ public sealed class V3Components
 
     /// <summary>Compacts old revisions while this member is the leader.</summary>
     internal AutoCompaction AutoCompaction { get; }
+
+    /// <summary>Whether a v3 user has the role root.</summary>
+    public bool IsRoot(string user) => Revisions.Auth.Users.TryGetValue(user, out var found) && found.IsRoot;
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
     public RevisionSignal CreateWatchSignal() => new(_taskOptions);

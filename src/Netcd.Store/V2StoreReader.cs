@@ -75,6 +75,9 @@ public abstract class V2StoreReader
     public StoreNode? Peek(KeyPath path) =>
         PathLookup.Find(path.Span, _state.Root).Node is { } node ? new StoreNode(path, node) : null;
 
+    /// <summary>Whether the replicated event history has a change at or below a path.</summary>
+    public bool HasEventWithin(KeyPath path) => Hub.HasEventWithin(path);
+
     /// <summary>Starts a watch. The caller must dispose the watcher.</summary>
     /// <param name="path">The key to watch, which need not exist.</param>
     /// <param name="recursive">Whether to watch its descendants too.</param>

@@ -327,6 +327,7 @@ internal sealed class NetcdProcess : IDisposable
         CommandLine = [Environment.ProcessPath ?? "netcd", .. _arguments],
         ClientCertAuth = _settings.ClientTls.ClientCertAuth,
         ServesV2 = _settings.ServesV2,
+        IsV2Requested = _settings.IsV2Requested || _settings.IsDiscoveryService,
         IsDiscoveryService = _settings.IsDiscoveryService,
         WriteAudit = WriteAudit,
         SetLogLevel = level => _levels.SetAll(EtcdLevels.Of(level, eventId: default)),

@@ -28,7 +28,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
     /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
     public async ValueTask<Principal?> IdentifyV3Async(V3Call call) =>
         await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
-        : options.ClientCertAuth && call.Origin.CommonName is { } name ? new Principal(name)
+        : options.ClientCertAuth && call.Origin is { IsForwarded: false, CommonName: { } name } ? new Principal(name)
         : null;
 
     /// <summary>Identifies a v2 user. Returns null for a caller without credentials.</summary>
@@ -36,6 +36,9 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
     public async ValueTask<AuthUser?> IdentifyV2Async(V3Call call) =>
         await IdentifyAsync(call, isV3User: false)
             ?? (options.ClientCertAuth ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
+
+    /// <summary>Returns the v3 user of a token, by the local state. Null if the token is not valid.</summary>
+    public string? FindTokenUser(byte[] credentials) => _tokens.Verify(TokenOf(credentials), member.V3.Users)?.Name;
 
     private async ValueTask<AuthUser?> IdentifyAsync(V3Call call, bool isV3User)
     {

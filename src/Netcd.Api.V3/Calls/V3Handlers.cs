@@ -18,7 +18,7 @@ internal sealed class V3Handlers
     public V3Handlers(
         Member member, V3Options options, Action<string>? writeAudit, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
     {
-        var authenticator = new CallAuthenticator(member, options, logFailedLogin);
+        var authenticator = Authenticator = new CallAuthenticator(member, options, logFailedLogin);
         var authorizer = new CallAuthorizer(member, authenticator);
         var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options), new V3Quota(member));
         Keys = new KvCalls(member, headers, raft, authorizer, quota, options);
@@ -32,6 +32,8 @@ internal sealed class V3Handlers
         Dispatcher = new CallDispatcher(
             member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
     }
+
+    public CallAuthenticator Authenticator { get; }
 
     public MethodTable Methods { get; }
 

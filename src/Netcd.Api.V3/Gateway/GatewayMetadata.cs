@@ -22,6 +22,7 @@ internal static class GatewayMetadata
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
             CommonNames = exchange.ClientCommonNames,
+            IsForwarded = !exchange.Header("X-Forwarded-For"u8).IsEmpty,
             ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;

@@ -8,4 +8,13 @@ internal enum AccessDecision
 
     /// <summary>Undecided: the password verification queue is full.</summary>
     Busy,
+
+    /// <summary>Denied: v3 authentication is on, and the caller is not its root.</summary>
+    NeedsV3Root,
+
+    /// <summary>Denied: v3 authentication is on, and the cluster has not used the v2 API.</summary>
+    V2Unused,
+
+    /// <summary>Undecided: this member could not confirm that its state is current.</summary>
+    NoQuorum,
 }

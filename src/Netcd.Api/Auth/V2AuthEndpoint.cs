@@ -11,7 +11,7 @@ using Netcd.Server.Auth;
 namespace Netcd.Api.Auth;
 
 /// <summary>Serves <c>/v2/auth</c>: enabling and disabling authentication, users and roles.</summary>
-internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, ClusterIdHeader clusterId, ILogger logger)
+internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, V3AuthGuard guard, ClusterIdHeader clusterId, ILogger logger)
 {
     private readonly AuthRecords _records = member.AuthRecords;
     private readonly AuthAdmin _changes = new(member.Proposals, member.AuthRecords, logger);
@@ -321,6 +321,11 @@ internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, Cluster
     {
         var decision =
             await (exchange.Method == RequestMethod.Get ? access.CheckRootAsync(exchange) : access.CheckRootForChangeAsync(exchange));
+        if (decision == AccessDecision.Granted && exchange.Method != RequestMethod.Get && guard.GuardsWrites)
+        {
+            decision = await guard.CheckWriteAsync(exchange);
+        }
+
         if (decision != AccessDecision.Granted)
         {
             V2AuthResponse.WriteDenied(exchange, decision);

@@ -67,14 +67,15 @@ internal static class V2AuthResponse
     /// <summary>Writes the error for an unauthorized request, in the format of all endpoints except <c>/v2/keys</c>.</summary>
     public static void WriteDenied(HttpExchange exchange, AccessDecision access)
     {
-        if (access == AccessDecision.Busy)
+        var (status, message) = access switch
         {
-            JsonErrorResponse.Write(exchange, statusCode: 503, "netcd: too many pending password checks, try again later");
-        }
-        else
-        {
-            JsonErrorResponse.Write(exchange, statusCode: 401, "Insufficient credentials");
-        }
+            AccessDecision.Busy => (503, "netcd: too many pending password checks, try again later"),
+            AccessDecision.NoQuorum => (500, "etcdserver: request timed out: nothing was changed; check that a quorum of the members runs"),
+            AccessDecision.NeedsV3Root => (401, $"Insufficient credentials: {V3AuthGuard.RootAdvice}"),
+            AccessDecision.V2Unused => (401, $"Insufficient credentials: {V3AuthGuard.UnusedAdvice}"),
+            _ => (401, "Insufficient credentials"),
+        };
+        JsonErrorResponse.Write(exchange, status, message);
     }
 
     public static int StatusOf(AuthErrorKind reason) => reason switch

@@ -1,11 +1,7 @@
-using System.Net;
-using System.Security.Cryptography;
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Netcd.Api.Audit;
 using Netcd.Api.Keys;
 using Netcd.Http;
-using Netcd.Http.Requests;
 using Netcd.Server;
 using Netcd.Server.Auth;
 
@@ -13,11 +9,9 @@ namespace Netcd.Api.Auth;
 
 /// <summary>Authorizes v2 requests by their credentials and the current users and roles. Thread-safe.</summary>
 /// <remarks>Completes synchronously while authentication is off, for requests without credentials, and for cached passwords.</remarks>
-internal sealed class V2Authorizer(Member member, bool useCertificateAuth, ILogger logger)
+internal sealed class V2Authorizer(Member member, bool useCertificateAuth, BasicAuthenticator basic)
 {
     private const int StackBytesMax = 512;
-
-    private readonly FailedLoginLogger _failedLogins = new(member.Clock, logger);
 
     /// <summary>Whether authentication is enabled.</summary>
     public bool IsAuthEnabled => member.AuthRecords.IsEnabled;
@@ -59,6 +53,9 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, ILogg
             ? new ValueTask<AccessDecision>(KeyAccess(exchange, recursive, identifying.Result))
             : KeyAccessAsync(exchange, recursive, identifying);
     }
+
+    /// <summary>Whether the request proves a v2 user, as opposed to a guest.</summary>
+    public async ValueTask<bool> IsUserAsync(HttpExchange exchange) => (await IdentifyAsync(exchange)).User is not null;
 
     private static async ValueTask<AccessDecision> RootAccessAsync(HttpExchange exchange, ValueTask<Caller> identifying) =>
         RootAccess(exchange, await identifying);
@@ -113,90 +110,12 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, ILogg
         return false;
     }
 
-    private ValueTask<Caller> IdentifyAsync(HttpExchange exchange)
-    {
-        var header = exchange.Header("Authorization"u8);
-        if (header.IsEmpty)
-        {
-            return new ValueTask<Caller>(
-                useCertificateAuth && member.AuthRecords.FindFirstUser(exchange.ClientCommonNames) is { } user
-                    ? Caller.Of(user)
-                    : Caller.Anonymous);
-        }
-
-        var large = header.Length > StackBytesMax ? GC.AllocateUninitializedArray<byte>(header.Length, pinned: true) : [];
-        var buffer = header.Length > StackBytesMax ? large : stackalloc byte[StackBytesMax];
-        try
-        {
-            if (!BasicCredentials.TryRead(header, buffer, out var name, out var password))
-            {
-                _failedLogins.LogFailure(exchange.RemoteEndPoint, name: default, LoginStatus.Refused);
-                return new ValueTask<Caller>(Caller.Refused);
-            }
-
-            var login = member.Passwords.CheckAsync(name, password, exchange, OriginOf, CancellationOf);
-            if (!login.IsCompletedSuccessfully)
-            {
-                return CompleteLoginAsync(exchange, name.ToArray(), login);
-            }
-
-            var caller = Caller.Of(login.Result);
-            if (caller.User is null)
-            {
-                RecordFailedLogin(exchange, name, caller.Status);
-            }
-
-            return new ValueTask<Caller>(caller);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(buffer);
-        }
-    }
-
-    private async ValueTask<Caller> CompleteLoginAsync(HttpExchange exchange, byte[] name, ValueTask<LoginResult> login)
-    {
-        try
-        {
-            var caller = Caller.Of(await login);
-            if (caller.User is null)
-            {
-                RecordFailedLogin(exchange, name, caller.Status);
-            }
-
-            return caller;
-        }
-        catch (OperationCanceledException)
-        {
-            // Audit it although the client has disconnected: an attacker who guesses passwords need not wait for responses.
-            AuditRejectedUser(exchange, name);
-            throw;
-        }
-    }
-
-    private void RecordFailedLogin(HttpExchange exchange, ReadOnlySpan<byte> name, LoginStatus status)
-    {
-        _failedLogins.LogFailure(exchange.RemoteEndPoint, name, status);
-        AuditRejectedUser(exchange, name);
-    }
-
-    private static void AuditRejectedUser(HttpExchange exchange, ReadOnlySpan<byte> name)
-    {
-        if (AuditEntry.Of(exchange) is { } entry)
-        {
-            entry.RefusedUser = Encoding.UTF8.GetString(name);
-        }
-    }
-
-    /// <summary>
-    /// Returns the token that cancels a password check. Only reads are canceled: a client that sends a write and disconnects still
-    /// wants it applied.
-    /// </summary>
-    private static CancellationToken CancellationOf(HttpExchange exchange) =>
-        exchange.Method is RequestMethod.Get or RequestMethod.Head ? exchange.Aborted : CancellationToken.None;
-
-    private static LoginOrigin OriginOf(HttpExchange exchange) =>
-        exchange.RemoteEndPoint is IPEndPoint from ? LoginOrigin.Of(from.Address) : default;
+    private ValueTask<Caller> IdentifyAsync(HttpExchange exchange) => exchange.Header("Authorization"u8).IsEmpty
+        ? new ValueTask<Caller>(
+            useCertificateAuth && member.AuthRecords.FindFirstUser(exchange.ClientCommonNames) is { } user
+                ? Caller.Of(user)
+                : Caller.Anonymous)
+        : basic.IdentifyAsync(exchange, member.Passwords);
 
     private static void AuditUser(HttpExchange exchange, Caller caller)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using Netcd.Api.Auth;
 using Netcd.Api.Errors;
 using Netcd.GoText;
 using Netcd.Http;
@@ -8,7 +9,7 @@ using Netcd.Http.Responses;
 namespace Netcd.Api.Debug;
 
 /// <summary>Serves <c>/config/local/log</c>, which sets this member's minimum log level.</summary>
-internal sealed class LocalLogEndpoint(Action<LogLevel> setLevel, ILogger logger)
+internal sealed class LocalLogEndpoint(V3AuthGuard guard, Action<LogLevel> setLevel, ILogger logger)
 {
     private const int BodyBytesMax = 64 * 1024;
 
@@ -17,6 +18,12 @@ internal sealed class LocalLogEndpoint(Action<LogLevel> setLevel, ILogger logger
         if (exchange.Method != RequestMethod.Put)
         {
             TextPage.MethodNotAllowed(exchange, "PUT"u8);
+            return;
+        }
+
+        if (await guard.CheckLocalChangeAsync(exchange) is not AccessDecision.Granted and var denial)
+        {
+            V2AuthResponse.WriteDenied(exchange, denial);
             return;
         }
 

@@ -13,7 +13,7 @@ namespace Netcd.Api.Keys;
 
 /// <summary>Serves <c>/v2/keys</c>: validates a request, then reads, watches or proposes a command to Raft.</summary>
 internal sealed class V2KeysEndpoint(
-    Member member, V2Authorizer access, ClusterIdHeader clusterId, V2RequestMetrics metrics)
+    Member member, V2Authorizer access, V3AuthGuard guard, ClusterIdHeader clusterId, V2RequestMetrics metrics)
 {
     /// <summary>The limit on a written key's length times its depth, which bounds what the key adds to a snapshot.</summary>
     private const long LengthTimesDepthMax = 8 * 1024 * 1024;
@@ -101,8 +101,13 @@ internal sealed class V2KeysEndpoint(
         return ValueTask.CompletedTask;
     }
 
-    private static void WriteError(HttpExchange exchange, AccessDecision decision) => V2ResponseWriter.WriteError(
-        exchange, decision == AccessDecision.Busy ? V2Errors.TooManyLogins : V2Errors.AuthRequired);
+    private static void WriteError(HttpExchange exchange, AccessDecision decision) => V2ResponseWriter.WriteError(exchange, decision switch
+    {
+        AccessDecision.Busy => V2Errors.TooManyLogins,
+        AccessDecision.NoQuorum => V2Errors.ProposalFailed(ProposalResult.TimedOut.Cause),
+        AccessDecision.V2Unused => V2Errors.AuthRequired with { Cause = V3AuthGuard.UnusedAdvice },
+        _ => V2Errors.AuthRequired,
+    });
 
     /// <summary>Executes an authorized request. <c>authVersion</c> identifies the users and roles that it was authorized against.</summary>
     private ValueTask Dispatch(HttpExchange exchange, V2Request request, StoreNode? authVersion)
@@ -185,6 +190,13 @@ internal sealed class V2KeysEndpoint(
     private async ValueTask WriteAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request)
     {
         var started = Stopwatch.GetTimestamp();
+        if (guard.GuardsWrites && await guard.CheckWriteAsync(exchange) is not AccessDecision.Granted and var denial)
+        {
+            WriteError(exchange, denial);
+            metrics.Failed(kind, exchange.StatusCode);
+            return;
+        }
+
         var command = V2CommandFactory.Of(kind, path, request, member.Clock);
         // No cancellation token is needed: the proposal times out.
         switch (await member.Proposals.ProposeAsync(command, completeInline: true, CancellationToken.None))

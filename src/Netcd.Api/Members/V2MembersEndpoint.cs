@@ -7,14 +7,13 @@ using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Raft;
 using Netcd.Server;
-using Netcd.Server.Auth;
 using Netcd.Server.Membership;
 
 namespace Netcd.Api.Members;
 
 /// <summary>Serves <c>/v2/members</c>: lists, adds, updates and removes members.</summary>
 internal sealed class V2MembersEndpoint(
-    Member member, V2Authorizer access, ClusterIdHeader clusterId, ILogger logger)
+    Member member, V3AuthGuard guard, ClusterIdHeader clusterId, ILogger logger)
 {
     private const int BodyBytesMax = 1024 * 1024;
 
@@ -39,8 +38,7 @@ internal sealed class V2MembersEndpoint(
 
     private async ValueTask ChangeAsync(HttpExchange exchange)
     {
-        var decision =
-            await (AuthRecords.IsEnabledIn(member.Store) ? access.CheckRootForChangeAsync(exchange) : access.CheckRootAsync(exchange));
+        var decision = await guard.CheckMembershipChangeAsync(exchange);
         if (decision != AccessDecision.Granted)
         {
             V2AuthResponse.WriteDenied(exchange, decision);

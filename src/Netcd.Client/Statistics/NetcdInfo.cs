@@ -3,7 +3,8 @@ namespace Netcd.Client.Statistics;
 /// <summary>Information that a netcd member reports about itself beyond etcd's API. Immutable.</summary>
 public sealed class NetcdInfo
 {
-    internal NetcdInfo(string version, string commit, bool servesV3) => (Version, Commit, ServesV3) = (version, commit, servesV3);
+    internal NetcdInfo(string version, string commit, bool servesV3, bool isV3AuthEnabled) =>
+        (Version, Commit, ServesV3, IsV3AuthEnabled) = (version, commit, servesV3, isV3AuthEnabled);
 
     /// <summary>The version of netcd, such as <c>0.1.0</c>; empty if the member is too old to report it.</summary>
     public string Version { get; }
@@ -13,4 +14,7 @@ public sealed class NetcdInfo
 
     /// <summary>Whether it serves the v3 API. Authentication of the v2 API does not protect v3 keys.</summary>
     public bool ServesV3 { get; }
+
+    /// <summary>Whether v3 authentication is on. Changing members then needs the credentials of a v3 user with the role root.</summary>
+    public bool IsV3AuthEnabled { get; }
 }

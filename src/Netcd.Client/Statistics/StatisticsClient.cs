@@ -43,8 +43,9 @@ public sealed class StatisticsClient
             using var json = await GetJsonAsync("/netcd/members", cancellationToken).ConfigureAwait(false);
             return JsonRequests.Read(json, root => root.TryGetProperty("self", out var self)
                 ? new NetcdInfo(
-                    JsonRequests.Text(self, "netcdVersion"), JsonRequests.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean())
-                : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _)));
+                    JsonRequests.Text(self, "netcdVersion"), JsonRequests.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean(),
+                    self.TryGetProperty("v3Auth", out var v3Auth) && v3Auth.GetBoolean())
+                : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _), isV3AuthEnabled: false));
         }
         catch (NetcdException missing) when (missing.StatusCode == HttpStatusCode.NotFound)
         {

@@ -1,7 +1,7 @@
 // The page: what stands around the views, and what they share.
 import { isOn } from './api/auth.js';
 import { allowWriting, explain, logIn, logOut, NoAnswer, request, user } from './api/client.js';
-import { readCluster, slowMs } from './api/cluster.js';
+import { hasV3Auth, readCluster, slowMs } from './api/cluster.js';
 import { Feed } from './api/feed.js';
 import { takeTurns } from './api/turns.js';
 import { keysView } from './keys/keys-view.js';
@@ -26,6 +26,7 @@ const page = {
   clusterProblem: null,
   feedState: 'waiting',
   isAuthOn: false,
+  isV3AuthOn: false,
   watched: '/', // What the changes are followed of.
   placeIn: placeOf,
   go: (place) => {
@@ -145,6 +146,12 @@ function begin() {
     page.isAuthOn = isAuthOn;
     drawHeader();
   }, () => {});
+  hasV3Auth().then((isV3AuthOn) => {
+    if (isV3AuthOn !== page.isV3AuthOn) {
+      page.isV3AuthOn = isV3AuthOn;
+      drawHeader();
+    }
+  });
   page.tree.open(page.tree.root).catch((failure) => {
     page.feedState = failure;
     view.draw();
@@ -219,7 +226,7 @@ function drawHeader() {
     h('strong', { class: 'brand' }, 'netcd'),
     h('nav', { 'aria-label': t('views') }, Object.keys(views).map(tab)),
     h('a', { class: 'state', href: '#/members/' }, t('loading')),
-    (user() || page.isAuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
+    (user() || page.isAuthOn || page.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
     h('button', { type: 'button', class: 'quiet', onclick: settings }, t('settings')));
   document.title = `${t(view?.name ?? 'keys')} · netcd`;
   if (page.cluster) {
@@ -237,7 +244,7 @@ function askForLogin() {
       h('p', { class: 'hint' }, t('loginHint')),
     ],
     act: async (data) => {
-      if (!await isOn()) {
+      if (!await isOn() && !await hasV3Auth()) {
         throw new Error(t('loginOff'));
       }
       logIn(data.get('name'), data.get('password'));

@@ -23,7 +23,7 @@ internal static class AuthToggleCommands
         {
             await (enable ? client.Auth.EnableAsync(token) : client.Auth.DisableAsync(token)).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, enable ? "Authentication Enabled" : "Authentication Disabled");
-            if (enable && await ServesV3Async(client, token).ConfigureAwait(false))
+            if (enable && await IsV3OpenAsync(client, token).ConfigureAwait(false))
             {
                 await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
                 call.Console.Errors.WriteLine($"Warning: {OpenV3Warning.Problem}. {OpenV3Warning.Remedy}");
@@ -31,11 +31,12 @@ internal static class AuthToggleCommands
         });
     }
 
-    private static async Task<bool> ServesV3Async(NetcdClient client, CancellationToken timeout)
+    private static async Task<bool> IsV3OpenAsync(NetcdClient client, CancellationToken timeout)
     {
         try
         {
-            return await client.Statistics.GetNetcdInfoAsync(timeout).ConfigureAwait(false) is { ServesV3: true };
+            return await client.Statistics.GetNetcdInfoAsync(timeout).ConfigureAwait(false)
+                is { ServesV3: true, IsV3AuthEnabled: false };
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {

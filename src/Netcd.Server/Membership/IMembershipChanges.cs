@@ -8,6 +8,9 @@ namespace Netcd.Server.Membership;
 /// </summary>
 public interface IMembershipChanges
 {
+    /// <summary>Whether this member is connected to a quorum of the voters.</summary>
+    bool IsQuorumConnected { get; }
+
     /// <summary>
     /// Adds a member, which must then be started. Its ID is derived from the URLs and the time. If all members support learners, it
     /// joins as one and is promoted when it has caught up. Otherwise it joins as a voter, after safety checks.

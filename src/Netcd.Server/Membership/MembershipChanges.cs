@@ -32,6 +32,8 @@ internal sealed class MembershipChanges(
         Explanation = "a learner needs a cluster of version 3.4; start or upgrade all members first",
     };
 
+    public bool IsQuorumConnected => QuorumGuard.HasQuorum(membership.Current, self, peers.ActiveSince);
+
     public ValueTask<MembershipResult> AddAsync(
         IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {

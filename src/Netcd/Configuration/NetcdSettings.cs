@@ -98,6 +98,9 @@ internal sealed record NetcdSettings
 
     public required bool ServesV2 { get; init; }
 
+    /// <summary>Whether the v2 API is on because the operator said so, and not by default.</summary>
+    public required bool IsV2Requested { get; init; }
+
     public required bool AllowV3Keys { get; init; }
 
     /// <summary>The v3 API's settings; null if it is disabled.</summary>
@@ -179,6 +182,7 @@ internal sealed record NetcdSettings
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
             ServesV2 = flags.Get(EtcdFlags.EnableV2),
+            IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
             AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
             V3 = V3Settings.From(flags),
             Discovery = DiscoverySettings.From(flags),

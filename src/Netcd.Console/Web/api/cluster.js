@@ -36,8 +36,11 @@ async function ownAccount() {
   }
 }
 
-/** Whether this member is a netcd that serves the v3 API, whose keys v2 authentication does not protect. */
-export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) => body.self?.servesV3 ?? 'v3Revision' in body, () => false);
+/** Whether this member is a netcd that serves the v3 API, whose keys no authentication protects. */
+export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) => !body.self?.v3Auth && (body.self?.servesV3 ?? 'v3Revision' in body), () => false);
+
+/** Whether v3 authentication is on. Its root then logs in to change members. */
+export const hasV3Auth = () => request('GET', 'netcd/members').then(({ body }) => body.self?.v3Auth === true, () => false);
 
 /** etcd tells only who belongs to the cluster and who leads: whether the others are there, each has to say itself. */
 async function askAll(members) {

@@ -270,7 +270,7 @@ export default {
   // Users and roles
   authOn: 'Authentication is on',
   v3IsOpen: 'Authentication protects only v2 keys: every client can read and write all v3 keys. '
-    + 'To close the v3 API, start every member with --enable-v3=false.',
+    + 'To close the v3 API, start every member with --enable-v3=false. To protect it, run etcdctl auth enable.',
   authOff: 'Authentication is off: everybody may read and change everything',
   turnOn: 'Turn on',
   turnOff: 'Turn off',

@@ -256,7 +256,7 @@ export default {
   noFigures: '暂无数据',
 
   authOn: '认证已启用',
-  v3IsOpen: '认证只保护 v2 的键：任何客户端都可以读写所有 v3 的键。要关闭 v3 API，请用 --enable-v3=false 启动每个成员。',
+  v3IsOpen: '认证只保护 v2 的键：任何客户端都可以读写所有 v3 的键。要关闭 v3 API，请用 --enable-v3=false 启动每个成员。要保护它，请运行 etcdctl auth enable。',
   authOff: '认证未启用：任何人都可以读取和修改所有内容',
   turnOn: '启用',
   turnOff: '停用',

@@ -23,7 +23,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     private const int LetterCount = 16;
     private const int CachedTokensMax = 10_000;
 
-    private readonly long _renewalMs = (long)options.TokenTtl.TotalMilliseconds / 4;
+    private static readonly TimeSpan V2TokenTtl = TimeSpan.FromHours(1);
+
     private readonly ConcurrentDictionary<string, CachedToken> _cache = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private volatile TokenTable _localTokens = TokenTable.Empty;
@@ -37,7 +38,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     public async ValueTask<string> IssueAsync(AuthUser user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var record = NewRecord(DigestOf(letters), user.Name, DigestOf(user.PasswordHash));
+        var (now, ttlMs) = (NowMs, (long)(isV3User ? options.TokenTtl : V2TokenTtl).TotalMilliseconds);
+        var record = new TokenRecord(DigestOf(letters), user.Name, DigestOf(user.PasswordHash), now, now + ttlMs + (ttlMs / 4));
         switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), cancellationToken))
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
@@ -82,9 +84,11 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             AddToCache(token, cached);
         }
 
-        if (now - record.ProposedAtMs >= _renewalMs && cached.TryBeginRenewal())
+        var lifetimeMs = record.ExpiresAtMs - record.ProposedAtMs;
+        if (now - record.ProposedAtMs >= lifetimeMs / 5 && cached.TryBeginRenewal())
         {
-            _ = RenewAsync(cached, isLocal: replicated is null);
+            var renewal = new TokenRecord(cached.Digest, User: "", PasswordDigest: "", now, now + lifetimeMs);
+            _ = RenewAsync(cached, renewal, isLocal: replicated is null);
         }
 
         return user;
@@ -102,16 +106,9 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
     private static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private TokenRecord NewRecord(string digest, string user, string passwordDigest)
-    {
-        var now = NowMs;
-        return new TokenRecord(digest, user, passwordDigest, now, now + (long)options.TokenTtl.TotalMilliseconds + _renewalMs);
-    }
-
     /// <summary>Never throws. If the proposal fails, the next use of the token tries again.</summary>
-    private async Task RenewAsync(CachedToken token, bool isLocal)
+    private async Task RenewAsync(CachedToken token, TokenRecord renewal, bool isLocal)
     {
-        var renewal = NewRecord(token.Digest, user: "", passwordDigest: "");
         if (isLocal)
         {
             ApplyLocally(renewal);

@@ -34,17 +34,11 @@ internal sealed class KvCalls(
         return await raft.ProposeAsync(EntryKind.DeleteRange, call);
     }
 
-    public async ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call)
-    {
-        await KvWorkEstimate.ToCheck(request);
-        KvRequestValidator.Check(request, options.TxnOpsMax);
-        var result = request.IsReadOnly
-            ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
-            : await WriteAsync(request, call);
-        return result is V3Result.Txn { IsTooLarge: true } ? throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly) : result;
+    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) => TxnAsync(request, composed: null, call);
 
-        static bool IsSerializable(MvccRequest operation) => operation is RangeRequest { IsSerializable: true };
-    }
+    /// <summary>Executes a transaction that another service has composed, as if the caller had sent it.</summary>
+    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call) =>
+        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), composed, call);
 
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
@@ -52,11 +46,25 @@ internal sealed class KvCalls(
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 
-    private async ValueTask<V3Result> WriteAsync(TxnRequest request, V3Call call)
+    private async ValueTask<V3Result> TxnAsync(TxnRequest request, IMessage? composed, V3Call call)
+    {
+        await KvWorkEstimate.ToCheck(request);
+        KvRequestValidator.Check(request, options.TxnOpsMax);
+        var result = request.IsReadOnly
+            ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
+            : await WriteAsync(request, composed, call);
+        return result is V3Result.Txn { IsTooLarge: true } ? throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly) : result;
+
+        static bool IsSerializable(MvccRequest operation) => operation is RangeRequest { IsSerializable: true };
+    }
+
+    private async ValueTask<V3Result> WriteAsync(TxnRequest request, IMessage? composed, V3Call call)
     {
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        return await raft.ProposeAsync(EntryKind.Txn, call);
+        return composed is null
+            ? await raft.ProposeAsync(EntryKind.Txn, call)
+            : await raft.ProposeAsync<V3Result>(EntryKind.Txn, composed, call);
     }
 
     /// <summary>Executes a range or a read-only transaction, without a log entry.</summary>

@@ -67,10 +67,16 @@ internal static class RpcErrors
         _ => throw new UnreachableException($"{failed.Failure} has no text."),
     };
 
-    /// <summary>Creates the error for an etcd feature that netcd does not implement.</summary>
-    /// <param name="name">The name of the method or service.</param>
-    public static RpcException Unimplemented(string name) =>
-        new(new Status(StatusCode.Unimplemented, $"netcd does not serve {name.TrimStart('/')} yet"));
+    /// <summary>Converts a failure within Lock or Election. etcd keeps its message, but not its code.</summary>
+    public static RpcException WithUnknownCode(RpcException failure) => new(new Status(StatusCode.Unknown, failure.Status.Detail));
+
+    public static RpcException LockSessionExpired() => new(new Status(StatusCode.Unknown, "mutex: session is expired"));
+
+    public static RpcException NotElectionLeader() => new(new Status(StatusCode.Unknown, "election: not leader"));
+
+    public static RpcException NoElectionLeader() => new(new Status(StatusCode.Unknown, "election: no leader"));
+
+    public static RpcException LeaderKeyMissing() => new(new Status(StatusCode.Unknown, "\"leader\" field must be provided"));
 
     /// <summary>Creates the error for a login while authentication is disabled. Clients then continue without credentials.</summary>
     public static RpcException AuthNotEnabled() => New(StatusCode.FailedPrecondition, "authentication is not enabled");

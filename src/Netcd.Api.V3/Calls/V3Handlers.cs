@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Api.V3.Auth;
+using Netcd.Api.V3.Concurrency;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Api.V3.Watching;
@@ -28,6 +29,10 @@ internal sealed class V3Handlers
         Maintenance = new MaintenanceCalls(member, headers, raft);
         Backups = new BackupCalls(member);
         Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
+        var queues = new ContenderQueues(member.V3.Revisions, headers, options);
+        var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);
+        Locks = new LockCalls(headers, contenders);
+        Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);
         Methods = new MethodTable(this, headers, member.V3.CallCounters);
         Dispatcher = new CallDispatcher(
             member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
@@ -52,4 +57,8 @@ internal sealed class V3Handlers
     public BackupCalls Backups { get; }
 
     public AuthCalls Users { get; }
+
+    public LockCalls Locks { get; }
+
+    public ElectionCalls Elections { get; }
 }

@@ -10,12 +10,6 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>Serves the calls of the v3 API as JSON over HTTP/1.1 and over WebSockets, as etcd's gateway does.</summary>
 internal sealed class JsonGateway : IHttpHandler
 {
-    /// <summary>Path prefixes that etcd serves but netcd does not yet.</summary>
-    private static readonly string[] UnimplementedPrefixes =
-    [
-        "auth/", "lock/", "election/",
-    ];
-
     private readonly CallDispatcher _dispatcher;
     private readonly int _messageBytesMax;
     private readonly int _bodyBytesMax;
@@ -42,7 +36,7 @@ internal sealed class JsonGateway : IHttpHandler
 
         if (method is null)
         {
-            RejectPath(exchange, Encoding.UTF8.GetString(name));
+            TextPage.Write(exchange, statusCode: 404, "Not Found"u8);
         }
         else if (exchange.Method != RequestMethod.Post)
         {
@@ -58,18 +52,6 @@ internal sealed class JsonGateway : IHttpHandler
         }
 
         return ValueTask.CompletedTask;
-    }
-
-    private static void RejectPath(HttpExchange exchange, string name)
-    {
-        if (Array.Exists(UnimplementedPrefixes, start => name.StartsWith(start, StringComparison.Ordinal)))
-        {
-            GatewayErrors.Refuse(exchange, RpcErrors.Unimplemented($"/v3/{name}").Status);
-        }
-        else
-        {
-            TextPage.Write(exchange, statusCode: 404, "Not Found"u8);
-        }
     }
 
     private V3Method? Find(ReadOnlySpan<byte> name)

@@ -21,6 +21,7 @@ internal sealed class WebSocketCall(
     private const int ReceiveBytes = 4096;
 
     private GatewayRequests? _requests;
+    private Task? _closeMonitor;
     private bool _isInResponse;
 
     /// <summary>Upgrades the connection and serves the call. Without a method, the client gets "Not Found".</summary>
@@ -32,16 +33,15 @@ internal sealed class WebSocketCall(
         await using var stream = await exchange.SwitchProtocolAsync();
         using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
         using var memory = dispatcher.Memory.Reserve();
+        var call = method is null ? null : new WebSocketCall(socket, method, bytesMax, closed, memory);
         try
         {
             var lastMessage = new ArrayBufferWriter<byte>();
-            if (method is null)
+            if (call is null)
             {
                 lastMessage.Write("Not Found"u8);
             }
-            else if ((isValid
-                ? await new WebSocketCall(socket, method, bytesMax, closed, memory).RunAsync(dispatcher, origin, timer)
-                : problem) is { } error)
+            else if ((isValid ? await call.RunAsync(dispatcher, origin, timer) : problem) is { } error)
             {
                 GatewayErrors.WriteRefusal(lastMessage, error);
             }
@@ -54,6 +54,14 @@ internal sealed class WebSocketCall(
         catch (Exception error) when (error is WebSocketException or IOException or OperationCanceledException)
         {
             // The client has disconnected, or the server is stopping.
+        }
+        finally
+        {
+            if (call?._closeMonitor is { } monitor)
+            {
+                await closed.CancelAsync();
+                await monitor.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 
@@ -101,6 +109,7 @@ internal sealed class WebSocketCall(
         try
         {
             await ReceiveMessageAsync(closed.Token); // The call begins with the first message.
+            _closeMonitor = method is { IsLongLived: true, HasRequestStream: false } ? MonitorCloseAsync() : null;
             await dispatcher.RunAsync(new V3Call(method, origin, this, timer?.Token ?? closed.Token));
             return null;
         }
@@ -120,6 +129,17 @@ internal sealed class WebSocketCall(
         {
             return CallDeadline.Exceeded;
         }
+    }
+
+    /// <summary>Cancels the call when the client closes the connection, which only a read reveals. Discards further messages.</summary>
+    private async Task MonitorCloseAsync()
+    {
+        var discarded = new byte[ReceiveBytes];
+        while (await TryReceiveFrameAsync(discarded, closed.Token) is { MessageType: not WebSocketMessageType.Close })
+        {
+        }
+
+        await closed.CancelAsync();
     }
 
     /// <exception cref="OperationCanceledException">The client has closed the connection, or its message is too large.</exception>

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
@@ -26,6 +27,9 @@ internal sealed class MethodTable
     private static readonly Func<object?, V3Access> RootLinearizable =
         Always(new(V3Right.Root) { NeedsV2Root = true, IsLinearizable = true });
 
+    private static readonly FileDescriptor[] Protos =
+        [RpcReflection.Descriptor, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor, HealthReflection.Descriptor];
+
     private readonly Dictionary<string, V3Method> _byPath;
     private readonly ResponseHeaders _headers;
     private readonly V3CallCounters _metrics;
@@ -34,7 +38,7 @@ internal sealed class MethodTable
     {
         (_headers, _metrics) = (headers, metrics);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
-        var auth = calls.Users;
+        var (auth, locks, elections) = (calls.Users, calls.Locks, calls.Elections);
         All =
         [
             Keys("KV/Range", RangeAccess, MvccRequestCodec.DecodeRange, keys.RangeAsync, "kv/range"),
@@ -86,6 +90,16 @@ internal sealed class MethodTable
             AuthChange(EntryKind.RoleGrantPermission, "auth/role/grant"),
             AuthChange(EntryKind.RoleRevokePermission, "auth/role/revoke"),
 
+            Recipe(Unary<LockRequest>("Lock/Lock", ByKeys, locks.LockAsync, "lock/lock")) with { IsLongLived = true },
+            Recipe(Unary<UnlockRequest>("Lock/Unlock", ByKeys, locks.UnlockAsync, "lock/unlock")),
+
+            Recipe(Unary<CampaignRequest>("Election/Campaign", ByKeys, elections.CampaignAsync, "election/campaign"))
+                with { IsLongLived = true },
+            Recipe(Unary<ProclaimRequest>("Election/Proclaim", ByKeys, elections.ProclaimAsync, "election/proclaim")),
+            Recipe(Unary<LeaderRequest>("Election/Leader", ByKeys, elections.LeaderAsync, "election/leader")),
+            Recipe(Streaming("Election/Observe", ByKeys, elections.ObserveAsync, "election/observe")),
+            Recipe(Unary<ResignRequest>("Election/Resign", ByKeys, elections.ResignAsync, "election/resign")),
+
             Unary<HealthCheckRequest>("Health/Check", AnyoneAtAnyMember, HealthCalls.CheckAsync) with { IsAudited = false },
             Streaming("Health/Watch", AnyoneAtAnyMember, HealthCalls.WatchAsync) with { IsAudited = false },
         ];
@@ -107,6 +121,22 @@ internal sealed class MethodTable
 
     private static V3Access AlarmAccess(object? request) =>
         request is AlarmRequest { Action: AlarmRequest.Types.AlarmAction.Get } ? User(request) : RootLinearizable(request);
+
+    /// <summary>Describes a method that etcd implements with a client-side recipe: all errors of its handler have code 2.</summary>
+    private static V3Method Recipe(V3Method method) => method with
+    {
+        HandleAsync = async (request, call) =>
+        {
+            try
+            {
+                await method.HandleAsync(request, call);
+            }
+            catch (RpcException failure)
+            {
+                throw RpcErrors.WithUnknownCode(failure);
+            }
+        },
+    };
 
     /// <summary>Describes a KV method. It uses the applier's decoder, and its response is encoded from the stored bytes.</summary>
     private V3Method Keys<TRequest>(
@@ -134,7 +164,7 @@ internal sealed class MethodTable
     private V3Method Describe(string name, string[] jsonPaths, Func<object?, V3Access> access, Func<object?, V3Call, ValueTask> handleAsync)
     {
         var parts = name.Split('/');
-        var service = RpcReflection.Descriptor.FindTypeByName<ServiceDescriptor>(parts[0]) ?? HealthReflection.Descriptor.Services[0];
+        var service = Protos.SelectMany(static proto => proto.Services).First(service => service.Name == parts[0]);
         var method = service.FindMethodByName(parts[1]);
         var parser = method.InputType.Parser.WithDiscardUnknownFields(discardUnknownFields: true);
         var type = method.IsClientStreaming ? "bidi_stream" : method.IsServerStreaming ? "server_stream" : "unary";

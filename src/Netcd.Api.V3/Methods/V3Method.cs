@@ -26,6 +26,9 @@ internal sealed record V3Method(
 
     public bool HasResponseStream { get; } = Descriptor.IsServerStreaming;
 
+    /// <summary>Whether a call may last without limit, so that the transport must watch for its deadline and its client's close.</summary>
+    public bool IsLongLived { get; init; } = Descriptor.IsServerStreaming;
+
     public bool IsAudited { get; init; } = true;
 
     /// <summary>Whether the request contains a password, so that its bytes must be zeroed.</summary>

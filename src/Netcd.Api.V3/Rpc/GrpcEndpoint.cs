@@ -14,9 +14,6 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 {
     private const string ContentType = "application/grpc";
 
-    /// <summary>The etcd services that netcd does not implement, or only in small part.</summary>
-    private static readonly string[] MissingServices = ["etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election"];
-
     public Task HandleAsync(HttpContext context)
     {
         var (request, response) = (context.Request, context.Response);
@@ -50,9 +47,9 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
 
     private async Task RunAsync(HttpContext context, V3Method method, CallMetadata origin)
     {
-        // A unary call needs no timer: the client resets the stream at its deadline, and every wait has a timeout.
+        // A short call needs no timer: the client resets the stream at its deadline, and every wait has a timeout.
         var aborted = context.RequestAborted;
-        using var timer = method.HasResponseStream ? CallDeadline.StartTimer(origin, aborted) : null;
+        using var timer = method.IsLongLived ? CallDeadline.StartTimer(origin, aborted) : null;
         var status = Status.DefaultSuccess;
         try
         {
@@ -95,12 +92,11 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         var end = path.LastIndexOf('/');
         var service = end > 0 ? path[1..end] : "";
         var isKnown = calls.Methods.All.Any(method => method.Descriptor.Service.FullName == service);
-        return MissingServices.Contains(service) ? RpcErrors.Unimplemented(service).Status
-            : new Status(
-                StatusCode.Unimplemented,
-                end <= 0 ? $"malformed method name: \"{path}\""
-                : isKnown ? $"unknown method {path[(end + 1)..]} for service {service}"
-                : $"unknown service {service}");
+        return new Status(
+            StatusCode.Unimplemented,
+            end <= 0 ? $"malformed method name: \"{path}\""
+            : isKnown ? $"unknown method {path[(end + 1)..]} for service {service}"
+            : $"unknown service {service}");
     }
 
     private static Task RejectAsync(HttpResponse response, int statusCode, string reason)

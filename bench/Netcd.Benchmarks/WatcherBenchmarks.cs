@@ -53,5 +53,5 @@ public class WatcherBenchmarks
     private static StoreEvent GetQueuedEvent(ValueTask<StoreEvent?> next) =>
         next is { IsCompletedSuccessfully: true, Result: { } taken }
             ? taken
-            : throw new InvalidOperationException("The watcher was not told.");
+            : throw new InvalidOperationException("The watcher was not notified.");
 }

@@ -391,7 +391,7 @@ public sealed class DataDirectory : IDisposable
         if (KeepsV3Data && _hadV3Data.IsSet && _backend.ReadConsistentIndex() < snapshotIndex)
         {
             throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys",
-                "Restore it from a backup or, to go on without them, start once with --allow-v3-keys.");
+                "Restore it from a backup or, to continue without them, start once with --allow-v3-keys.");
         }
 
         if (KeepsV3Data && _inspection.IsRestored)

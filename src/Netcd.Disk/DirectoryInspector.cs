@@ -123,7 +123,7 @@ internal sealed class DirectoryInspector(
             throw new DataDirectoryException(
                 backend.FilePath,
                 $"holds v3 keys of etcd, which netcd takes over from version {StoredV3Data.EtcdImportVersion} on",
-                "Until then go on with etcd, or have netcd leave them untouched (--allow-v3-keys).");
+                "Until then keep using etcd, or let netcd leave them untouched (--allow-v3-keys).");
         }
     }
 

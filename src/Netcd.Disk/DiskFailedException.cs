@@ -33,7 +33,7 @@ public sealed class DiskFailedException(string file, string operation, long? off
 
     private static string Advice(DiskError error) => error switch
     {
-        DiskError.Full => " Free some space; a member that runs goes on by itself, one that ended has to be started again.",
+        DiskError.Full => " Free some space; a running member resumes automatically, and a stopped one must be restarted.",
         DiskError.ReadOnly => " Mount the file system writable and start the member again.",
         DiskError.InputOutput => " Check the device and the kernel's log before you start the member again.",
         DiskError.Denied => " Run netcd as the owner of its data directory.",

@@ -78,7 +78,7 @@ internal static partial class DiskLog
     public static partial void LostBackend(ILogger logger, string file);
 
     [LoggerMessage(EventId = 1018, Level = LogLevel.Warning,
-        Message = "{Path} changes from the 2.3 to the 3.4 dialect, as asked for: etcd 2.3 cannot open it any more.")]
+        Message = "{Path} changes from the 2.3 to the 3.4 dialect, as requested: etcd 2.3 cannot open it any more.")]
     public static partial void ChangesDialect(ILogger logger, string path);
 
     [LoggerMessage(EventId = 1019, Level = LogLevel.Warning,

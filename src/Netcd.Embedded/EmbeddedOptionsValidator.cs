@@ -17,7 +17,7 @@ internal static class EmbeddedOptionsValidator
 
         if (options.DataDirectory.Length == 0)
         {
-            yield return $"{nameof(options.DataDirectory)} is empty; give the member a directory that nobody else uses.";
+            yield return $"{nameof(options.DataDirectory)} is empty; give the member its own directory.";
         }
 
         var problems = ProblemsOf(nameof(options.ListenClientUrls), options.ListenClientUrls, nameof(options.ClientTls), options.ClientTls)

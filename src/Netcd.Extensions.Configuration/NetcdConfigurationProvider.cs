@@ -95,7 +95,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         }
         catch (OperationCanceledException)
         {
-            return new TimeoutException($"No member answered within {_options.LoadTimeout.TotalSeconds:0.###} s.");
+            return new TimeoutException($"No member responded within {_options.LoadTimeout.TotalSeconds:0.###} s.");
         }
     }
 

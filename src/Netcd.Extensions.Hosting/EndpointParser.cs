@@ -17,5 +17,5 @@ internal static class EndpointParser
         Uri.TryCreate(url, UriKind.Absolute, out var endpoint)
         && (endpoint.Scheme == Uri.UriSchemeHttp || endpoint.Scheme == Uri.UriSchemeHttps)
             ? endpoint
-            : throw new ArgumentException($"'{url}' is no client URL; one looks like http://10.0.0.1:2379.", nameof(url));
+            : throw new ArgumentException($"'{url}' is not a client URL such as http://10.0.0.1:2379.", nameof(url));
 }

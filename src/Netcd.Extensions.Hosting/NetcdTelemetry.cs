@@ -23,7 +23,7 @@ public static class NetcdTelemetry
     internal static ActivitySource Activities { get; } = new(ActivitySourceName);
 
     internal static Histogram<double> RequestDuration { get; } = Meter.CreateHistogram<double>(
-        "netcd.client.request.duration", "s", "How long members took to begin their answers.");
+        "netcd.client.request.duration", "s", "Time until a member's response headers arrived.");
 
     internal static UpDownCounter<int> Leaderships { get; } = Meter.CreateUpDownCounter<int>(
         "netcd.client.leaderships", "{leadership}", "How many elections this process has won and not yet handed over.");

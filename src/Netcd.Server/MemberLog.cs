@@ -43,7 +43,7 @@ internal static partial class MemberLog
     public static partial void Promotes(ILogger logger, MemberId member);
 
     [LoggerMessage(EventId = 3058, Level = LogLevel.Information,
-        Message = "leader {Leader} made learner {Member} a voter as this member asked")]
+        Message = "leader {Leader} made learner {Member} a voter at this member's request")]
     public static partial void PromotedOnRequest(ILogger logger, MemberId leader, MemberId member);
 
     [LoggerMessage(EventId = 3052, Level = LogLevel.Information,

@@ -198,8 +198,8 @@ internal static partial class HostLog
     public static partial void EndpointInvalid(ILogger logger, string url);
 
     [LoggerMessage(EventId = 5107, Level = LogLevel.Warning,
-        Message = "proxy: could not retrieve cluster information from the given URLs {PeerUrls}; it asks again until one of them "
-            + "answers")]
+        Message = "proxy: could not retrieve cluster information from the given URLs {PeerUrls}; retrying until one of them "
+            + "responds")]
     public static partial void ClusterSilent(ILogger logger, string peerUrls);
 
     [LoggerMessage(
@@ -240,7 +240,7 @@ internal static partial class HostLog
     public static partial void SendsTelemetry(ILogger logger, string what, string collector);
 
     [LoggerMessage(EventId = 5131, Level = LogLevel.Warning,
-        Message = "{What} do not get to the OpenTelemetry collector at {Collector}: it does not answer, or refuses them (correct "
+        Message = "{What} do not reach the OpenTelemetry collector at {Collector}: it does not respond, or rejects them (correct "
             + "--distributed-tracing-address or OTEL_EXPORTER_OTLP_ENDPOINT if it is elsewhere)")]
     public static partial void TelemetryLost(ILogger logger, string what, string collector);
 

@@ -37,7 +37,7 @@ public class FixtureTests
 
             var newest = wal.GetProperty("snapshot_records").EnumerateArray().Select(ParseEntryId).MaxBy(id => id.Index);
             Assert.Equal(newest, recovery.Snapshot!.Id); // Every fixture has one.
-            Assert.Contains(recovery.Metadata.Member, recovery.Snapshot.Voters.Append(recovery.Metadata.Member));
+            Assert.Contains(recovery.Metadata.Member, recovery.Snapshot.Voters.Concat(recovery.Snapshot.Learners));
             var data = recovery.OpenSnapshotData!().SelectMany(chunk => chunk.ToArray()).ToArray();
             var storeIndex = facts.GetProperty("snapshots").EnumerateArray().Last().GetProperty("store_index").GetUInt64();
             Assert.Equal(storeIndex, JsonDocument.Parse(data).RootElement.GetProperty("CurrentIndex").GetUInt64());

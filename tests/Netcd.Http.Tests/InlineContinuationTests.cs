@@ -18,7 +18,7 @@ public sealed class InlineContinuationTests
         completer.Start();
 
         var threads = await handler.Threads.Task.WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.Equal(completer.ManagedThreadId, threads.AnsweredFirst);
+        Assert.Equal(completer.ManagedThreadId, threads.RespondedFirst);
         Assert.NotEqual(completer.ManagedThreadId, threads.BeganSecond);
     }
 
@@ -29,7 +29,7 @@ public sealed class InlineContinuationTests
 
         public TaskCompletionSource Wait { get; } = new();
 
-        public TaskCompletionSource<(int AnsweredFirst, int BeganSecond)> Threads { get; } =
+        public TaskCompletionSource<(int RespondedFirst, int BeganSecond)> Threads { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public async ValueTask HandleAsync(HttpExchange exchange)

@@ -66,7 +66,7 @@ public sealed class ExchangeTests
         await using var known = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), left);
         await using var unknown = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()), right);
         unknown.Transport.AddPeer(known.Options.Id, known.Options.PeerUrls);
-        await Poll.UntilAsync("an answer has come", () =>
+        await Poll.UntilAsync("a response has come", () =>
         {
             known.Transport.Send([new Message
             {

@@ -67,7 +67,7 @@ internal sealed class ClusterConnection : IDisposable
             catch (OperationCanceledException cancelled) when (cancellationToken.IsCancellationRequested)
             {
                 failures.AddRange(endpoints.Skip(failures.Count).Select(late => TimedOut(
-                    late, late == endpoint ? "no answer before the timeout" : "not tried before the timeout")));
+                    late, late == endpoint ? "no response before the timeout" : "not tried before the timeout")));
                 throw new OperationCanceledException(
                     cancelled.Message, new ClusterUnavailableException(failures, mayBeDone: request.IsWrite), cancellationToken);
             }
@@ -244,7 +244,7 @@ internal sealed class ClusterConnection : IDisposable
         {
             OperationCanceledException { InnerException: TimeoutException } =>
                 $"no connection within {SocketsHandlerFactory.ConnectTimeoutOf(_options).TotalSeconds:0.###} s",
-            OperationCanceledException => $"no answer within {_options.RequestTimeout.TotalSeconds:0.###} s",
+            OperationCanceledException => $"no response within {_options.RequestTimeout.TotalSeconds:0.###} s",
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
                 $"no secure connection: {failure.GetBaseException().Message}",
             HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }

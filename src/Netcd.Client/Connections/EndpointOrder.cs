@@ -17,7 +17,7 @@ internal sealed record EndpointOrder(ImmutableArray<Uri> All, int First)
         // Uri parses 'localhost:2379' as a URL with the scheme 'localhost'.
         return endpoints.FirstOrDefault(endpoint => !IsClientUrl(endpoint)) is { } other
             ? throw new ArgumentException(
-                $"'{other.OriginalString}' is no client URL; one looks like http://10.0.0.1:2379.", nameof(endpoints))
+                $"'{other.OriginalString}' is not a client URL such as http://10.0.0.1:2379.", nameof(endpoints))
             : new EndpointOrder([.. endpoints], First: 0);
     }
 

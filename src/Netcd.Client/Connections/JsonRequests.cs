@@ -28,7 +28,7 @@ internal static class JsonRequests
     {
         try
         {
-            return json is null ? throw new FormatException("The answer is empty.") : read(json.RootElement);
+            return json is null ? throw new FormatException("The response is empty.") : read(json.RootElement);
         }
         catch (Exception malformed) when (malformed is KeyNotFoundException or InvalidOperationException or FormatException)
         {

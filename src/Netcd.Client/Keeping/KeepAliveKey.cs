@@ -188,7 +188,7 @@ internal sealed class KeepAliveKey : IAsyncDisposable
         {
             _client.SkipEndpoint(endpoint);
             throw new ClusterUnavailableException(
-                [new EndpointFailure(endpoint, "no answer in time for a refresh", timedOut)], mayBeDone: true);
+                [new EndpointFailure(endpoint, "the refresh timed out", timedOut)], mayBeDone: true);
         }
         catch (NetcdException failure) when (TransientFailure.Matches(failure))
         {

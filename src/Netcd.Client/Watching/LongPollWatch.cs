@@ -73,7 +73,7 @@ internal sealed class LongPollWatch(ClusterConnection cluster, NetcdClientOption
             // A cancellation here means a connect timeout, or that the member was found to be isolated.
             cluster.ThrowIfDisposed();
             watchOptions.Interrupted?.Invoke(poll.IsCancellationRequested
-                ? new TimeoutException($"{endpoint} does not answer, or has lost the other members.", failure)
+                ? new TimeoutException($"{endpoint} does not respond, or has lost its quorum.", failure)
                 : cluster.WrapFailure(endpoint, failure));
         }
         finally

@@ -39,20 +39,20 @@ public sealed class SameOriginGuard(IHttpHandler console, IReadOnlyCollection<st
         var host = Encoding.UTF8.GetString(exchange.Host);
         if (!exchange.IsTls && !IsAllowedHost(HostNameOf(host)))
         {
-            return $"The console is not served as {HostNameOf(host)}: any web page could have its name lead here. Open it by its "
+            return $"The console is not served as {HostNameOf(host)}: that would allow DNS rebinding. Open it by its "
                 + $"address or "
                 + $"over https, or start netcd with --host-whitelist {HostNameOf(host)}.";
         }
 
         if (!exchange.Origin.IsEmpty && !IsSameOrigin(Encoding.UTF8.GetString(exchange.Origin), host))
         {
-            return "This port answers only its own page: the request comes from another origin.";
+            return "This port serves only its own page: the request comes from another origin.";
         }
 
         var site = exchange.Header("Sec-Fetch-Site"u8);
         return site.IsEmpty || site.SequenceEqual("same-origin"u8) || site.SequenceEqual("none"u8) || IsLinkToPage(exchange)
             ? null
-            : "This port answers only its own page: the request comes from another site.";
+            : "This port serves only its own page: the request comes from another site.";
     }
 
     /// <summary>

@@ -121,7 +121,7 @@ internal sealed class CommandLineTool(
         if (values.Arguments.Count > command.ArgumentsMax)
         {
             call.Console.Errors.WriteLine(
-                $"Error:  \"{values.Arguments[command.ArgumentsMax]}\" is one argument too many. Nothing was done; {path} --help shows "
+                $"Error:  \"{values.Arguments[command.ArgumentsMax]}\" is an unexpected argument. Nothing was done; {path} --help shows "
                     + $"what there is.");
             return ExitCode.BadArguments;
         }
@@ -144,12 +144,12 @@ internal sealed class CommandLineTool(
             if (FlagParser.FindFlag(word, values) is not null)
             {
                 call.Console.Errors.WriteLine(
-                    $"{word} is taken for an argument, as by etcdctl, since {values.Arguments[0]} stands between flags. Write all flags "
+                    $"{word} is treated as an argument, as in etcdctl, since {values.Arguments[0]} is between flags. Write all flags "
                         + $"before it.");
             }
             else if (FlagParser.FindFlag(word, call.Global) is { } flag)
             {
-                call.Console.Errors.WriteLine($"{word} is taken for an argument, as by etcdctl. {PlacementAdvice(flag, command)}");
+                call.Console.Errors.WriteLine($"{word} is treated as an argument, as in etcdctl. {PlacementAdvice(flag, command)}");
             }
         }
 

@@ -9,7 +9,7 @@ internal static class CompletionCommand
 
     /// <summary>Creates the command for a program with these commands and global flags.</summary>
     public static Command For(IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags) =>
-        new(Name, "print a script that completes commands in a shell")
+        new(Name, "print a shell completion script")
         {
             Arguments = string.Join('|', Shells),
             IsEtcdctlCommand = false,

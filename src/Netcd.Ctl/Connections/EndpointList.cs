@@ -46,7 +46,7 @@ internal static partial class EndpointList
             ? endpoint
             : throw new CommandException(
                 ExitCode.BadArguments,
-                $"\"{text}\" is no endpoint; give client URLs such as http://10.0.0.1:2379, with commas between them.");
+                $"\"{text}\" is not an endpoint; give comma-separated client URLs such as http://10.0.0.1:2379.");
     }
 
     [GeneratedRegex("^unixs?://.")]

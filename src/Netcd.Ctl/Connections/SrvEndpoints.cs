@@ -55,7 +55,7 @@ internal static class SrvEndpoints
         return secure.Length > 0
             ? secure
             : throw new CommandException(
-                ExitCode.BadArguments, $"{domain} has records for http only; --insecure-discovery takes them.");
+                ExitCode.BadArguments, $"{domain} has records for http only; --insecure-discovery accepts them.");
     }
 
     private static Uri[] Lookup(ILookupClient dns, string name, string scheme, List<string> problems)

@@ -17,13 +17,13 @@ internal static class BenchCommand
     private static readonly (string Name, double Share)[] Percentiles =
         [("median", 0.5), ("90%", 0.9), ("99%", 0.99), ("99.9%", 0.999), ("slowest", 1)];
 
-    public static Command Command { get; } = new("bench", "measure writes and reads, below a key that is removed again")
+    public static Command Command { get; } = new("bench", "benchmark writes and reads under a temporary key")
     {
         Arguments = " ",
         IsEtcdctlCommand = false,
         Flags =
         [
-            new(FlagKind.Number, "clients", "how many make requests at the same time", "16"),
+            new(FlagKind.Number, "clients", "number of concurrent clients", "16"),
             new(FlagKind.Number, "seconds", "how long to write, and then to read", "5"),
             new(FlagKind.Number, "size", "how many bytes a value has", "100"),
         ],

@@ -12,7 +12,7 @@ internal static class DoctorCommand
 {
     private static readonly TimeSpan CertificateExpiryWarning = TimeSpan.FromDays(30);
 
-    public static Command Command { get; } = new("doctor", "look for what is wrong with the cluster, and say what to do")
+    public static Command Command { get; } = new("doctor", "diagnose cluster problems and suggest fixes")
     {
         Arguments = "[key]",
         Description = "The key is one that the user of --username should be able to read.",
@@ -92,7 +92,7 @@ internal static class DoctorCommand
             findings.Add(new(
                 FindingLevel.Warning,
                 $"The members have different versions: {string.Join(", ", reached.Select(member => member.VersionText).Distinct())}",
-                "Fine during an upgrade; finish it, since the cluster does what its oldest member can."));
+                "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
         if (reached.Any(member => member.HasOpenV3))
@@ -145,7 +145,7 @@ internal static class DoctorCommand
 
         findings.Add(new(
             FindingLevel.Fault,
-            $"Member {MemberDiagnosis.NameOf(member)} answers at {entrance.Url.OriginalString}, but not where it sends "
+            $"Member {MemberDiagnosis.NameOf(member)} responds at {entrance.Url.OriginalString}, but not where it sends "
                 + $"clients: {string.Join(", ", member.ClientUrls)}",
             "Start it with --advertise-client-urls and a URL by which clients reach it."));
         return await TryProbeAsync(options, entrance.Url).ConfigureAwait(false);
@@ -173,7 +173,7 @@ internal static class DoctorCommand
                 FindingLevel.Warning,
                 $"The certificate of member {MemberDiagnosis.NameOf(member)} ends "
                     + $"in {Math.Max(0, (int)certificate.TimeLeft.TotalDays)} days",
-                "Replace the file; netcd and etcd read it anew for each connection."));
+                "Replace the file; netcd and etcd reload it for each connection."));
         }
     }
 

@@ -10,7 +10,7 @@ internal static class EndpointDiagnosis
     public static async Task<Finding> ExplainAsync(NetcdClientOptions options, Uri url, NetcdException problem)
     {
         var failure = (problem as ClusterUnavailableException)?.Failures[^1];
-        var text = $"{url.OriginalString} does not answer as a member does: {(failure?.Reason ?? problem.Message).TrimEnd('.')}";
+        var text = $"{url.OriginalString} does not respond like a member: {(failure?.Reason ?? problem.Message).TrimEnd('.')}";
         return new Finding(FindingLevel.Fault, text, await AdviseAsync(options, url, failure?.Exception ?? problem).ConfigureAwait(false));
     }
 
@@ -18,7 +18,7 @@ internal static class EndpointDiagnosis
     {
         if (url.Scheme is "unix" or "unixs")
         {
-            return "Look whether the member runs, and whether it has this file in its --listen-client-urls, which are relative to where "
+            return "Check that the member is running, and that this socket is in its --listen-client-urls, which are relative to where "
                 + "it was started.";
         }
 
@@ -27,11 +27,11 @@ internal static class EndpointDiagnosis
             case NetcdException { StatusCode: HttpStatusCode.NotFound }:
                 return "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2, and 3.6 has none. netcd has it unless --enable-v2=false.";
             case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
-                return "Nothing listens there. Start the member, or look at its --listen-client-urls.";
+                return "Nothing listens there. Start the member, or check its --listen-client-urls.";
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:
-                return "The name is unknown on this machine. Look at the spelling, /etc/hosts and DNS.";
+                return "The host name does not resolve. Check the spelling, /etc/hosts and DNS.";
             case OperationCanceledException { InnerException: TimeoutException }:
-                return "No machine answers there. Look whether it runs, whether its address is right, and for a firewall between.";
+                return "The host is unreachable. Check that it is up, that its address is correct, and that no firewall blocks it.";
         }
 
         var certificate = await PresentedCertificate.FetchAsync(options, url).ConfigureAwait(false);
@@ -45,9 +45,9 @@ internal static class EndpointDiagnosis
             ("http", { }, _) => $"It speaks TLS. Use https://{url.Authority}",
             ("https", { } presented, _) => presented.Advise(url),
             (_, null, OperationCanceledException) =>
-                "Something takes the connection and stays silent. Look for a firewall between, or a member that is stopped or out of "
+                "The connection is accepted, but no response arrives. Check for a firewall, or a member that is suspended or out of "
                     + "memory.",
-            _ => "Look whether it is the client URL of a member.",
+            _ => "Check that it is a member's client URL.",
         };
     }
 

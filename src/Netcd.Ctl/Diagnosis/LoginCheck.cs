@@ -59,7 +59,7 @@ internal static class LoginCheck
         _ => new(
             FindingLevel.Fault,
             $"User {user} is refused: the name or the password is wrong, or none of its roles may read {key}",
-            $"See what it may do with netcdctl --username root user get {user}. If that has the key, set the password anew with user "
+            $"See what it may do with netcdctl --username root user get {user}. If that has the key, reset the password with user "
                 + $"passwd {user}."),
     };
 }

@@ -20,8 +20,8 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"Member {member.Id} was added and never started",
-                $"Start it with --initial-cluster-state existing, or take it back with member remove {member.Id}"
-                + (isVoter ? " while a majority works. It counts for the majority already." : ". No other one can be added before."));
+                $"Start it with --initial-cluster-state existing, or remove it with member remove {member.Id}"
+                + (isVoter ? " while a majority works. It already counts toward the quorum." : ". No other one can be added before."));
         }
         else if (member.Endpoints.Count == 0)
         {
@@ -36,7 +36,7 @@ internal static class MemberDiagnosis
             {
                 yield return new(
                     FindingLevel.Fault,
-                    $"Member {NameOf(member)} advertises {url.OriginalString}, which means another place on each machine",
+                    $"Member {NameOf(member)} advertises {url.OriginalString}, which is a different address on each machine",
                     "Start it with --advertise-client-urls and an address by which clients reach it.");
             }
         }
@@ -46,14 +46,14 @@ internal static class MemberDiagnosis
     public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe)
     {
         yield return probe.IsHealthy
-            ? new(FindingLevel.Good, $"Member {NameOf(member)} answers at {probe.Url.OriginalString}, version {probe.VersionText}")
+            ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
             : ExplainUnhealthy(NameOf(member), probe.Metrics);
         if (probe.HasSpaceAlarm)
         {
             yield return new(
                 FindingLevel.Warning,
-                $"Member {NameOf(member)} has the alarm NOSPACE: puts of the v3 API are refused, and the v2 API goes on",
-                "With ETCDCTL_API=3, compact old revisions (etcdctl compaction), then end the alarm (etcdctl alarm disarm).");
+                $"Member {NameOf(member)} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
+                "With ETCDCTL_API=3, compact old revisions (etcdctl compaction), then clear the alarm (etcdctl alarm disarm).");
         }
 
         if (probe.ClockSkew is { } ahead && ahead.Duration() > ClockSkewMax)
@@ -62,15 +62,15 @@ internal static class MemberDiagnosis
                 FindingLevel.Warning,
                 $"The clock of member {NameOf(member)} is {Math.Round(ahead.Duration().TotalSeconds)} s "
                     + $"{(ahead > TimeSpan.Zero ? "ahead of" : "behind")} this machine's",
-                "Keep all clocks right with NTP: keys with a time to live expire by the clock of the leader.");
+                "Synchronize all clocks with NTP: keys with a TTL expire by the leader's clock.");
         }
 
         if (probe.Metrics.SyncSeconds is > SlowSyncSeconds and var seconds)
         {
             yield return new(
                 FindingLevel.Warning,
-                $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms for a sync on average",
-                "Each write waits for it. Move the log to a faster disk with --wal-dir, or away from busy neighbours.");
+                $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
+                "Each write waits for it. Move the WAL to a faster or dedicated disk with --wal-dir.");
         }
 
         if (probe.Metrics is { IsDiskFull: false, UsedBytes: { } used, FreeBytes: { } free } && used / (used + free) > DiskUsageWarning)
@@ -78,7 +78,7 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, beside {used / 1e6:0} MB of its data",
-                "Free space before it is full: no write is taken then.");
+                "Free space before it is full: a full disk rejects all writes.");
         }
     }
 
@@ -88,18 +88,18 @@ internal static class MemberDiagnosis
         { IsDiskFull: true } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: its disk is full",
-            "Free space on the disk of its --data-dir. It then goes on by itself."),
+            "Free space on the disk of its --data-dir. Writes then resume automatically."),
         { HasLeader: false } => new(
             FindingLevel.Fault,
             $"Member {name} takes no writes: it has no leader",
-            "Start the members that are down. If a majority runs, look whether they reach each other at their peer URLs."),
+            "Start the members that are down. If a majority is running, check that they can reach each other at their peer URLs."),
         { IsLearner: true } => new(
             FindingLevel.Warning,
             $"Member {name} still catches up with the others",
             "Wait. If it takes long, its log says why."),
         _ => new(
             FindingLevel.Fault,
-            $"Member {name} answers, but takes no writes",
+            $"Member {name} responds, but accepts no writes",
             "It has no leader, or its disk is full: its log names the cause."),
     };
 }

@@ -56,17 +56,17 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
         if (Chain.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
             return $"Its certificate is not valid now (it ends "
-                + $"{NotAfter:yyyy-MM-dd}). Replace it, and look at the clocks of both machines.";
+                + $"{NotAfter:yyyy-MM-dd}). Replace it, and check the clocks of both machines.";
         }
 
         if (Errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            return $"Its certificate is not made out to {url.Host}. Use a name or address that is in it, or have it reissued.";
+            return $"Its certificate is not valid for {url.Host}. Use a name or address that is in it, or have it reissued.";
         }
 
         return Errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
-            ? "Its certificate is signed by an authority that is unknown here. Give the file of that authority with --ca-file."
-            : "It wants a certificate of the client. Give one with --cert-file and --key-file.";
+            ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --ca-file."
+            : "It requires a client certificate. Give one with --cert-file and --key-file.";
     }
 
     private static X509ChainPolicy PolicyOf(NetcdClientOptions options)

@@ -56,7 +56,7 @@ internal static class KeyCommands
                 new(FlagKind.Switch, "p", "append slash (/) to directories"),
                 Quorum,
             ],
-            ExtraFlags = [new(FlagKind.Switch, "tree", "draw the directory with all that is below it, and the values")],
+            ExtraFlags = [new(FlagKind.Switch, "tree", "print the directory as a tree, with values")],
             Run = KeyReadCommands.ListAsync,
         },
         new("set", "set the value of a key")

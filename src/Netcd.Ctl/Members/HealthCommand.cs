@@ -19,7 +19,7 @@ internal static class HealthCommand
     };
 
     /// <summary><c>endpoint health</c>, the v3 etcdctl command that health checks in published Compose files and manifests use.</summary>
-    public static Command EndpointGroup { get; } = new("endpoint", "health of the endpoints themselves")
+    public static Command EndpointGroup { get; } = new("endpoint", "check the health of individual endpoints")
     {
         IsEtcdctlCommand = false,
         Subcommands = [new("health", "check the health of each endpoint")

@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Recovery;
 internal static class RecoveryCommands
 {
     private static readonly CommandFlag DataDirectory = new(FlagKind.Text, "data-dir", "the data directory of a member, or a backup");
-    private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "the directory of its log, if it has one of its own");
+    private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "its WAL directory, if separate");
 
     private static readonly CommandFlag Dialect =
         new(FlagKind.Text, "dialect", "2.3 for a copy that etcd 2.3 can start with, 3.4 for one that etcd 3 can", "3.4")
@@ -33,7 +33,7 @@ internal static class RecoveryCommands
     /// <summary>The commands that etcdctl does not have.</summary>
     public static IReadOnlyList<Command> Others { get; } =
     [
-        new("restore", "make the data directories of a new cluster out of a backup")
+        new("restore", "create the data directories of a new cluster from a backup")
         {
             Arguments = " ",
             IsEtcdctlCommand = false,
@@ -43,27 +43,27 @@ internal static class RecoveryCommands
                 WalDirectory,
                 new(FlagKind.Text, "snapshot", "a file of \"etcdctl snapshot save\" from a netcd, in place of --data-dir: v3 keys alone"),
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
-                new(FlagKind.Text, "output-dir", "where to make a directory for each member, by its name"),
-                new(FlagKind.Switch, "without-v3", "leave out the keys of the v3 API"),
+                new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
+                new(FlagKind.Switch, "without-v3", "omit v3 keys"),
                 Dialect,
             ],
             Run = RestoreCommand.RunAsync,
         },
-        new("verify", "look for damage in a data directory, and say what to do about it")
+        new("verify", "check a data directory for corruption and suggest fixes")
         {
             Arguments = " ",
             IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
             Run = VerifyCommand.RunAsync,
         },
-        new("repair", "cut off a write that a crash left torn, and keep a copy")
+        new("repair", "truncate a torn write at the end of the WAL, keeping a copy")
         {
             Arguments = " ",
             IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
             Run = RepairCommand.RunAsync,
         },
-        new("dump", "print the snapshots and the log of a data directory")
+        new("dump", "print the snapshots and the WAL of a data directory")
         {
             Arguments = " ",
             IsEtcdctlCommand = false,

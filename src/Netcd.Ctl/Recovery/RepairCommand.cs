@@ -14,7 +14,7 @@ internal static class RepairCommand
             var reader = SourceDirectory.ReaderOf(call, options);
             if (reader.Read().Torn is null)
             {
-                PrintResult($"The log in {options.Path} has no torn end. Nothing was changed.", isRepaired: false);
+                PrintResult($"The log in {options.Path} has no torn write. Nothing was changed.", isRepaired: false);
                 return Task.FromResult(ExitCode.Success);
             }
 

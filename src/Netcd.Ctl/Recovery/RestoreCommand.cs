@@ -20,7 +20,7 @@ internal static class RestoreCommand
         var members = RestoredMember.Parse(call.Flags.Text("initial-cluster"));
         var output = SourceDirectory.Optional(call, "output-dir")
             ?? throw new CommandException(
-                ExitCode.BadArguments, "Error:  --output-dir is missing: where to make a directory for each member");
+                ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
         var targets = members.Select(founder => new DataDirectoryOptions
         {
             Path = Path.Combine(output, founder.Name),
@@ -101,7 +101,7 @@ internal static class RestoreCommand
     {
         if (SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3"))
         {
-            throw Error("--snapshot has v3 keys alone, and goes neither with --data-dir nor with --without-v3");
+            throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3");
         }
 
         var revisions = SavedSnapshot.Open(SourceDirectory.Files, saved);

@@ -41,7 +41,7 @@ internal static class SavedSnapshot
         var end = file.Length - SHA256.HashSizeInBytes;
         if (end <= 0 || end % SectorBytes != 0)
         {
-            throw Corrupt("is no whole file of \"etcdctl snapshot save\": there is no checksum behind it");
+            throw Corrupt("is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing");
         }
 
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

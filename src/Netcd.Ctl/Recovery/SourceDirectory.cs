@@ -23,7 +23,7 @@ internal static class SourceDirectory
         return new[] { reader.Snapshots, reader.Wal }.FirstOrDefault(part => !Directory.Exists(part)) is { } missing
             ? throw new CommandException(
                 ExitCode.BadArguments,
-                $"Error:  {path} is no data directory of a member: there is no {missing}. Name the directory that has \"member\" in it, "
+                $"Error:  {path} is not a member's data directory: there is no {missing}. Name the directory that has \"member\" in it, "
                     + $"and --wal-dir if the member has one.")
             : options;
     }

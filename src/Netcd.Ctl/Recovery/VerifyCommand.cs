@@ -61,7 +61,7 @@ internal static class VerifyCommand
             catch (V2StoreFormatException damage)
             {
                 faults += Report(
-                    call, file, offset: null, $"its checksum is right, but it is not one of a store: {damage.Message}", Advice);
+                    call, file, offset: null, $"its checksum is valid, but it is not a store snapshot: {damage.Message}", Advice);
             }
             catch (IOException failure)
             {

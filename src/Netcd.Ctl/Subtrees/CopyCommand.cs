@@ -110,7 +110,7 @@ internal static class CopyCommand
     private static async Task RetryResyncAsync(
         Invocation call, CommandException problem, Subtree source, Subtree target, CancellationToken cancellationToken)
     {
-        call.Console.Errors.WriteLine($"{problem.Message.TrimEnd()}\nThe copy waits, and goes on by itself.");
+        call.Console.Errors.WriteLine($"{problem.Message.TrimEnd()}\nThe copy waits and resumes automatically.");
         await call.Console.Errors.FlushAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {

@@ -131,7 +131,7 @@ internal static class EditCommand
         {
             throw new CommandException(
                 ExitCode.BadArguments,
-                $"The editor wrote bytes that are no UTF-8; let it write UTF-8. Nothing was saved. What you wrote is in {file}.");
+                $"The editor wrote invalid UTF-8; configure it to write UTF-8. Nothing was saved. What you wrote is in {file}.");
         }
     }
 

@@ -10,7 +10,7 @@ internal static class SubtreeCommands
 
     public static IReadOnlyList<Command> All { get; } =
     [
-        new("export", "write a directory with all keys below it to a file or to standard output")
+        new("export", "export a directory recursively to a file or standard output")
         {
             Arguments = "<key> [file]",
             Description = HiddenKeysNote,
@@ -18,7 +18,7 @@ internal static class SubtreeCommands
             Flags = [new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
             Run = ExportCommand.RunAsync,
         },
-        new("import", "write the keys of an exported file below a directory")
+        new("import", "import the keys of an exported file into a directory")
         {
             Arguments = "<file> [key]",
             IsEtcdctlCommand = false,
@@ -28,21 +28,21 @@ internal static class SubtreeCommands
                 new(FlagKind.Switch, "delete", "also remove the keys below the directory that the file does not have"),
                 new(FlagKind.Text, "snap", "instead of an exported file, a snapshot of any etcd"),
                 new(FlagKind.List, "hidden", "a hidden key to import from the snapshot, too"),
-                new(FlagKind.Number, "c", "how many clients write at a time", "10"),
+                new(FlagKind.Number, "c", "number of concurrent clients", "10"),
             ],
             Run = ImportCommand.RunAsync,
         },
-        new("copy", "copy a directory to another cluster, and keep the copy in step until CTRL+C")
+        new("copy", "copy a directory to another cluster, and keep it in sync until CTRL+C")
         {
             Arguments = "<key>",
             Description = HiddenKeysNote,
             IsEtcdctlCommand = false,
             Flags =
             [
-                new(FlagKind.Text, "to", "client URLs of the other cluster, with commas between them"),
-                new(FlagKind.Text, "to-key", "the directory there, if it is another one"),
+                new(FlagKind.Text, "to", "comma-separated client URLs of the target cluster"),
+                new(FlagKind.Text, "to-key", "the target directory, if it differs"),
                 new(FlagKind.Text, "to-username", "name[:password] there"),
-                new(FlagKind.Text, "to-password-file", "read the password there from this `file`"),
+                new(FlagKind.Text, "to-password-file", "read the target cluster's password from this `file`"),
                 new(FlagKind.Switch, "once", "copy once, compare, and end"),
             ],
             Run = CopyCommand.RunAsync,

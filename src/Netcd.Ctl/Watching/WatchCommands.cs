@@ -26,8 +26,8 @@ internal static class WatchCommands
             Flags = [AfterIndex, new(FlagKind.Switch, "recursive, r", "watch all values for key and child keys")],
             ExtraFlags =
             [
-                new(FlagKind.Switch, "queue", "run one program after another, each to its end"),
-                new(FlagKind.Switch, "restart", "end the program that still runs when the next change comes"),
+                new(FlagKind.Switch, "queue", "run the programs sequentially, each to completion"),
+                new(FlagKind.Switch, "restart", "stop the running program when the next change arrives"),
             ],
             Run = ExecWatchCommand.RunAsync,
         },

@@ -40,7 +40,7 @@ internal static class WatchEventReader
                     throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, loss));
                 case KeyResync resync:
                     call.Console.Errors.WriteLine(
-                        $"The cluster forgot events before this command could read them; {key} is followed again from "
+                        $"The cluster cleared events before this command could read them; {key} is watched again from "
                             + $"index {resync.Index} on.");
                     await call.Console.Errors.FlushAsync(interrupted.Token).ConfigureAwait(false);
                     break;

@@ -56,7 +56,7 @@ public sealed class IncomingBackend : IDisposable
         if (BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true))
         {
             throw new IOException(
-                "it has users or roles of the v3 API, which netcd cannot keep yet: put an etcd in the place of this member, or remove them "
+                "it has users or roles of the v3 API, which netcd cannot keep yet: replace this member with an etcd, or remove them "
                 + "with ETCDCTL_API=3 etcdctl auth disable, user delete and role delete");
         }
 

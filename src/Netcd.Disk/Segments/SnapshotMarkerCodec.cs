@@ -29,7 +29,7 @@ internal static class SnapshotMarkerCodec
                     term = reader.Varint();
                     break;
                 case 3:
-                    // The members, which etcd 3.5 adds. A varint here would belong to a state, meaning that the record type is corrupt.
+                    // The ConfState, which etcd 3.5 adds. A varint here would be a HardState field, so the record type is corrupt.
                     reader.Bytes();
                     break;
                 default:

@@ -11,8 +11,8 @@ public sealed record PortLimits(ConnectionLimit Peers, ConnectionLimit Metrics, 
     /// <summary>The limits for a member that shares its process with another program.</summary>
     public static PortLimits Default { get; } = new(
         new(512, EvictsIdle: true, "peers need only a few, so check what else connects there"),
-        new(64, EvictsIdle: true, "the metrics port is for a few observers, so see who else connects there"),
-        new(8192, EvictsIdle: false, "have programs keep their connections, or ask another member"));
+        new(64, EvictsIdle: true, "the metrics port is for a few scrapers, so check what else connects there"),
+        new(8192, EvictsIdle: false, "reuse connections, or spread clients over the other members"));
 
     /// <summary>Divides a process's file descriptors among the ports. A member that cannot open a data file has to stop.</summary>
     public static PortLimits ForOpenFiles(int maxOpenFiles)

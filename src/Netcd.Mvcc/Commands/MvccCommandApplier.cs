@@ -35,7 +35,7 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin)
             case V3Command.Malformed:
                 return new V3Result.Done(store.CurrentRevision);
             default:
-                return new V3Result.Alarms([]); // An action that etcd does not know either.
+                return new V3Result.Alarms([]); // etcd also ignores an unknown action.
         }
     }
 }

@@ -26,7 +26,7 @@ internal static class MvccInstruments
         AddGauge("etcd_debugging_mvcc_pending_events_total", () => counts.PendingEvents, "Total number of pending events to be sent.");
         AddGauge("etcd_mvcc_db_open_read_transactions", () => revisions.OpenReads, "The number of currently open read transactions");
         AddCounter("etcd_debugging_mvcc_db_compaction_keys_total", () => counts.CompactedChanges, "Total number of db keys compacted.");
-        AddGauge("netcd_mvcc_size_in_bytes", () => revisions.ReadSize().Bytes, "What the v3 keys take of their quota.");
+        AddGauge("netcd_mvcc_size_in_bytes", () => revisions.ReadSize().Bytes, "Size of the v3 data that counts toward the quota.");
         AddGauge("netcd_mvcc_leases", () => revisions.Leases.List().Count, "Count of currently active leases.");
         AddGauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes", () => counts.PutBytes, "The total size of put kv pairs seen by this member.");

@@ -14,7 +14,7 @@ internal static class SpaceInstruments
     public static void Add(Meter meter, string dataPath, Member member)
     {
         AddGauge("netcd_data_size_in_bytes", "What the data directory holds.", () => SpaceOf(dataPath)?.Used);
-        AddGauge("netcd_data_free_in_bytes", "What else would fit onto the device of the data directory.", () => SpaceOf(dataPath)?.Free);
+        AddGauge("netcd_data_free_in_bytes", "Free space on the device of the data directory.", () => SpaceOf(dataPath)?.Free);
 
         const string Allocated = "Total size of the underlying database physically allocated in bytes.";
         Func<long?> readSize = member.V3.IsServed ? () => member.V3.Revisions.ReadSize().Bytes : () => SpaceOf(dataPath)?.Used;

@@ -74,7 +74,7 @@ internal sealed class PeerUrlCheck(ClusterId cluster, IClusterInquiry inquiry)
     /// <summary>Returns a problem if the URL is a member's client URL, or else null.</summary>
     public static string? ValidateNotClientUrl(string url, ClusterView view) =>
         view.Members.Values.FirstOrDefault(member => member.ClientUrls.Contains(url)) is { } served
-            ? $"{url} is where member {served.Name} answers clients; give a peer URL"
+            ? $"{url} is where member {served.Name} serves clients; give a peer URL"
             : null;
 
     private async Task<string?> ValidateHostAsync(string url, ClusterView view, CancellationToken cancellationToken)

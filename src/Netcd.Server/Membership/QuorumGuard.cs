@@ -122,7 +122,7 @@ internal static class QuorumGuard
             ? null
             : Rejected(
                 MembershipFailure.Unhealthy,
-                $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not answer at "
+                $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not respond at "
                 + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
     }
 

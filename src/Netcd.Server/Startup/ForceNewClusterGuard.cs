@@ -57,7 +57,7 @@ internal sealed class ForceNewClusterGuard(MemberOptions options, IClusterInquir
             throw new MemberStartException(
                 $"--force-new-cluster is refused: {members} of cluster {identity.Cluster} ({string.Join(", ", healthy)}) can elect a "
                 + "leader with this one; they would be removed from it, and what only they have would be lost. Take "
-                + "--force-new-cluster away, and this member goes on with them. If it must leave them, add "
+                + "--force-new-cluster away, and this member continues with them. If it must leave them, add "
                 + "--force-despite-quorum; nothing was changed.");
         }
     }
@@ -73,7 +73,7 @@ internal sealed class ForceNewClusterGuard(MemberOptions options, IClusterInquir
             throw new MemberStartException(
                 $"--force-new-cluster is refused: it was already used at the last start, and {string.Join(", ", joined)} joined since; "
                 + "they would be removed, and what only they have would be lost. Take --force-new-cluster away, and this member "
-                + "goes on with them. If they are lost for good, add --force-despite-quorum; nothing was changed.");
+                + "continues with them. If they are lost for good, add --force-despite-quorum; nothing was changed.");
         }
     }
 

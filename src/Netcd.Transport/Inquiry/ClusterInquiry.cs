@@ -134,7 +134,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            LogFailure(path, peerUrl, $"no answer within {timeout.TotalSeconds} s");
+            LogFailure(path, peerUrl, $"no response within {timeout.TotalSeconds} s");
         }
         catch (Exception failure)
             when (failure is UriFormatException or JsonException or KeyNotFoundException or InvalidOperationException
@@ -158,7 +158,7 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
     private static RemoteCluster ReadMembers(HttpResponseMessage response, byte[] body)
     {
         var clusterId = PeerHeaders.Value(response, PeerHeaders.ClusterId)
-            ?? throw new FormatException("the answer has no X-Etcd-Cluster-ID; is it a member's peer URL?");
+            ?? throw new FormatException("the response has no X-Etcd-Cluster-ID; is it a member's peer URL?");
         using var json = JsonDocument.Parse(body);
         return new RemoteCluster(
             new ClusterId(ulong.Parse(clusterId, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),

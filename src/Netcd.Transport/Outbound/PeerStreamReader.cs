@@ -75,7 +75,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {
-            throw new TimeoutException("no answer in time");
+            throw new TimeoutException("no response in time");
         }
     }
 

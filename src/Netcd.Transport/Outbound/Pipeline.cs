@@ -90,7 +90,7 @@ internal sealed class Pipeline(PeerContext contact)
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {
-            throw new TimeoutException("no answer in time");
+            throw new TimeoutException("no response in time");
         }
     }
 }

@@ -7,7 +7,7 @@ internal sealed class ProbeState
     private const double Weight = 0.125;
 
     private readonly Lock _gate = new();
-    private string? _problem = "no probe was answered yet";
+    private string? _problem = "no probe has succeeded yet";
     private double _smoothedSeconds;
     private double _differenceSeconds;
 

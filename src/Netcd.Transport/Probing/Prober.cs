@@ -51,7 +51,7 @@ internal sealed class Prober(PeerContext contact)
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {
-            throw new TimeoutException("no answer in time");
+            throw new TimeoutException("no response in time");
         }
     }
 

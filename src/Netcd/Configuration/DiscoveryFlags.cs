@@ -6,23 +6,23 @@ namespace Netcd.Configuration;
 internal static class DiscoveryFlags
 {
     public static readonly Flag<string> Url = Text(
-        "discovery", "URL of a directory at a discovery service, where the members of a new cluster find each other.");
+        "discovery", "Discovery URL used to bootstrap a new cluster.");
 
-    public static readonly Flag<string> Proxy = Text("discovery-proxy", "HTTP proxy through which that service is reached.");
+    public static readonly Flag<string> Proxy = Text("discovery-proxy", "HTTP proxy for requests to the discovery service.");
 
     public static readonly Flag<string> Fallback = new(
         "discovery-fallback", "proxy", FlagReaders.OneOf("proxy", "exit"),
-        "What to do if that cluster is full already: run as a proxy of it, or exit.");
+        "What to do if the discovered cluster is already full: proxy or exit.");
 
     public static readonly Flag<string> Domain = Text(
-        "discovery-srv", "Domain whose SRV records name the members of a new cluster.");
+        "discovery-srv", "DNS domain whose SRV records list the members of a new cluster.");
 
     public static readonly Flag<string> ServiceName = Text(
-        "discovery-srv-name", "Suffix of the service in those records: _etcd-server-NAME._tcp.");
+        "discovery-srv-name", "Suffix of the SRV service name: _etcd-server-NAME._tcp.");
 
     public static readonly Flag<bool> Service = new(
         "discovery-service", "false", FlagReaders.Boolean,
-        "Be a discovery service: GET /new?size=3 gives the URL of a directory for a new cluster of three.");
+        "Run a discovery service: GET /new?size=3 returns a discovery URL for a new three-member cluster.");
 
     /// <summary>The discovery flags that etcd also has.</summary>
     public static IReadOnlyList<Flag> All { get; } = [Url, Proxy, Fallback, Domain, ServiceName];

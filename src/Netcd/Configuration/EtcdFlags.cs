@@ -12,58 +12,58 @@ internal static class EtcdFlags
         new("name", "default", FlagReaders.Text, "Human-readable name of this member.");
 
     public static readonly Flag<string> DataDir =
-        new("data-dir", "", FlagReaders.Text, "Directory that holds the log and the snapshots. Default: <name>.etcd.");
+        new("data-dir", "", FlagReaders.Text, "Data directory, for the WAL and the snapshots. Default: <name>.etcd.");
 
     public static readonly Flag<string> WalDir =
-        new("wal-dir", "", FlagReaders.Text, "Directory for the log alone, for example on a disk of its own.");
+        new("wal-dir", "", FlagReaders.Text, "Separate directory for the WAL, for example on a dedicated disk.");
 
     public static readonly Flag<ulong> SnapshotCount = new(
-        "snapshot-count", "100000", FlagReaders.Unsigned, "Applied entries from one snapshot to the next.");
+        "snapshot-count", "100000", FlagReaders.Unsigned, "Number of applied entries that triggers a snapshot.");
 
     public static readonly Flag<int> MaxSnapshots =
         new("max-snapshots", "2", FlagReaders.Count, "Snapshot files to keep (0 keeps all).");
 
     public static readonly Flag<int> MaxWals =
-        new("max-wals", "5", FlagReaders.Count, "Log files to keep behind the last snapshot (0 keeps all).");
+        new("max-wals", "5", FlagReaders.Count, "WAL files to keep from before the last snapshot (0 keeps all).");
 
     public static readonly Flag<int> HeartbeatInterval =
         new("heartbeat-interval", "100", FlagReaders.Count, "Milliseconds between heartbeats.");
 
     public static readonly Flag<int> ElectionTimeout = new(
-        "election-timeout", "1000", FlagReaders.Count, "Milliseconds of silence before an election, 5 heartbeats or more.");
+        "election-timeout", "1000", FlagReaders.Count, "Election timeout in milliseconds; at least 5 heartbeat intervals.");
 
     public static readonly Flag<HostUrlList> ListenClientUrls =
-        new("listen-client-urls", LocalClientUrl, HostUrlList.Read, "URLs to answer clients on.");
+        new("listen-client-urls", LocalClientUrl, HostUrlList.Read, "URLs to listen on for client traffic.");
 
     public static readonly Flag<HostUrlList> ListenClientHttpUrls = new(
         "listen-client-http-urls", "", HostUrlList.ReadOptional,
-        "More URLs to answer clients on: those that etcd since 3.5 keeps free of the v3 API.");
+        "Additional URLs to listen on for client traffic. etcd 3.5 and later use them for HTTP only.");
 
     public static readonly Flag<HostUrlList> ListenPeerUrls =
-        new("listen-peer-urls", LocalPeerUrl, HostUrlList.Read, "URLs to answer other members on.");
+        new("listen-peer-urls", LocalPeerUrl, HostUrlList.Read, "URLs to listen on for peer traffic.");
 
     public static readonly Flag<HostUrlList> ListenMetricsUrls = new(
         "listen-metrics-urls", "", HostUrlList.ReadOptional,
-        "URLs that answer /health and /metrics alone; those with https have the certificates of client URLs.");
+        "URLs that serve only /health and /metrics; https uses the client TLS settings.");
 
     public static readonly Flag<HostUrlList> ConsoleUrls = new(
         "console-urls", "", HostUrlList.ReadOptional,
-        "URLs that answer the web console and nobody else's page; those with https have the certificates of client URLs.");
+        "URLs that serve the web console and reject cross-origin requests; https uses the client TLS settings.");
 
     public static readonly Flag<bool> EnableConsole = new(
-        "enable-console", "false", FlagReaders.Boolean, "Serve the web console on the client URLs, too, below /console/.");
+        "enable-console", "false", FlagReaders.Boolean, "Also serve the web console on the client URLs, under /console/.");
 
     public static readonly Flag<AllowedOrigins> Cors = new(
-        "cors", "*", AllowedOrigins.Read, "Origins of web pages that may read answers (* allows all).");
+        "cors", "*", AllowedOrigins.Read, "Allowed CORS origins, separated by commas (* allows all).");
 
     public static readonly Flag<string> HostWhitelist = new(
-        "host-whitelist", "*", FlagReaders.Text, "Hosts that a request over http may name, separated by commas (* allows all).");
+        "host-whitelist", "*", FlagReaders.Text, "Allowed Host headers of requests without TLS, separated by commas (* allows all).");
 
     public static readonly Flag<HostUrlList> AdvertiseClientUrls =
-        new("advertise-client-urls", LocalClientUrl, HostUrlList.Read, "Client URLs of this member as others reach it.");
+        new("advertise-client-urls", LocalClientUrl, HostUrlList.Read, "Client URLs that this member advertises.");
 
     public static readonly Flag<HostUrlList> InitialAdvertisePeerUrls = new(
-        "initial-advertise-peer-urls", LocalPeerUrl, HostUrlList.Read, "Peer URLs of this member as others reach it.");
+        "initial-advertise-peer-urls", LocalPeerUrl, HostUrlList.Read, "Peer URLs that this member advertises.");
 
     public static readonly Flag<string> InitialCluster = new(
         "initial-cluster", "", FlagReaders.Text,
@@ -71,50 +71,50 @@ internal static class EtcdFlags
 
     public static readonly Flag<string> InitialClusterState = new(
         "initial-cluster-state", "new", FlagReaders.OneOf("new", "existing"),
-        "Whether the cluster starts now ('new') or runs already ('existing').");
+        "Bootstrap a cluster ('new') or join a running one ('existing').");
 
     public static readonly Flag<string> InitialClusterToken = new(
-        "initial-cluster-token", "etcd-cluster", FlagReaders.Text, "Text that tells clusters apart; part of their IDs.");
+        "initial-cluster-token", "etcd-cluster", FlagReaders.Text, "Token that makes the cluster and member IDs unique at bootstrap.");
 
     public static readonly Flag<bool> StrictReconfigCheck = new(
         "strict-reconfig-check", "true", FlagReaders.Boolean,
-        "Refuse to add or remove a member where that could cost the quorum.");
+        "Reject membership changes that could cause quorum loss.");
 
     public static readonly Flag<bool> PreVote = new(
         "pre-vote", "true", FlagReaders.Boolean,
-        "Ask whether an election could be won before it disturbs the cluster (3.4 only). etcd 3.4: false.");
+        "Run Raft's pre-vote phase before an election (3.4 dialect only). etcd 3.4 defaults to false.");
 
     public static readonly Flag<bool> InitialElectionTickAdvance = new(
         "initial-election-tick-advance", "true", FlagReaders.Boolean,
-        "Let a starting member wait less for its first election.");
+        "Shorten the first election timeout after startup.");
 
     public static readonly Flag<bool> ForceNewCluster = new(
         "force-new-cluster", "false", FlagReaders.Boolean,
-        "Go on with the data as a cluster of one: for a cluster that lost its quorum for good.");
+        "Keep the data and start as a single-member cluster, after a permanent loss of quorum.");
 
     public static readonly Flag<bool> ForceDespiteQuorum = new(
         "force-despite-quorum", "false", FlagReaders.Boolean,
-        "With --force-new-cluster: leave the other members although they run and can elect a leader with this one.");
+        "With --force-new-cluster: proceed even if enough other members are running to form a quorum.");
 
     public static readonly Flag<HostUrlList> Rejoin = new(
         "rejoin", "", HostUrlList.ReadOptional,
-        "Client URL of the running cluster that is to take this member back; its old data is put aside.");
+        "Client URL of a running cluster to rejoin; the member's old data is moved aside.");
 
     public static readonly Flag<string> RejoinLoginFile = new(
         "rejoin-login-file", "", FlagReaders.Text,
-        "File with name:password of a user with the role root, for --rejoin where authentication is on.");
+        "File with name:password of a user with the root role, for --rejoin when authentication is enabled.");
 
     public static readonly Flag<bool> EnableV2 = new(
-        "enable-v2", "true", FlagReaders.Boolean, "Serve etcd's v2 API; false answers /v2/ with 404 and keeps the data.");
+        "enable-v2", "true", FlagReaders.Boolean, "Serve etcd's v2 API; with false, /v2/ returns 404 and the data is kept.");
 
     public static readonly Flag<bool> Debug =
         new("debug", "false", FlagReaders.Boolean, "Log at level DEBUG; also prints the stack trace of a failure.");
 
     public static readonly Flag<string> Logger = new(
-        "logger", "capnslog", FlagReaders.OneOf("capnslog", "zap"), "Form of log lines: capnslog for text, zap for JSON.");
+        "logger", "capnslog", FlagReaders.OneOf("capnslog", "zap"), "Log format: capnslog for text, zap for JSON.");
 
     public static readonly Flag<string> LogOutput =
-        new("log-output", "default", FlagReaders.Text, "What etcd before 3.4 calls --log-outputs.");
+        new("log-output", "default", FlagReaders.Text, "Deprecated alias of --log-outputs.");
 
     public static readonly Flag<string> LogOutputs = new(
         "log-outputs", "default", FlagReaders.Text,
@@ -132,23 +132,23 @@ internal static class EtcdFlags
 
     public static readonly Flag<string> AuditLog = new(
         "audit-log", "", FlagReaders.Text,
-        "File to which one JSON line is added for each request: who did what with which result. Default: none is kept.");
+        "Audit log file, with one JSON line per request: user, operation and result. Default: no audit log.");
 
     public static readonly Flag<string> Dialect = new(
         "dialect", "", FlagReaders.OneOf("", "3.4", "2.3"),
-        "Which etcd can take over the data directory: 3.4 or 2.3. Default: what the directory is, 3.4 for a new one.");
+        "The etcd version whose formats netcd uses: 3.4 or 2.3. Default: that of the data directory, or 3.4 for a new one.");
 
     public static readonly Flag<bool> AllowV3Keys = new(
         "allow-v3-keys", "false", FlagReaders.Boolean,
-        "Open a directory with v3 keys of an etcd, too; they are neither served nor touched, and the v3 API is off.");
+        "Open a data directory that has v3 keys written by etcd. They are left untouched, and the v3 API is disabled.");
 
     public static readonly Flag<int> WatchHistory = new(
         "watch-history", "1000", FlagReaders.Count,
-        "How many events are remembered for watches that begin in the past, at least 1000, as in etcd. More cost memory.");
+        "Size of the v2 event history for watches with waitIndex; at least 1000, as in etcd. More uses more memory.");
 
     public static readonly Flag<string> ConfigFile = new(
         "config-file", "", FlagReaders.Text,
-        "File with all settings, in etcd's YAML; every other flag and variable is then ignored.");
+        "Configuration file in etcd's YAML format; other flags and environment variables are then ignored.");
 
     public static readonly Flag<bool> Version =
         new("version", "false", FlagReaders.Boolean, "Print the version and exit.");

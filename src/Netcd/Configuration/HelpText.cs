@@ -15,7 +15,7 @@ internal static class HelpText
             Show the settings in effect, and where each comes from.
 
           netcd gateway start [flags]
-            Pass connections on to the members of a cluster.
+            Forward TCP connections to the members of a cluster.
 
           netcd --version
             Show the version.
@@ -26,24 +26,24 @@ internal static class HelpText
         """;
 
     private const string Introduction = """
-        netcd is a key-value server that speaks the v2 API of etcd over HTTP and keeps its data in etcd's own files.
+        netcd is a key-value store, replicated with Raft, that serves etcd's v2 and v3 APIs and uses etcd's data directory.
 
-        A flag can be written -name value, --name value or --name=value; a switch is on by its name alone or with
-        --name=true, and off with --name=false. Each flag can also be set in the environment: ETCD_ and its name in
+        A flag can be written -name value, --name value or --name=value; a boolean flag is enabled by its name alone or with
+        --name=true, and disabled with --name=false. Each flag can also be set in the environment: ETCD_ and its name in
         capitals, with _ for -, such as ETCD_DATA_DIR. The command line wins; an empty variable counts as unset.
 
         """;
 
     private const string Epilogue = """
         Signals:
-          SIGTERM and SIGINT end the server after the log is on disk; a second one ends it at once.
+          SIGTERM and SIGINT stop the server gracefully; a second signal stops it immediately.
 
         Exit codes:
           0 after --help, --version and the removal of the member from its cluster, 1 if the server cannot start or has to stop,
           2 if a flag cannot be read.
 
-        Flags of etcd for what this version does not have are refused by name unless they
-        have their default; flags of its v3 API are accepted without effect.
+        An etcd flag that netcd does not implement is logged as having no effect. If ignoring it could do harm,
+        netcd rejects it unless it has its default value.
 
         """;
 

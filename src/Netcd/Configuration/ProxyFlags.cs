@@ -9,23 +9,23 @@ internal static class ProxyFlags
 {
     public static readonly Flag<string> Proxy = new(
         "proxy", "off", FlagReaders.OneOf("off", "readonly", "on"),
-        "Keep no data, but pass the requests of clients on to the members of --initial-cluster: on, or readonly for GET alone.");
+        "Run as a v2 proxy for the members of --initial-cluster: off, on, or readonly for GET only.");
 
     public static readonly Flag<int> FailureWait = new(
-        "proxy-failure-wait", "5000", FlagReaders.Count, "Milliseconds for which a member that failed gets no requests.");
+        "proxy-failure-wait", "5000", FlagReaders.Count, "Milliseconds for which a failed member is skipped.");
 
     public static readonly Flag<int> RefreshInterval = new(
-        "proxy-refresh-interval", "30000", FlagReaders.Count, "Milliseconds after which the proxy asks again who belongs to the cluster.");
+        "proxy-refresh-interval", "30000", FlagReaders.Count, "Milliseconds between refreshes of the member list.");
 
     public static readonly Flag<int> DialTimeout = new(
-        "proxy-dial-timeout", "1000", FlagReaders.Count, "Milliseconds that a connection to a member may take (0: any time).");
+        "proxy-dial-timeout", "1000", FlagReaders.Count, "Connect timeout in milliseconds (0 disables it).");
 
     public static readonly Flag<int> WriteTimeout = new(
-        "proxy-write-timeout", "5000", FlagReaders.Count, "Milliseconds for which a member may take nothing of a request (0: any time).");
+        "proxy-write-timeout", "5000", FlagReaders.Count, "Write timeout in milliseconds (0 disables it).");
 
     public static readonly Flag<int> ReadTimeout = new(
         "proxy-read-timeout", "0", FlagReaders.Count,
-        "Milliseconds for which a member may say nothing (0: any time); it ends quiet watches, too.");
+        "Read timeout in milliseconds (0 disables it); it also closes idle watches.");
 
     public static IReadOnlyList<Flag> All { get; } =
         [Proxy, FailureWait, RefreshInterval, DialTimeout, WriteTimeout, ReadTimeout];

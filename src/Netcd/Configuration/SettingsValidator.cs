@@ -105,7 +105,7 @@ internal static class SettingsValidator
         {
             yield return $"{settings.NameOf(EtcdFlags.InitialClusterState)}=existing joins a running cluster, but " +
                 $"{settings.NameOf(EtcdFlags.InitialCluster)} lists none of its members (list all of them, this one " +
-                "included, as the answer to adding it says)";
+                "included, as printed by member add)";
         }
     }
 
@@ -234,7 +234,7 @@ internal static class SettingsValidator
             && RejoinTls.SkipsVerification(settings.ClientTls, settings.PeerTls))
         {
             yield return $"{settings.NameOf(EtcdFlags.RejoinLoginFile)} cannot be set with {settings.NameOf(TlsFlags.Client.AutoTls)}: "
-                + $"anybody could answer and get the password (give {TlsFlags.Client.TrustedCaFile})";
+                + $"an impostor could get the password (give {TlsFlags.Client.TrustedCaFile})";
         }
     }
 

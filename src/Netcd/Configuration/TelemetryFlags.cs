@@ -12,24 +12,24 @@ internal static class TelemetryFlags
     private const int RateMax = 1_000_000;
 
     public static readonly Flag<bool> SendMetrics = new(
-        "enable-metrics-export", "false", FlagReaders.Boolean, "Send what /metrics shows to an OpenTelemetry collector.");
+        "enable-metrics-export", "false", FlagReaders.Boolean, "Export metrics to an OpenTelemetry collector.");
 
     public static readonly Flag<bool> SendTraces = EtcdFlag<bool>(
-        "enable-distributed-tracing", "false", FlagReaders.Boolean, "Send traces of requests to an OpenTelemetry collector.");
+        "enable-distributed-tracing", "false", FlagReaders.Boolean, "Export request traces to an OpenTelemetry collector.");
 
     public static readonly Flag<Uri> Collector = EtcdFlag<Uri>(
         "distributed-tracing-address", "localhost:4317", ParseAddress,
-        "The collector, which is spoken to with gRPC. If this is not given, the OTEL_EXPORTER_OTLP_* variables count.");
+        "OTLP/gRPC address of the collector. If unset, the OTEL_EXPORTER_OTLP_* variables apply.");
 
     public static readonly Flag<string> ServiceName = EtcdFlag<string>(
-        "distributed-tracing-service-name", "etcd", FlagReaders.Text, "Name of the service there; the same for all members.");
+        "distributed-tracing-service-name", "etcd", FlagReaders.Text, "OpenTelemetry service name; the same for all members.");
 
     public static readonly Flag<string> InstanceId = EtcdFlag<string>(
-        "distributed-tracing-instance-id", "", FlagReaders.Text, "What tells this server from others there. Default: --name.");
+        "distributed-tracing-instance-id", "", FlagReaders.Text, "OpenTelemetry instance ID. Default: --name.");
 
     public static readonly Flag<int> SamplingRate = EtcdFlag<int>(
         "distributed-tracing-sampling-rate", "0", ParseRate,
-        "How many of a million requests are traced, beside those whose client asks for it.");
+        "Requests sampled per million, in addition to those that the client has sampled.");
 
     public static IReadOnlyList<Flag> All { get; } = [SendMetrics, SendTraces, Collector, ServiceName, InstanceId, SamplingRate];
 

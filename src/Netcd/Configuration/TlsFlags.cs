@@ -7,18 +7,19 @@ internal sealed class TlsFlags
 {
     private TlsFlags(string prefix, string others, string side)
     {
-        CertFile = Text($"{prefix}cert-file", $"Certificate, with its intermediates, that is shown to {others}.");
+        CertFile = Text($"{prefix}cert-file", $"TLS certificate, with its intermediates, presented to {others}.");
         KeyFile = Text($"{prefix}key-file", "Key of that certificate: RSA or ECDSA, in PEM, not encrypted.");
-        ClientCertAuth = Switch($"{prefix}client-cert-auth", $"Take only {others} with a certificate that can be verified.");
+        ClientCertAuth = Switch($"{prefix}client-cert-auth", $"Require {others} to present a valid certificate.");
         TrustedCaFile = Text(
-            $"{prefix}trusted-ca-file", $"Certificate authorities for the certificates of {others}; makes certificates obligatory.");
+            $"{prefix}trusted-ca-file", $"CA certificates used to verify {others}; makes their certificates mandatory.");
         AllowedHostname = Text(
             $"{side}-cert-allowed-hostname", $"Accept only certificates of {others} for one of these hosts, separated by commas.");
         AllowedCommonName = Text(
             $"{side}-cert-allowed-cn", $"Accept only certificates of {others} with one of these common names, separated by commas.");
-        CrlFile = Text($"{side}-crl-file", $"List of revoked certificates, for those of {others}.");
+        CrlFile = Text($"{side}-crl-file", $"Certificate revocation list for {others}.");
         AutoTls = Switch(
-            $"{prefix}auto-tls", "Make a certificate that signs itself, in fixtures/ of the data directory: encryption without proof.");
+            $"{prefix}auto-tls",
+                "Generate a self-signed certificate in fixtures/ of the data directory: encryption without authentication.");
         CaFile = Text($"{prefix}ca-file", $"Deprecated form of --{prefix}trusted-ca-file with --{prefix}client-cert-auth.");
     }
 
@@ -28,16 +29,16 @@ internal sealed class TlsFlags
 
     public static Flag<bool> PeerSkipsAddressCheck { get; } = Switch(
         "experimental-peer-skip-client-san-verification",
-        "Do not compare the address of a member that connects with the names in its certificate.");
+        "Do not verify a connecting peer's address against the SANs of its certificate.");
 
     public static Flag<string> CipherSuites { get; } =
-        Text("cipher-suites", "Cipher suites to use, separated by commas; all of TLS 1.3 are on unless some of them are named.");
+        Text("cipher-suites", "Cipher suites to use, separated by commas; all TLS 1.3 suites are enabled unless some are listed.");
 
     public static Flag<string> MinVersion { get; } = new(
-        "tls-min-version", "TLS1.2", FlagReaders.OneOf("", "TLS1.2", "TLS1.3"), "Lowest version of TLS: TLS1.2 or TLS1.3.");
+        "tls-min-version", "TLS1.2", FlagReaders.OneOf("", "TLS1.2", "TLS1.3"), "Minimum TLS version: TLS1.2 or TLS1.3.");
 
     public static Flag<string> MaxVersion { get; } = new(
-        "tls-max-version", "", FlagReaders.OneOf("", "TLS1.2", "TLS1.3"), "Highest version of TLS: TLS1.2 or TLS1.3. Default: TLS1.3.");
+        "tls-max-version", "", FlagReaders.OneOf("", "TLS1.2", "TLS1.3"), "Maximum TLS version: TLS1.2 or TLS1.3. Default: TLS1.3.");
 
     public Flag<string> CertFile { get; }
 

@@ -58,7 +58,7 @@ internal static class TlsSettingsValidator
             (Flag: tls.Flags.CrlFile, Value: tls.CrlFile),
         }
         where given.Value.Length > 0 && !tls.RequiresClientCertificate
-        select $"{tls.NameOf(given.Flag)} keeps nobody from connecting: no {(tls.IsForPeers ? "peer" : "client")} is asked for a "
+        select $"{tls.NameOf(given.Flag)} does not restrict access: no {(tls.IsForPeers ? "peer" : "client")} is asked for a "
             + $"certificate (give {tls.Flags.ClientCertAuth} and {tls.Flags.TrustedCaFile}, or remove it)";
 
     private static IEnumerable<string> Problems(TlsSettings tls, IReadOnlyList<HostUrl> urls, DateTimeOffset now)
@@ -136,7 +136,7 @@ internal static class TlsSettingsValidator
         {
             yield return new(
                 LogLevel.Warning,
-                $"{tls.NameOf(tls.Flags.TrustedCaFile)} keeps nobody from connecting: with {tls.NameOf(tls.Flags.AutoTls)} "
+                $"{tls.NameOf(tls.Flags.TrustedCaFile)} does not restrict access: with {tls.NameOf(tls.Flags.AutoTls)} "
                     + $"no {side} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})");
         }
 

@@ -8,8 +8,8 @@ namespace Netcd.Configuration;
 /// </summary>
 internal static class UnsupportedEtcdFlags
 {
-    private const string V3Reason = "it is about the v3 API, where netcd has no such choice yet";
-    private const string BackendReason = "it is about etcd's database of v3 keys, and netcd keeps them in another way";
+    private const string V3Reason = "netcd's v3 API does not have this option yet";
+    private const string BackendReason = "it configures etcd's bbolt backend, and netcd keeps v3 keys in memory";
     private const string LimitsReason = "netcd has limits of its own";
 
     /// <summary>Flags that are rejected unless they have their default value, each with advice.</summary>
@@ -35,7 +35,7 @@ internal static class UnsupportedEtcdFlags
         [Switch("socket-reuse-address")] = "it is always so",
         [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
         [Text("auth-token", "simple")] = V3Reason,
-        [Text("bcrypt-cost", "10")] = "passwords of the v2 API have the cost 10, as in etcd",
+        [Text("bcrypt-cost", "10")] = "v2 passwords use bcrypt cost 10, as in etcd",
     };
 
     /// <summary>
@@ -58,15 +58,15 @@ internal static class UnsupportedEtcdFlags
         [Switch("experimental-enable-lease-checkpoint-persist")] = V3Reason,
         [Text("corrupt-check-time", "0s")] = BackendReason,
         [Text("compaction-batch-limit", "1000")] = BackendReason,
-        [Text("feature-gates", "")] = "it switches parts of etcd that netcd does not have",
+        [Text("feature-gates", "")] = "it controls etcd features that netcd does not have",
         [Text("backend-bbolt-freelist-type", "map")] = BackendReason,
         [Text("raft-read-timeout", "5s")] = LimitsReason,
         [Text("raft-write-timeout", "5s")] = LimitsReason,
-        [Text("downgrade-check-time", "5s")] = "netcd looks at the versions of the members by itself",
-        [Text("experimental-downgrade-check-time", "5s")] = "netcd looks at the versions of the members by itself",
+        [Text("downgrade-check-time", "5s")] = "netcd checks member versions automatically",
+        [Text("experimental-downgrade-check-time", "5s")] = "netcd checks member versions automatically",
         [Text("log-rotation-config-json", "")] = "use logrotate",
-        [Text("self-signed-cert-validity", "1")] = "netcd decides how long its own certificates last",
-        [Text("experimental-max-learners", "1")] = "netcd makes a learner of each member that is added",
+        [Text("self-signed-cert-validity", "1")] = "netcd's self-signed certificates have a fixed validity",
+        [Text("experimental-max-learners", "1")] = "netcd adds every new member as a learner",
         [Text("experimental-compact-hash-check-time", "1m")] = BackendReason,
         [Text("experimental-compaction-sleep-interval", "0s")] = BackendReason,
         [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = BackendReason,

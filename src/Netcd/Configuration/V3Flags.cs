@@ -10,49 +10,50 @@ internal static class V3Flags
 {
     public static readonly Flag<bool> Enable = new(
         "enable-v3", "true", FlagReaders.Boolean,
-        "Serve etcd's v3 API beside the v2 API: gRPC and JSON on the client port. With false, its data is still kept.");
+        "Serve etcd's v3 API, as gRPC and JSON, on the client URLs; with false, its data is kept.");
 
     public static readonly Flag<bool> Gateway = new(
-        "enable-grpc-gateway", "true", FlagReaders.Boolean, "Serve the v3 API as JSON, too, below /v3/ and /v3beta/.");
+        "enable-grpc-gateway", "true", FlagReaders.Boolean, "Also serve the v3 API as JSON, under /v3/ and /v3beta/.");
 
     public static readonly Flag<string> Quota = Text(
         "quota-backend-bytes", "0",
-        "How much room the keys of the v3 API may take, 0 for 2 GiB or what fits into memory, negative for any.");
+        "Space quota for v3 data, in bytes. 0 means 2 GiB, or less if memory is limited; a negative value disables it.");
 
     public static readonly Flag<string> CompactionMode = Text(
-        "auto-compaction-mode", "periodic", "Whether the next flag is a time (periodic) or a number of revisions (revision).");
+        "auto-compaction-mode", "periodic",
+        "Whether --auto-compaction-retention is a duration (periodic) or a number of revisions (revision).");
 
     public static readonly Flag<string> CompactionRetention = Text(
         "auto-compaction-retention", "0",
-        "Which old revisions of the v3 API are kept, such as 8h or 1000; a bare number of periodic is in hours, 0 keeps all.");
+        "v3 history to retain, such as 8h or 1000. In periodic mode a bare number means hours; 0 disables auto-compaction.");
 
     public static readonly Flag<string> TxnOpsMax = Text(
-        "max-txn-ops", "128", "How many requests each list of a transaction of the v3 API may have.");
+        "max-txn-ops", "128", "Maximum number of operations in each list of a v3 transaction.");
 
     public static readonly Flag<string> RequestBytesMax = Text(
-        "max-request-bytes", "1572864", "How many bytes a request of the v3 API may have in the log.");
+        "max-request-bytes", "1572864", "Maximum size of a v3 request, in bytes.");
 
     public static readonly Flag<string> StreamsMax = Text(
-        "max-concurrent-streams", "4294967295", "How many calls a connection of gRPC may have at once.");
+        "max-concurrent-streams", "4294967295", "Maximum number of concurrent streams per gRPC connection.");
 
     public static readonly Flag<string> ClientPingIntervalMin = Text(
-        "grpc-keepalive-min-time", "5s", "How long clients of gRPC must wait before they ask again whether the server is there.");
+        "grpc-keepalive-min-time", "5s", "Minimum interval between a gRPC client's keepalive pings.");
 
     public static readonly Flag<string> PingInterval = Text(
-        "grpc-keepalive-interval", "2h", "After which silence clients of gRPC are asked whether they are there.");
+        "grpc-keepalive-interval", "2h", "Idle time after which the server pings a gRPC client.");
 
     public static readonly Flag<string> PingTimeout = Text(
-        "grpc-keepalive-timeout", "20s", "How long they may take to answer that.");
+        "grpc-keepalive-timeout", "20s", "Time to wait for the response to that ping before closing the connection.");
 
     public static readonly Flag<string> ProgressInterval = new(
         "watch-progress-notify-interval", "10m", FlagReaders.Text,
-        "How often watches of the v3 API that ask for it hear that nothing happened.")
+        "Interval of progress notifications for v3 watches that request them.")
     {
         DeprecatedAlias = new Flag<string>("experimental-watch-progress-notify-interval", "10m", FlagReaders.Text, help: ""),
     };
 
     public static readonly Flag<int> TokenTtl = new(
-        "auth-token-ttl", "3600", FlagReaders.Count, "Seconds for which a token of the v3 API is valid; 0 for the default.");
+        "auth-token-ttl", "3600", FlagReaders.Count, "Lifetime of a v3 auth token, in seconds; 0 for the default.");
 
     public static IReadOnlyList<Flag> All { get; } =
     [
@@ -129,9 +130,9 @@ internal static class V3Flags
         if (IsEnabled(flags) && ParseCompactionRule(flags) is { Revisions: > 0 and var revisions }
             && char.IsLetter(flags.Get(CompactionRetention)[^1]))
         {
-            yield return $"{flags.NameOf(CompactionRetention)} is a time, which the mode revision takes for {revisions} revisions to "
+            yield return $"{flags.NameOf(CompactionRetention)} is a time, which revision mode reads as {revisions} revisions to "
                 + $"keep, as in etcd; "
-                + "to have old revisions compacted, give a number or the mode periodic";
+                + "to compact old revisions, give a number or use periodic mode";
         }
     }
 

@@ -137,7 +137,7 @@ internal sealed class DiscoveryClient : IDisposable
         {
             throw new MemberStartException(
                 $"member \"{options.Name}\" has previously registered with discovery service token ({_url}), but {options.DataDirectory} "
-                + "holds no member. If the cluster runs, start with the data directory that it began with; if not, make a new token");
+                + "holds no member. If the cluster runs, start with the data directory that it first used; if not, create a new token");
         }
         catch (NetcdException failure)
         {

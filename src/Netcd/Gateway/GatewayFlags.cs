@@ -12,23 +12,23 @@ internal static class GatewayFlags
         "endpoints", "127.0.0.1:2379", ReadEndpoints, "Client ports of the members, as host:port or URLs, separated by commas.");
 
     public static readonly Flag<HostUrl[]> ListenAddress = new(
-        "listen-addr", "127.0.0.1:23790", ReadEndpoints, "Address and port to take connections on.");
+        "listen-addr", "127.0.0.1:23790", ReadEndpoints, "Address and port to listen on.");
 
     public static readonly Flag<TimeSpan> RetryDelay = new(
-        "retry-delay", "1m0s", ReadDuration, "Time after which a member that could not be reached is tried again, such as 30s.");
+        "retry-delay", "1m0s", ReadDuration, "Delay before an unreachable member is retried, such as 30s.");
 
     public static readonly Flag<string> Domain = new(
-        "discovery-srv", "", FlagReaders.Text, "Domain whose SRV records name the members, in the place of --endpoints.");
+        "discovery-srv", "", FlagReaders.Text, "DNS domain whose SRV records list the members, instead of --endpoints.");
 
     public static readonly Flag<string> ServiceName = new(
-        "discovery-srv-name", "", FlagReaders.Text, "Suffix of the service in those records: _etcd-client-NAME._tcp.");
+        "discovery-srv-name", "", FlagReaders.Text, "Suffix of the SRV service name: _etcd-client-NAME._tcp.");
 
     public static readonly Flag<bool> InsecureDiscovery = new(
         "insecure-discovery", "false", FlagReaders.Boolean,
-        "Take members from those records that do not prove by a certificate that they belong to the domain.");
+        "Accept members from SRV records without verifying their certificates against the domain.");
 
     public static readonly Flag<string> TrustedCaFile = new(
-        "trusted-ca-file", "", FlagReaders.Text, "Certificate authorities for that proof. Default: those of the system.");
+        "trusted-ca-file", "", FlagReaders.Text, "CA certificates for that verification. Default: the system's.");
 
     public static IReadOnlyList<Flag> All { get; } =
         [Endpoints, ListenAddress, RetryDelay, Domain, ServiceName, InsecureDiscovery, TrustedCaFile];

@@ -91,7 +91,7 @@ internal sealed class Forwarder(
         }
         catch (OperationCanceledException) when (timeout.IsExpired)
         {
-            reason = $"no answer within {settings.ReadTimeout.TotalMilliseconds} ms";
+            reason = $"no response within {settings.ReadTimeout.TotalMilliseconds} ms";
         }
         catch (Exception failure) when (PeerHttp.IsPeerError(failure, endpoint, out reason))
         {

@@ -60,11 +60,11 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         }
         catch (HttpRequestException failure)
         {
-            return IsUnreachable(failure) ? $"{_url} cannot be asked: {failure.Message} ({UrlAdvice})" : null;
+            return IsUnreachable(failure) ? $"{_url} is unreachable: {failure.Message} ({UrlAdvice})" : null;
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"{_url} does not answer within {RequestTimeout.TotalSeconds} s ({UrlAdvice})";
+            return $"{_url} does not respond within {RequestTimeout.TotalSeconds} s ({UrlAdvice})";
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or FormatException
             or InvalidOperationException or OverflowException)
         {
-            throw RejoinError($"answers {(int)response.StatusCode} and no list of members; is it a client URL?", UrlAdvice);
+            throw RejoinError($"returned {(int)response.StatusCode} instead of a member list; is it a client URL?", UrlAdvice);
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw RejoinError($"does not answer within {RequestTimeout.TotalSeconds} s", UrlAdvice);
+            throw RejoinError($"does not respond within {RequestTimeout.TotalSeconds} s", UrlAdvice);
         }
     }
 
@@ -130,21 +130,21 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         if (_handshake.RejectionReason() is { } refusal)
         {
             return RejoinError(
-                $"is not trusted: {refusal}", "correct its certificate, or give its authority as --trusted-ca-file or "
+                $"is not trusted: {refusal}", "correct its certificate, or give its CA as --trusted-ca-file or "
                     + "--peer-trusted-ca-file");
         }
 
         return _url.Scheme == "https" && !IsUnreachable(failure)
             ? RejoinError(
                 $"ended the connection: {TlsFailures.Describe(failure)}", "the log of the member there says why; it may want a certificate "
-                    + "of another authority than --cert-file and --peer-cert-file have")
-            : RejoinError($"cannot be asked: {failure.Message}", UrlAdvice);
+                    + "from a different CA than those of --cert-file and --peer-cert-file")
+            : RejoinError($"is unreachable: {failure.Message}", UrlAdvice);
     }
 
     private static bool IsUnreachable(HttpRequestException failure) =>
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
 
-    private MemberStartException Unauthorized() => RejoinError("answers 401, since authentication is on", _login switch
+    private MemberStartException Unauthorized() => RejoinError("returned 401, because authentication is enabled", _login switch
     {
         null => "give --rejoin-login-file with name:password of a user with the role root",
         _ => "--rejoin-login-file has no valid name:password of a user with the role root"
@@ -154,7 +154,7 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
     private async Task<string> DescribeErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         var body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken));
-        return $"{_url} answers {(int)response.StatusCode} {body.Trim()}";
+        return $"{_url} returned {(int)response.StatusCode} {body.Trim()}";
     }
 
     private MemberStartException RejoinError(string problem, string advice) => new($"--rejoin: {_url} {problem} ({advice})");

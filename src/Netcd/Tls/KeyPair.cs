@@ -28,7 +28,7 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
         chain.Remove(leaf);
         CertificateFile.RequireOneValid(
             chain.Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(leaf.IssuerName.RawData)),
-            certFlag, certFile, "that of its authority, which is sent along", now);
+            certFlag, certFile, "the CA certificate in its chain", now);
         return new KeyPair(certificate, chain);
     }
 

@@ -39,7 +39,7 @@ internal static class TlsFile
             if (!((IAsyncResult)reading).AsyncWaitHandle.WaitOne(timeout))
             {
                 throw new TlsFileException(
-                    flag, file, $"nobody has written all of it to this pipe within {timeout.TotalSeconds} s",
+                    flag, file, $"the writer of this pipe did not finish within {timeout.TotalSeconds} s",
                     "start what writes to it, or give a file");
             }
 

@@ -40,7 +40,7 @@ internal static class TlsLoader
             {
                 var name = settings.NameOf(flag);
                 var read = CertificateFile.Read(name, file);
-                CertificateFile.RequireOneValid(read, name, file, "none of it can vouch for anybody", now);
+                CertificateFile.RequireOneValid(read, name, file, "it has no usable CA certificate", now);
                 authorities.AddRange(read);
             }
         }

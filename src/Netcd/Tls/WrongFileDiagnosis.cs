@@ -18,7 +18,7 @@ internal static class WrongFileDiagnosis
                 "OPENSSH PRIVATE KEY" => (
                     "its key is in the form of OpenSSH", $"convert a copy of it: ssh-keygen -p -m PEM -f <copy of {file}>"),
                 "CERTIFICATE REQUEST" or "NEW CERTIFICATE REQUEST" => (
-                    $"it holds a request for a certificate and no {wanted}", "give what the authority has made from it"),
+                    $"it holds a certificate signing request and no {wanted}", "give the certificate that the CA issued for it"),
                 "PUBLIC KEY" or "RSA PUBLIC KEY" => ($"it holds a public key and no {wanted}", "give the file that it was made with"),
                 _ when label.EndsWith("PRIVATE KEY", StringComparison.Ordinal) => (
                     $"it holds a key and no {wanted}", "are the files of two flags swapped?"),

@@ -252,7 +252,7 @@ public sealed class V2KeysEndpointTests
         await using var server = await ApiServer.StartAsync();
 
         Assert.Equal("/v2/0/members", (await server.GetAsync("/v2/keys/%2e%2e/0/members"))["Location"]);
-        Assert.Equal("/v2/keys/0", (await server.GetAsync("/v2/keys/..%2f..%2fkeys/../v2/keys/0"))["Location"] ?? "/v2/keys/0");
+        Assert.Equal("/v2/keys/0", (await server.GetAsync("/v2/keys/..%2f..%2fkeys/../v2/keys/0"))["Location"]);
         Assert.Equal(404, (await server.GetAsync("/v2/keys/0/members")).Status);
     }
 

@@ -14,7 +14,7 @@ public sealed class AmplificationTests
     private const string TooLittleMemory = "too little memory";
 
     [Fact]
-    public async Task Each_is_rejected_with_a_reason_and_the_member_goes_on()
+    public async Task Each_is_rejected_with_a_reason_and_the_member_keeps_running()
     {
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions

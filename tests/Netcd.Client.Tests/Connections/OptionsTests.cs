@@ -16,7 +16,7 @@ public sealed class OptionsTests
         var endpoint = new Uri(url, UriKind.RelativeOrAbsolute);
         using var client = new NetcdClient(new Uri("http://a:1"));
 
-        Assert.Contains($"'{url}' is no client URL", Assert.Throws<ArgumentException>(() => new NetcdClient(endpoint)).Message,
+        Assert.Contains($"'{url}' is not a client URL", Assert.Throws<ArgumentException>(() => new NetcdClient(endpoint)).Message,
             StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => client.Endpoints = [endpoint]);
         Assert.Throws<ArgumentException>(() => client.Endpoints = []);

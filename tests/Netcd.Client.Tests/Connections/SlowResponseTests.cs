@@ -18,7 +18,7 @@ public sealed class SlowResponseTests
     {
         var failure = await Assert.ThrowsAsync<ClusterUnavailableException>(() => ReadAsync(TimeSpan.FromSeconds(11)));
 
-        Assert.Equal("http://a:1: no answer within 10 s", failure.Message);
+        Assert.Equal("http://a:1: no response within 10 s", failure.Message);
     }
 
     private static async Task<string?> ReadAsync(TimeSpan chunkDelay)

@@ -13,7 +13,7 @@ public sealed class MisplacedFlagTests
         string[] call = ["--endpoints", DeadEndpoint, "watch", "--recursive", "/a", "--forever"];
 
         Assert.StartsWith(
-            "--forever is taken for an argument, as by etcdctl, since /a stands between flags. Write all flags before it.\n",
+            "--forever is treated as an argument, as in etcdctl, since /a is between flags. Write all flags before it.\n",
             (await Netcdctl.RunAsync("netcdctl", call, input: "")).Errors, StringComparison.Ordinal);
         Assert.StartsWith("Error:  client: ", (await Netcdctl.RunAsync("etcdctl", call, input: "")).Errors, StringComparison.Ordinal);
     }
@@ -28,7 +28,7 @@ public sealed class MisplacedFlagTests
 
     [Theory]
     [InlineData("flag provided but not defined: -endpoints. Write it", "get", "--endpoints", "http://127.0.0.1:1", "/a")]
-    [InlineData("--endpoints is taken for an argument, as by etcdctl. Write it", "get", "/a", "--endpoints", "http://127.0.0.1:1")]
+    [InlineData("--endpoints is treated as an argument, as in etcdctl. Write it", "get", "/a", "--endpoints", "http://127.0.0.1:1")]
     public async Task A_global_flag_after_an_etcdctl_command_gets_a_hint(string prefix, params string[] command) => Assert.StartsWith(
         $"{prefix} before the command: netcdctl --endpoints ... get ...\n",
         (await Netcdctl.RunAsync("netcdctl", ["--endpoint", DeadEndpoint, .. command], input: "")).Errors,

@@ -94,5 +94,5 @@ public sealed class FailureTests
     [InlineData("ftp://127.0.0.1")]
     [InlineData("a b")]
     public async Task An_invalid_endpoint_is_rejected_before_any_request(string endpoint) =>
-        Assert.Contains($"\"{endpoint}\" is no endpoint", (await Netcdctl.RunAtAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
+        Assert.Contains($"\"{endpoint}\" is not an endpoint", (await Netcdctl.RunAtAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
 }

@@ -40,7 +40,7 @@ public sealed class SrvEndpointsTests : IDisposable
 
     [Theory]
     [InlineData("none.test", "dns lookup errors: lookup _etcd-client-ssl._tcp.none.test: ")]
-    [InlineData("open.test", "open.test has records for http only; --insecure-discovery takes them.")]
+    [InlineData("open.test", "open.test has records for http only; --insecure-discovery accepts them.")]
     public void A_domain_without_endpoints_is_an_error(string domain, string message) =>
         Assert.StartsWith(message, Assert.Throws<CommandException>(() => Find(domain, flag: "", [])).Message, StringComparison.Ordinal);
 

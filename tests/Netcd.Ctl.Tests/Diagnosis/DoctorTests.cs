@@ -44,7 +44,7 @@ public sealed class DoctorTests
 
         var result = await Netcdctl.RunAtAsync(server.Options.ClientUrl, "doctor");
 
-        Expect(result, ExitHealthy, "ok", "Member n1 answers at ");
+        Expect(result, ExitHealthy, "ok", "Member n1 responds at ");
         Assert.DoesNotContain("fault", result.Output, StringComparison.Ordinal);
     }
 
@@ -54,7 +54,7 @@ public sealed class DoctorTests
 
     [Theory]
     [InlineData("http", true, "It speaks TLS. Use https://127.0.0.1:")]
-    [InlineData("https", false, "signed by an authority that is unknown here. Give the file of that authority with --ca-file")]
+    [InlineData("https", false, "signed by an unknown CA. Give that CA's certificate with --ca-file")]
     [InlineData("https", true, "The certificate of member default ends in 4 days")]
     public async Task A_wrong_scheme_or_an_untrusted_or_expiring_certificate_is_reported(string scheme, bool isTrusted, string advice)
     {
@@ -78,8 +78,8 @@ public sealed class DoctorTests
 
     [Theory]
     [InlineData("expired", "Its certificate is not valid now")]
-    [InlineData("foreign", "Its certificate is not made out to 127.0.0.1")]
-    [InlineData("strict", "It wants a certificate of the client. Give one with --cert-file and --key-file")]
+    [InlineData("foreign", "Its certificate is not valid for 127.0.0.1")]
+    [InlineData("strict", "It requires a client certificate. Give one with --cert-file and --key-file")]
     public async Task A_certificate_rejected_by_either_side_is_a_fault(string server, string advice)
     {
         using var certificates = new CertificateFolder();
@@ -112,7 +112,7 @@ public sealed class DoctorTests
 
         var result = await Netcdctl.RunAtAsync(member.Url, "doctor");
 
-        Expect(result, ExitUnhealthy, "fault", $"Member three: {down} does not answer");
+        Expect(result, ExitUnhealthy, "fault", $"Member three: {down} does not respond");
         Expect(result, ExitUnhealthy, "warning", "2 of 3 members are healthy; 0 more may fail");
     }
 
@@ -143,7 +143,7 @@ public sealed class DoctorTests
     }
 
     [Theory]
-    [InlineData("", ExitUnhealthy, "It counts for the majority already.", "fault", "1 of 2 members are healthy; writes need 2")]
+    [InlineData("", ExitUnhealthy, "It already counts toward the quorum.", "fault", "1 of 2 members are healthy; writes need 2")]
     [InlineData("b2", ExitHealthy, "No other one can be added before.", "ok", "1 of 1 members are healthy")]
     public async Task A_member_that_never_started_is_reported(string learner, int exitCode, string advice, string level, string majority)
     {
@@ -169,7 +169,7 @@ public sealed class DoctorTests
         ];
 
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, "fault",
-            $"Member one advertises {member.Url}, which means another place on each machine");
+            $"Member one advertises {member.Url}, which is a different address on each machine");
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public sealed class DoctorTests
         member.Members = [MockMember.Member("a1", "one", wrong)];
 
         Expect(await Netcdctl.RunAtAsync(member.Url, "doctor"), ExitUnhealthy, "fault",
-            $"Member one answers at {member.Url}, but not where it sends clients: {wrong}");
+            $"Member one responds at {member.Url}, but not where it sends clients: {wrong}");
     }
 
     [Theory]
@@ -201,7 +201,7 @@ public sealed class DoctorTests
     [InlineData("netcd_server_refuses_writes 1\netcd_server_has_leader 1", "fault", "Member one takes no writes: its disk is full")]
     [InlineData("netcd_server_refuses_writes 0\netcd_server_has_leader 0", "fault", "Member one takes no writes: it has no leader")]
     [InlineData("etcd_server_has_leader 1\netcd_server_is_learner 1", "warning", "Member one still catches up")]
-    [InlineData("", "fault", "Member one answers, but takes no writes")]
+    [InlineData("", "fault", "Member one responds, but accepts no writes")]
     public async Task A_member_that_rejects_writes_is_reported_with_the_reason(string metrics, string level, string text)
     {
         using var member = new MockMember { IsHealthy = false, Metrics = metrics };
@@ -212,7 +212,7 @@ public sealed class DoctorTests
     [Theory]
     [InlineData(
         "etcd_disk_wal_fsync_duration_seconds_sum 12\netcd_disk_wal_fsync_duration_seconds_count 100",
-        "The disk of member one needs 120 ms for a sync on average")]
+        "The disk of member one needs 120 ms per fsync on average")]
     [InlineData(
         "netcd_server_refuses_writes 0\netcd_mvcc_db_total_size_in_bytes 9e+09\netcd_server_quota_backend_bytes 1e+10",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
@@ -235,7 +235,7 @@ public sealed class DoctorTests
 
         var result = await Netcdctl.RunAtAsync($"http://{silent.LocalEndpoint}", "--timeout", "300ms", "doctor");
 
-        Expect(result, ExitUnhealthy, "fault", "Something takes the connection and stays silent");
+        Expect(result, ExitUnhealthy, "fault", "The connection is accepted, but no response arrives");
     }
 
     [Fact]
@@ -243,7 +243,7 @@ public sealed class DoctorTests
     {
         using var lost = await BlackHoleHost.StartAsync();
 
-        Expect(await Netcdctl.RunAtAsync(lost.Url, "--timeout", "300ms", "doctor"), ExitUnhealthy, "fault", "No machine answers there");
+        Expect(await Netcdctl.RunAtAsync(lost.Url, "--timeout", "300ms", "doctor"), ExitUnhealthy, "fault", "The host is unreachable");
     }
 
     [Fact]

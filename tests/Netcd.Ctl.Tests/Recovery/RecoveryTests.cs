@@ -179,7 +179,7 @@ public sealed class RecoveryTests : IDisposable
         var outcome = await RunAsync(command, _fixture.Root);
 
         Assert.Equal(1, outcome.ExitCode);
-        Assert.Contains($"{_fixture.Root} is no data directory", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains($"{_fixture.Root} is not a member's data directory", outcome.Errors, StringComparison.Ordinal);
     }
 
     /// <summary>It must not be reported as corruption: those remedies would do harm here.</summary>

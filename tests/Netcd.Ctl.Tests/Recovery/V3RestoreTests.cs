@@ -100,7 +100,7 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
 
         foreach (var (file, reason) in ((string, string)[])
             [(damaged, "is damaged: its checksum does not match"), (foreign, "was saved from an etcd"),
-                (member.Data + "/member/snap/db", "there is no checksum")])
+                (member.Data + "/member/snap/db", "its trailing checksum is missing")])
         {
             var refused = await RunAsync("restore", "--snapshot", file, "--output-dir", _directory.Child("new"));
 

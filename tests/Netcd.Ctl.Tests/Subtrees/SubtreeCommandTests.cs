@@ -106,7 +106,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("There is no key /misspelt. Nothing was changed", "/misspelt")]
-    [InlineData("\"/backup\" is one argument too many. Nothing was done", "/app", "/backup")]
+    [InlineData("\"/backup\" is an unexpected argument. Nothing was done", "/app", "/backup")]
     public async Task A_mistyped_copy_deletes_nothing(string problem, params string[] arguments)
     {
         using var other = await StartAsync("other");
@@ -156,7 +156,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         await first.KillAsync();
         await SetAsync("/app/name", "new");
         await Poll.UntilAsync(
-            "the failure is told", () => copy.Errors.Contains("The copy waits, and goes on by itself.", StringComparison.Ordinal));
+            "the failure is told", () => copy.Errors.Contains("The copy waits and resumes automatically.", StringComparison.Ordinal));
         await Netcdctl.RunAtAsync(Url, "rm", "/app/deep/er");
         using var second = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(SubtreeCommandTests).Assembly), data);
         await WaitForValueAsync(destination, "/app/name", "new");

@@ -99,7 +99,7 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
 
         Assert.Contains("/key is as it was.", same, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
-        Assert.Contains("The editor wrote bytes that are no UTF-8", refused, StringComparison.Ordinal);
+        Assert.Contains("The editor wrote invalid UTF-8", refused, StringComparison.Ordinal);
         Assert.Equal("\ufeffx\n", (await Netcdctl.RunAtAsync(Url, "get", "/key")).Output);
         Directory.Delete(Path.GetDirectoryName(refused.Split("What you wrote is in ")[1].Split("/value")[0] + "/value")!, recursive: true);
     }

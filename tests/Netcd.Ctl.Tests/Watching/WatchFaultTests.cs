@@ -85,7 +85,7 @@ public sealed class WatchFaultTests
             async (number, _) => await client.Keys.SetAsync($"/other/{number % 10}", "x", CancellationToken.None)),
         afterwards: async (client, watch) =>
         {
-            await Poll.UntilAsync("the loss is told", () => watch.Errors.Contains("The cluster forgot events", StringComparison.Ordinal));
+            await Poll.UntilAsync("the loss is shown", () => watch.Errors.Contains("The cluster cleared events", StringComparison.Ordinal));
             await WriteAsync(client, 1, 2);
 
             await ExpectAsync(watch, 1, 2);

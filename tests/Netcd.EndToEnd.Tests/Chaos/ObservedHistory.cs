@@ -36,7 +36,8 @@ internal sealed record ObservedHistory
     {
         var reads = Operations.Count(operation => operation.Kind == OperationKind.Get && operation.Outcome.Kind != OutcomeKind.Unknown);
         var unknown = Operations.Count(operation => operation.Outcome.Kind == OutcomeKind.Unknown);
-        return $"operations: {Operations.Count}, {Written.Count()} acknowledged writes, {reads} quorum reads, {unknown} without an answer; "
+        return $"operations: {Operations.Count}, {Written.Count()} acknowledged writes, {reads} quorum reads, {unknown} without a "
+            + "response; "
             + $"watches: {Watches.Sum(watch => watch.Events.Count)} events, {RestartCount} times begun anew, {Expiries.Count} expiries "
             + $"seen";
     }

@@ -87,7 +87,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
                 : null,
             () => server.Log);
         await Poll.UntilAsync(
-            "the gauge tells",
+            "the gauge is 1",
             async () => (await server.GetAsync("/metrics")).Body.Contains("\nnetcd_server_refuses_writes 1\n", StringComparison.Ordinal)
                 ? "yes"
                 : null,

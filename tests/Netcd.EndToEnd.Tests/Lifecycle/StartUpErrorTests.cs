@@ -82,7 +82,7 @@ public sealed class StartUpErrorTests : IDisposable
     [InlineData(
         "--initial-cluster-state existing",
         "--initial-cluster-state=existing joins a running cluster, but --initial-cluster lists none of its members " +
-        "(list all of them, this one included, as the answer to adding it says)")]
+        "(list all of them, this one included, as printed by member add)")]
     public async Task An_invalid_setting_prints_one_line(string arguments, string problem) =>
         FailedStart.AssertErrors(await RunAsync(arguments), status: 1, FlagErrorLine(problem));
 
@@ -119,7 +119,7 @@ public sealed class StartUpErrorTests : IDisposable
             FlagErrorLine("--heartbeat-interval must be >0 (set to 0ms)"),
             FlagErrorLine(
                 "--initial-cluster-state=existing joins a running cluster, but --initial-cluster lists none of its " +
-                "members (list all of them, this one included, as the answer to adding it says)"),
+                "members (list all of them, this one included, as printed by member add)"),
             "flag provided but not defined: -bogus (see netcd --help)",
             "invalid value \"x\" for flag -max-wals: parse error (give a whole number from 0 to 2147483647)");
 

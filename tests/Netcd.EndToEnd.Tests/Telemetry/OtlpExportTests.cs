@@ -68,7 +68,7 @@ public sealed class OtlpExportTests : IDisposable
     public async Task Export_failure_and_recovery_are_logged()
     {
         using var server = await StartAsync($"--enable-metrics-export --distributed-tracing-address 127.0.0.1:{_port}", FrequentExport);
-        await Poll.UntilAsync("the log says it", () => server.Log.Contains("metrics do not get to", StringComparison.Ordinal));
+        await Poll.UntilAsync("the log says it", () => server.Log.Contains("metrics do not reach", StringComparison.Ordinal));
 
         await using var receiver = await OtlpReceiver.StartAsync(_port, isGrpc: true);
 

@@ -126,7 +126,7 @@ public class LearnerTests
         var refused = Assert.IsType<MembershipResult.Failed>(await AddAsync(cluster, cluster["a"], "http://a:2379"));
 
         Assert.Equal(MembershipFailure.BadPeerUrl, refused.Failure);
-        Assert.Equal("http://a:2379 is where member a answers clients; give a peer URL", refused.Explanation);
+        Assert.Equal("http://a:2379 is where member a serves clients; give a peer URL", refused.Explanation);
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public class LearnerTests
     }
 
     [Theory]
-    [InlineData("http://a:2379", "is where member a answers clients")]
+    [InlineData("http://a:2379", "is where member a serves clients")]
     [InlineData("http://d.invalid:2380", "does not resolve")]
     [InlineData("http://other-name-of-b:2380", "a member of this cluster listens")]
     [InlineData("http://d:2380", null)]

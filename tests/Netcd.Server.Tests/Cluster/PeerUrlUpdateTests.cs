@@ -9,10 +9,10 @@ public sealed class PeerUrlUpdateTests
     private static readonly string[] InitialMembers = ["a", "b", "c"];
 
     [Theory]
-    [InlineData(Dialect.Etcd34, "http://a:2379", "is where member a answers clients")]
+    [InlineData(Dialect.Etcd34, "http://a:2379", "is where member a serves clients")]
     [InlineData(Dialect.Etcd34, "http://c.invalid:2380", "does not resolve")]
     [InlineData(Dialect.Etcd34, "http://other-name-of-b:2380", "resolves to the address where member b listens")]
-    [InlineData(Dialect.Etcd23, "http://a:2379", "is where member a answers clients")]
+    [InlineData(Dialect.Etcd23, "http://a:2379", "is where member a serves clients")]
     [InlineData(Dialect.Etcd23, "http://c.invalid:2380", "does not resolve")]
     [InlineData(Dialect.Etcd23, "http://other-name-of-b:2380", "resolves to the address where member b listens")]
     public async Task An_unusable_peer_URL_is_rejected_unless_forced(Dialect dialect, string url, string problem)
@@ -48,7 +48,7 @@ public sealed class PeerUrlUpdateTests
 
         Assert.Equal(MembershipFailure.Unhealthy, refused.Failure);
         Assert.Contains(
-            $"1 of the {cluster.Members.Count() - 1} other voters do not answer at theirs; first start {first} ({moved}) where",
+            $"1 of the {cluster.Members.Count() - 1} other voters do not respond at theirs; first start {first} ({moved}) at its",
             refused.Explanation,
             StringComparison.Ordinal);
         await cluster.StopAsync(first);

@@ -166,7 +166,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public async Task<T> TickUntilDoneAsync<T>(Task<T> task)
     {
-        await TickUntilAsync(() => task.IsCompleted, "an answer");
+        await TickUntilAsync(() => task.IsCompleted, "a response");
         return await task;
     }
 

@@ -52,7 +52,7 @@ public sealed class PeerMessageFuzzTests
     }
 
     [Fact]
-    public async Task A_snapshot_is_installed_or_refused_and_the_member_goes_on()
+    public async Task A_snapshot_is_installed_or_refused_and_the_member_keeps_running()
     {
         var random = new Random(FuzzSeed.Value);
         var (message, data, backend) = await ValidSnapshotAsync();

@@ -60,7 +60,7 @@ internal sealed class BufferedWrites : PlantedBug
 {
     private readonly List<(IFile File, long Offset, byte[] Data)> _buffered = [];
 
-    public override IReadOnlyList<Rule> DetectedBy => [Rule.AnswersAreInTheDirectory];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.AcknowledgedWritesAreOnDisk];
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.Kill];
 
@@ -91,7 +91,7 @@ internal sealed class BufferedWrites : PlantedBug
 /// <summary>Never syncs the WAL. No member loses power in these runs; only the copies started with --force-new-cluster do.</summary>
 internal sealed class NoSync : PlantedBug
 {
-    public override IReadOnlyList<Rule> DetectedBy => [Rule.AnswersAreInTheDirectory];
+    public override IReadOnlyList<Rule> DetectedBy => [Rule.AcknowledgedWritesAreOnDisk];
 
     public override IReadOnlyList<FaultKind> Faults => [FaultKind.BackUp];
 

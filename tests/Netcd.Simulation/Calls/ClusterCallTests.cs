@@ -108,7 +108,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
 
     private async Task<string> StatusOfAsync(Task call)
     {
-        await _cluster.TickUntilAsync(() => call.IsCompleted, "an answer");
+        await _cluster.TickUntilAsync(() => call.IsCompleted, "a response");
         try
         {
             await call;

@@ -172,8 +172,8 @@ public sealed class CheckTests
         var second = WriteAndRecord("y");
         _clients.OnWrite(Write("x"), Done(first));
 
-        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Done(WithValue(second, "z"))));
-        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("x", known: first.Index), Done(first)));
+        AssertViolation(Rule.CorrectResponses, () => _clients.OnWrite(Write("y"), Done(WithValue(second, "z"))));
+        AssertViolation(Rule.CorrectResponses, () => _clients.OnWrite(Write("x", known: first.Index), Done(first)));
     }
 
     [Fact]
@@ -182,8 +182,9 @@ public sealed class CheckTests
         var index = WriteAndRecord("x").Index;
         _clients.OnWrite(Write("y"), Refused(V2StoreErrorCode.KeyExists, index));
 
-        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y"), Refused(V2StoreErrorCode.KeyNotFound, index)));
-        AssertViolation(Rule.TrueAnswers, () => _clients.OnWrite(Write("y", known: index + 1), Refused(V2StoreErrorCode.KeyExists, index)));
+        AssertViolation(Rule.CorrectResponses, () => _clients.OnWrite(Write("y"), Refused(V2StoreErrorCode.KeyNotFound, index)));
+        AssertViolation(Rule.CorrectResponses, () => _clients.OnWrite(Write(
+            "y", known: index + 1), Refused(V2StoreErrorCode.KeyExists, index)));
     }
 
     [Fact]

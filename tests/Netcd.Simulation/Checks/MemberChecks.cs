@@ -59,8 +59,8 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
             if (other is not null || copy.Store.CurrentIndex < last)
             {
                 throw new SimulationFailedException(
-                    Rule.AnswersAreInTheDirectory,
-                    $"{name} had applied all up to index {last} when its directory was copied; with that a member that goes on alone "
+                    Rule.AcknowledgedWritesAreOnDisk,
+                    $"{name} had applied all up to index {last} when its directory was copied; a forced new cluster from the copy "
                         + (other is null ? $"is at {copy.Store.CurrentIndex}" : $"has {other} where {history.At(other.Index)} was"));
             }
         };

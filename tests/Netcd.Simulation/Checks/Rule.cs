@@ -23,7 +23,7 @@ internal enum Rule
     /// A forced new cluster started from a copy of a directory has everything that the original had applied and may have acknowledged.
     /// The writes that it then acknowledges itself survive a crash.
     /// </summary>
-    AnswersAreInTheDirectory,
+    AcknowledgedWritesAreOnDisk,
 
     SameEvents,
 
@@ -31,7 +31,7 @@ internal enum Rule
     EqualStores,
 
     /// <summary>A write or error response matches the history at its index, and follows everything that clients had seen before.</summary>
-    TrueAnswers,
+    CorrectResponses,
 
     TrueReads,
 

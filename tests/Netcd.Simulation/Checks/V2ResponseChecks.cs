@@ -46,16 +46,16 @@ internal sealed class V2ResponseChecks(V2ReferenceHistory history, TimeSpan cloc
         {
             case V2WriteResult.Done done:
                 var acknowledged = V2EventRecord.Of(done.Event);
-                Require(Rule.TrueAnswers, acknowledged.Index > operation.KnownIndex, operation,
+                Require(Rule.CorrectResponses, acknowledged.Index > operation.KnownIndex, operation,
                     $"was acknowledged at index {acknowledged.Index}, older than {operation.KnownIndex}");
-                Require(Rule.TrueAnswers, history.At(acknowledged.Index) == acknowledged, operation,
+                Require(Rule.CorrectResponses, history.At(acknowledged.Index) == acknowledged, operation,
                     $"was acknowledged as {acknowledged}, but what happened there is {history.At(acknowledged.Index)}");
                 break;
             case V2WriteResult.Refused refused:
-                Require(Rule.TrueAnswers, refused.Error.Index >= operation.KnownIndex, operation,
+                Require(Rule.CorrectResponses, refused.Error.Index >= operation.KnownIndex, operation,
                     $"was refused at index {refused.Error.Index}, older than {operation.KnownIndex}");
                 Require(
-                    Rule.TrueAnswers, IsExpectedError(operation, refused.Error), operation,
+                    Rule.CorrectResponses, IsExpectedError(operation, refused.Error), operation,
                     $"was refused with {refused.Error.Code} at {refused.Error.Index}, where the key "
                         + $"is {history.NodeAt(operation.Key, refused.Error.Index)}");
                 break;
@@ -65,7 +65,7 @@ internal sealed class V2ResponseChecks(V2ReferenceHistory history, TimeSpan cloc
     public void OnRead(ClientOperation operation, ulong index, StoreNode? node)
     {
         Require(Rule.TrueReads, index >= operation.KnownIndex, operation,
-            $"was answered from index {index}, older than {operation.KnownIndex}");
+            $"was served from index {index}, older than {operation.KnownIndex}");
         var expected = history.NodeAt(operation.Key, index);
         var value = V2EventRecord.Text(node?.Value);
         Require(

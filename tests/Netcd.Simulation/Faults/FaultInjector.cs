@@ -131,7 +131,7 @@ internal sealed class FaultInjector(Simulation simulation)
                 host.Clock.Step(random.Between(-ClockStepMax, ClockStepMax));
                 Count(fault.Kind);
                 break;
-            case FaultKind.LostAnswers:
+            case FaultKind.LostResponses:
                 simulation.LostResponsesPercent = 30;
                 HealAfter(fault, () => simulation.LostResponsesPercent = 0, () => simulation.LostResponses);
                 break;

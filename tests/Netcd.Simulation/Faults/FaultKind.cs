@@ -21,7 +21,7 @@ internal enum FaultKind
     AllDisksStall,
     FullDisk,
     ClockStep,
-    LostAnswers,
+    LostResponses,
     BrokenSnapshots,
     MemberAdded,
     MemberRemoved,

@@ -43,7 +43,7 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
                 new V2Command { Method = V2Method.Put, Path = MarkerKey, Value = "x"u8.ToArray() }, CancellationToken.None);
             if (response is not ProposalResult.V2Applied { Result: V2WriteResult.Done })
             {
-                Fail($"answers a write with {response}");
+                Fail($"responds to a write with {response}");
             }
 
             // If the flag is left set, it drops entries not known to be committed. Only a power failure may lose the commit index, so
@@ -55,7 +55,7 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
                 await restarted.Published;
                 if (restarted.Store.Peek(MarkerKey) is null)
                 {
-                    Fail($"lost what it was told, after {crashKind}{(isForcedAgain ? " and with the flag once more" : "")}");
+                    Fail($"lost an acknowledged write, after {crashKind}{(isForcedAgain ? " and with the flag once more" : "")}");
                 }
 
                 _isDone = true;
@@ -90,5 +90,5 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
 
     [DoesNotReturn]
     private void Fail(string what) =>
-        simulation.Fail(Rule.AnswersAreInTheDirectory, $"A member that goes on alone with the directory of {original.Name} {what}");
+        simulation.Fail(Rule.AcknowledgedWritesAreOnDisk, $"A forced new cluster from the directory of {original.Name} {what}");
 }

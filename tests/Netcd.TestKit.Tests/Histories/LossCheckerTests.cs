@@ -9,12 +9,12 @@ public sealed class LossCheckerTests
     {
         { "it is there", [Set("a", 1, 2, "x", 5)], At("x", 5) },
         { "it was overwritten", [Set("a", 1, 2, "x", 5), Set("b", 3, 4, "y", 6)], At("y", 6) },
-        { "it was overwritten by a write without an answer", [Set("a", 1, 2, "x", 5), Indeterminate(Set("b", 3, 4, "y", 0))], At("y", 7) },
+        { "it was overwritten by a write without a response", [Set("a", 1, 2, "x", 5), Indeterminate(Set("b", 3, 4, "y", 0))], At("y", 7) },
         { "it was deleted", [Set("a", 1, 2, "x", 5), Delete("b", 3, 4, Outcome.Written(6))], KeyState.Absent },
-        { "it was deleted without an answer", [Set("a", 1, 2, "x", 5), Indeterminate(Delete("b", 3, 4, Outcome.Unknown))],
+        { "it was deleted without a response", [Set("a", 1, 2, "x", 5), Indeterminate(Delete("b", 3, 4, Outcome.Unknown))],
             KeyState.Absent },
         { "it had a TTL", [Set("a", 1, 2, "x", 5) with { Ttl = TimeSpan.FromSeconds(1) }], KeyState.Absent },
-        { "a write without an answer did not happen", [Indeterminate(Set("a", 1, 2, "x", 0))], KeyState.Absent },
+        { "a write without a response did not happen", [Indeterminate(Set("a", 1, 2, "x", 0))], KeyState.Absent },
         { "a refused write left no trace", [Set("a", 1, 2, "x", 5), Create("b", 3, 4, "y", Exists())], At("x", 5) },
     };
 

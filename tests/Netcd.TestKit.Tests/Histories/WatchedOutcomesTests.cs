@@ -78,7 +78,7 @@ public sealed class WatchedOutcomesTests
     public static TheoryData<string, Operation[], WatchedEvent> Unexplained => new()
     {
         { "a write that happened twice", [Set("a", 1, 2, "x", 5)], Put(6, "x") },
-        { "a write without an answer that happened twice", [Indeterminate(Set("a", 1, 2, "x", 0)), Set("a", 1, 2, "w", 5)], Put(7, "x") },
+        { "a write without a response that happened twice", [Indeterminate(Set("a", 1, 2, "x", 0)), Set("a", 1, 2, "w", 5)], Put(7, "x") },
         { "a value that nobody wrote", [Set("a", 1, 2, "x", 5), PendingWrite], Put(6, "q") },
         { "a deletion that nobody asked for", [Set("a", 1, 2, "x", 5)], new(6, Key, "delete", null) },
         { "a deletion of another kind", [Set("a", 1, 2, "x", 5), Indeterminate(Delete("b", 3, 4, Outcome.Unknown))],
@@ -89,7 +89,7 @@ public sealed class WatchedOutcomesTests
     [MemberData(nameof(Unexplained))]
     public void An_event_without_a_matching_operation_is_detected(string what, Operation[] history, WatchedEvent shown)
     {
-        WatchedEvent[] before = what.Contains("without an answer", StringComparison.Ordinal) ? [Put(5, "w"), Put(6, "x")] : [Put(5, "x")];
+        WatchedEvent[] before = what.Contains("without a response", StringComparison.Ordinal) ? [Put(5, "w"), Put(6, "x")] : [Put(5, "x")];
 
         Assert.Null(WatchedOutcomes.Check(history, [WatchOf(from: 1, before)]).Violation);
         Assert.True(WatchedOutcomes.Check(history, [WatchOf(from: 1, [.. before, shown])]).Violation is not null, what);

@@ -49,7 +49,7 @@ public static class LossChecker
 
         return indeterminate.Any(write => !write.IsDeletion && Explains(write, found))
             ? null
-            : ViolationReport.Of($"{found} is stored at {writes[0].Key}, and no operation without an answer can have written it:",
+            : ViolationReport.Of($"{found} is stored at {writes[0].Key}, and no operation without a response can have written it:",
                 last is null ? [] : [last]);
     }
 

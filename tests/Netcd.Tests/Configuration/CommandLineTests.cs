@@ -99,7 +99,7 @@ public sealed class CommandLineTests
         { "--rejoin http://a:1,http://b:1", 1, "--rejoin takes one URL (of a running member)" },
         {
             "--rejoin https://a:1 --rejoin-login-file f --auto-tls", 1,
-            "--rejoin-login-file cannot be set with --auto-tls: anybody could answer and get the password " +
+            "--rejoin-login-file cannot be set with --auto-tls: an impostor could get the password " +
             "(give --trusted-ca-file)"
         },
 
@@ -175,7 +175,7 @@ public sealed class CommandLineTests
     [InlineData(
         "ETCD_INITIAL_CLUSTER_STATE=existing",
         "ETCD_INITIAL_CLUSTER_STATE=existing joins a running cluster, but --initial-cluster lists none of its members " +
-        "(list all of them, this one included, as the answer to adding it says)")]
+        "(list all of them, this one included, as printed by member add)")]
     public void A_bad_variable_has_its_message_and_exit_code_1(string variables, string line)
     {
         var refused = Assert.IsType<CommandLine.Invalid>(Read("", variables));
@@ -226,7 +226,7 @@ public sealed class CommandLineTests
         "flag \"--quota-backend-bytes\" has no effect in netcd - ignoring (the v3 API is off, see --enable-v3).")]
     [InlineData(
         "--auth-token jwt",
-        "flag \"--auth-token\" has no effect in netcd - ignoring (it is about the v3 API, where netcd has no such choice yet).")]
+        "flag \"--auth-token\" has no effect in netcd - ignoring (netcd's v3 API does not have this option yet).")]
     [InlineData(
         "--metrics extensive",
         "flag \"--metrics\" has no effect in netcd - ignoring (every series is always there).")]
@@ -238,8 +238,8 @@ public sealed class CommandLineTests
         "flag \"--unsafe-no-fsync\" has no effect in netcd - ignoring (what was acknowledged is always on disk).")]
     [InlineData(
         "--auto-compaction-mode revision --auto-compaction-retention 1h",
-        "--auto-compaction-retention is a time, which the mode revision takes for 3600000000000 revisions to keep, as in etcd; "
-        + "to have old revisions compacted, give a number or the mode periodic")]
+        "--auto-compaction-retention is a time, which revision mode reads as 3600000000000 revisions to keep, as in etcd; "
+        + "to compact old revisions, give a number or use periodic mode")]
     [InlineData("--watch-history 20", "--watch-history is too low to have an effect: 1000 events are always kept")]
     [InlineData("-snapshot", "flag \"-snapshot\" is no longer supported - ignoring.")]
     public void A_flag_without_effect_is_accepted_and_logged(string arguments, string line)

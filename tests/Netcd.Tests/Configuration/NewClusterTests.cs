@@ -56,7 +56,7 @@ public sealed class NewClusterTests
         {
             "--initial-cluster-state existing",
             "--initial-cluster-state=existing joins a running cluster, but --initial-cluster lists none of its members " +
-            "(list all of them, this one included, as the answer to adding it says)"
+            "(list all of them, this one included, as printed by member add)"
         },
         {
             "--initial-cluster-state existing --name n4 --initial-cluster a=http://a:1,b=http://b:1",

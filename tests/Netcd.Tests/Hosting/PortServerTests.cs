@@ -65,7 +65,7 @@ public sealed class PortServerTests : IDisposable
         Assert.Single(_ports[PortKind.Client]);
         var refusals = new RejectedConnectionLog(TimeProvider.System, NullLogger.Instance);
         return await new PortServer(_ports, PortLimits.Default, refusals, NullLoggerFactory.Instance)
-            .ServeClientsAsync(new ClientHandlers(new TlsTeller()), http2: null);
+            .ServeClientsAsync(new ClientHandlers(new TlsEchoHandler()), http2: null);
     }
 
     private async Task<string> GetAsync(
@@ -78,7 +78,7 @@ public sealed class PortServerTests : IDisposable
     }
 
     /// <summary>Responds with whether the request used TLS.</summary>
-    private sealed class TlsTeller : IHttpHandler
+    private sealed class TlsEchoHandler : IHttpHandler
     {
         public ValueTask HandleAsync(HttpExchange exchange)
         {

@@ -40,7 +40,7 @@ public sealed class RejoinClientTests : IDisposable
         {
             // The test server responds to everything with 200 and plain text, so this error shows that the handshake succeeded.
             Assert.Equal(
-                $"--rejoin: https://localhost:{host.SecurePort} answers 200 and no list of members; is it a client URL? "
+                $"--rejoin: https://localhost:{host.SecurePort} returned 200 instead of a member list; is it a client URL? "
                     + "(give the client URL of a running member, such as http://10.0.0.1:2379)",
                 await ProblemAsync(host, flag, _clients.File));
         }
@@ -49,13 +49,13 @@ public sealed class RejoinClientTests : IDisposable
     [Fact]
     public async Task A_cluster_of_another_CA_is_not_trusted() => Assert.Equal(
         "is not trusted: x509: certificate signed by unknown authority "
-            + "(correct its certificate, or give its authority as --trusted-ca-file or --peer-trusted-ca-file)",
+            + "(correct its certificate, or give its CA as --trusted-ca-file or --peer-trusted-ca-file)",
         await ShortProblemAsync(await StartAsync(), "--trusted-ca-file", _peers.File));
 
     [Fact]
     public async Task A_rejected_client_certificate_is_reported() => Assert.EndsWith(
-        " (the log of the member there says why; it may want a certificate of another authority than --cert-file and "
-            + "--peer-cert-file have)",
+        " (the log of the member there says why; it may want a certificate from a different CA than those of --cert-file and "
+            + "--peer-cert-file)",
         await ShortProblemAsync(
             await StartAsync("--trusted-ca-file", _clients.File), "--peer-cert-file", _peer.CertFile, "--peer-key-file", _peer.KeyFile,
             "--peer-trusted-ca-file", _clients.File));
@@ -83,7 +83,7 @@ public sealed class RejoinClientTests : IDisposable
 
         Assert.Null(await trusted.PingAsync(CancellationToken.None));
         Assert.Null(await untrusted.PingAsync(CancellationToken.None));
-        Assert.Contains("cannot be asked: Connection refused", await absent.PingAsync(CancellationToken.None), StringComparison.Ordinal);
+        Assert.Contains("is unreachable: Connection refused", await absent.PingAsync(CancellationToken.None), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -104,7 +104,7 @@ public sealed class RejoinClientTests : IDisposable
         await connection.GetStream().WriteAsync("HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
 
         Assert.Equal(
-            $"--rejoin: http://127.0.0.1:{port} answers 401, since authentication is on "
+            $"--rejoin: http://127.0.0.1:{port} returned 401, because authentication is enabled "
                 + $"(--rejoin-login-file has no valid name:password of a user with the role root{hint})",
             (await Assert.ThrowsAsync<MemberStartException>(() => reading)).Message);
     }

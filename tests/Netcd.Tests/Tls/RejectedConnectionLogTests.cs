@@ -18,7 +18,7 @@ public sealed class RejectedConnectionLogTests
     public RejectedConnectionLogTests() => _refusals = new RejectedConnectionLog(_clock, _log);
 
     [Fact]
-    public void A_line_says_who_and_why_and_what_was_asked_for()
+    public void A_line_has_the_address_the_reason_and_the_server_name()
     {
         _refusals.OnRejected(
             new RejectedConnection(At("10.0.0.9", 1234), "tls: client didn't provide a certificate") { ServerName = "n1.example" });
@@ -42,7 +42,7 @@ public sealed class RejectedConnectionLogTests
     }
 
     [Fact]
-    public void Who_tries_again_and_again_is_told_once_in_thirty_seconds_whatever_the_port_and_the_time()
+    public void A_retrying_client_is_logged_once_in_thirty_seconds_regardless_of_port_and_time()
     {
         for (var port = 1; port <= 5; port++)
         {

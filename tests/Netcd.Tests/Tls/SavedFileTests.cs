@@ -169,7 +169,7 @@ public sealed class SavedFileTests : IDisposable
         var pipe = await PipeAsync();
 
         Assert.Equal(
-            $"--f: {pipe}: nobody has written all of it to this pipe within 0 s (start what writes to it, or give a file)",
+            $"--f: {pipe}: the writer of this pipe did not finish within 0 s (start what writes to it, or give a file)",
             Assert.Throws<TlsFileException>(() => TlsFile.Read("--f", pipe, TimeSpan.Zero)).Message);
         await File.WriteAllTextAsync(pipe, ""); // Releases the thread that is blocked on the pipe.
     }

@@ -203,7 +203,7 @@ public sealed class TlsFileErrorTests : IDisposable
         File.WriteAllText(trusted, expired);
         var problem = Assert.Single(Problems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
         Assert.StartsWith($"--trusted-ca-file: {trusted}: x509: certificate has expired or is not yet valid: current time ", problem);
-        Assert.EndsWith(": none of it can vouch for anybody (renew the certificate)", problem);
+        Assert.EndsWith(": it has no usable CA certificate (renew the certificate)", problem);
 
         File.WriteAllText(trusted, expired + _tls.Authority.Pem);
         Assert.Empty(Problems(_tls.Good.CertFile, _tls.Good.KeyFile, "--trusted-ca-file", trusted));
@@ -211,7 +211,7 @@ public sealed class TlsFileErrorTests : IDisposable
         var leaf = File.ReadAllText(_tls.Good.CertFile);
         File.WriteAllText(_tls.Good.CertFile, leaf + expired);
         problem = Assert.Single(Problems(_tls.Good.CertFile, _tls.Good.KeyFile));
-        Assert.EndsWith(": that of its authority, which is sent along (renew the certificate)", problem);
+        Assert.EndsWith(": the CA certificate in its chain (renew the certificate)", problem);
 
         File.WriteAllText(_tls.Good.CertFile, leaf + expired + _tls.Authority.Pem);
         Assert.Empty(Problems(_tls.Good.CertFile, _tls.Good.KeyFile));

@@ -34,7 +34,7 @@ public sealed class TlsFlagTests
         "--trusted-ca-file: open /nowhere/ca.pem: no such file or directory (correct the path)")]
     [InlineData(
         "--peer-auto-tls --peer-cert-allowed-cn c --listen-peer-urls https://a:1",
-        "--peer-cert-allowed-cn keeps nobody from connecting: no peer is asked for a certificate " +
+        "--peer-cert-allowed-cn does not restrict access: no peer is asked for a certificate " +
         "(give --peer-client-cert-auth and --peer-trusted-ca-file, or remove it)")]
     [InlineData(
         "--tls-min-version TLS1.3 --tls-max-version TLS1.2",
@@ -70,11 +70,11 @@ public sealed class TlsFlagTests
         "that this machine trusts")]
     [InlineData(
         "--peer-cert-allowed-cn c",
-        "--peer-cert-allowed-cn keeps nobody from connecting: no peer is asked for a certificate " +
+        "--peer-cert-allowed-cn does not restrict access: no peer is asked for a certificate " +
         "(give --peer-client-cert-auth and --peer-trusted-ca-file, or remove it)")]
     [InlineData(
         "--auto-tls --trusted-ca-file c --listen-client-urls https://a:1",
-        "--trusted-ca-file keeps nobody from connecting: with --auto-tls no client is asked for a certificate " +
+        "--trusted-ca-file does not restrict access: with --auto-tls no client is asked for a certificate " +
         "(give --cert-file and --key-file)")]
     public void A_flag_without_effect_causes_a_warning(string arguments, string line) => Assert.Equal(
         line, Assert.Single(TlsSettingsValidator.Notes(TestSettings.FromFlags(arguments.Split(' ')))).Text);

@@ -44,8 +44,8 @@ internal sealed class RevisionChecks(V3ReferenceHistory history)
             if (copy.CurrentRevision < last)
             {
                 throw new SimulationFailedException(
-                    Rule.AnswersAreInTheDirectory,
-                    $"{name} had revision {last} when its directory was copied; with that a member that goes on alone is "
+                    Rule.AcknowledgedWritesAreOnDisk,
+                    $"{name} had revision {last} when its directory was copied; a forced new cluster from the copy is "
                         + $"at {copy.CurrentRevision}");
             }
 

@@ -48,7 +48,7 @@ public sealed class V3CheckTests
         var check = _members.CreateCopyCheck(host: 0, "n0");
         check(_keys);
 
-        AssertViolation(Rule.AnswersAreInTheDirectory, () => check(new MvccStore()));
+        AssertViolation(Rule.AcknowledgedWritesAreOnDisk, () => check(new MvccStore()));
     }
 
     [Fact]

@@ -37,7 +37,7 @@ internal sealed class V3ResponseChecks(V3ReferenceHistory history)
     {
         Reads++;
         var revision = response.Header.Revision;
-        Require(request.Serializable || revision >= known, request, $"was answered from revision {revision}, older than {known}");
+        Require(request.Serializable || revision >= known, request, $"was served from revision {revision}, older than {known}");
         var at = request.Revision == 0 ? revision : request.Revision;
         var expected = new V3TxnModel(history.KeysAt(at), at).Execute(new RequestOp { RequestRange = request });
         RequireSame(expected, response.Kvs, request, $"at revision {at}");
@@ -51,7 +51,7 @@ internal sealed class V3ResponseChecks(V3ReferenceHistory history)
         Writes++;
         var revision = response.Header.Revision;
         var hasChanged = response.Responses.Any(static one => one.ResponsePut is not null || one.ResponseDeleteRange is { Deleted: > 0 });
-        Require(hasChanged ? revision > known : revision >= known, request, $"was answered at revision {revision}, older than {known}");
+        Require(hasChanged ? revision > known : revision >= known, request, $"was served at revision {revision}, older than {known}");
         var keys = new V3TxnModel(history.KeysAt(hasChanged ? revision - 1 : revision), revision);
         Require(
             request.Compare.All(keys.Evaluate) == response.Succeeded,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
@@ -143,7 +142,7 @@ internal sealed class FaultInjector(Simulation simulation)
                 AddMember(host);
                 break;
             case FaultKind.MemberRemoved:
-                RemoveMember(host, random.Pick(simulation.Hosts).Id);
+                RemoveMember(host, random.Pick(simulation.Hosts));
                 break;
             default:
                 throw new InvalidOperationException($"nothing is known of {fault.Kind}");
@@ -318,10 +317,12 @@ internal sealed class FaultInjector(Simulation simulation)
         ? added
         : new Uri(row.PeerUrls[0]).Host;
 
-    private void RemoveMember(Host via, MemberId removed)
+    private void RemoveMember(Host via, Host target)
     {
+        var removed = target.Id;
         if (via.Member is { } member && member.Cluster.Members.Count > 2)
         {
+            target.IsRemovalRequested = true;
             via.Process!.Spawn(() => RemoveAsync(member));
         }
 

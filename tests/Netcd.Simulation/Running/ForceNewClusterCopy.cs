@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Server;
 using Netcd.Server.Proposals;
+using Netcd.Server.Startup;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Disk;
@@ -69,12 +70,27 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
         var network = new HostNetwork(simulation.Timeline, random.Fork(), new PlantedBug(), new RunTrace());
         var number = network.AddHost(Host.UrlOf(original.Name));
         var process = new SimulatedProcess(simulation.Timeline, random.Fork(), static () => { }, static () => { });
-        simulation.Timeline.After(TimeSpan.Zero, () => process.Spawn(StartAsync));
+        simulation.Timeline.After(TimeSpan.Zero, () => process.Spawn(RunAsync));
 
-        async Task StartAsync()
+        async Task RunAsync()
+        {
+            try
+            {
+                await body(await StartAsync());
+            }
+            catch (MemberStartException refusal) when (
+                original.IsRemovalRequested && refusal.Message.Contains("was removed from its cluster", StringComparison.Ordinal))
+            {
+                _isDone = true; // The copy holds the member's committed removal, so refusing to start is correct.
+            }
+
+            process.Kill();
+        }
+
+        Task<Member> StartAsync()
         {
             var time = new ProcessClock(simulation.Timeline, original.Clock, process);
-            var member = await Member.StartAsync(
+            return Member.StartAsync(
                 original.Options with { Threads = process, ForceNewCluster = isForced },
                 new SimulatedDisk(files, process, random.Fork(), new DiskSettings(simulation.Bug)),
                 time,
@@ -83,8 +99,6 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
                     network, number, process, original.Clock, new PlantedBug(), options, receiver, time),
                 new SimulatedInquiry(network, number, process, static _ => null),
                 CancellationToken.None);
-            await body(member);
-            process.Kill();
         }
     }
 

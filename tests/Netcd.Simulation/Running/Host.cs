@@ -57,6 +57,9 @@ internal sealed class Host
     /// <summary>Whether the member was permanently removed from the cluster.</summary>
     public bool IsRemoved { get; private set; }
 
+    /// <summary>Whether the member's removal was requested. It may be committed before the member stops.</summary>
+    public bool IsRemovalRequested { get; set; }
+
     /// <summary>Whether the member is supposed to be running.</summary>
     public bool IsOn { get; private set; }
 

@@ -18,6 +18,9 @@ internal sealed record Invocation(
     /// <summary>Whether the program was invoked as etcdctl, and so must print only what etcdctl prints.</summary>
     public bool IsEtcdctl { get; init; }
 
+    /// <summary>The clock for <c>--total-timeout</c>.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>Whether to print JSON for commands other than those on keys, which etcdctl never does.</summary>
     public bool WantsJson => Format == "json" && !IsEtcdctl;
 

@@ -29,12 +29,15 @@ internal static class AdminCommandRunner
         }
     }
 
-    public static async Task<int> RunAsync(Invocation call, Func<NetcdClient, CancellationToken, Task> run)
+    public static Task<int> RunAsync(Invocation call, Func<NetcdClient, CancellationToken, Task> run) =>
+        RunAsync(call, cluster => run(cluster.Client, cluster.TimeoutToken));
+
+    public static async Task<int> RunAsync(Invocation call, Func<ClusterSession, Task> run)
     {
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         try
         {
-            await run(cluster.Client, cluster.TimeoutToken).ConfigureAwait(false);
+            await run(cluster).ConfigureAwait(false);
             return ExitCode.Success;
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)

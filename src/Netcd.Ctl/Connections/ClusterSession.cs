@@ -15,7 +15,7 @@ internal sealed class ClusterSession : IDisposable
     {
         _call = call;
         Client = client;
-        _totalTimeout = new CancellationTokenSource(TotalTimeout(call));
+        _totalTimeout = new CancellationTokenSource(TotalTimeout(call), call.Clock);
     }
 
     public NetcdClient Client { get; }
@@ -69,6 +69,15 @@ internal sealed class ClusterSession : IDisposable
     /// <summary>Returns the timeout for one member: <c>--timeout</c>.</summary>
     public static TimeSpan TimeoutOf(Invocation call) =>
         call.Global.Duration("timeout") is { Ticks: > 0 } given && given < MaxTimeout ? given : MaxTimeout;
+
+    /// <summary>Waits for user input with <c>--total-timeout</c> suspended, then restarts the timeout.</summary>
+    public T WaitForUser<T>(Func<T> read)
+    {
+        _totalTimeout.CancelAfter(Timeout.InfiniteTimeSpan);
+        var input = read();
+        _totalTimeout.CancelAfter(TotalTimeout(_call));
+        return input;
+    }
 
     public void Dispose()
     {

@@ -68,10 +68,11 @@ internal static class UserCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var given = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return AdminCommandRunner.RunAsync(call, async cluster =>
         {
-            var (name, password) = Credentials.Of(call, given, NewPasswordFile(call), variable: "", "New password: ");
-            await client.Auth.CreateUserAsync(name, password, roles: [], token).ConfigureAwait(false);
+            var (name, password) = cluster.WaitForUser(
+                () => Credentials.Of(call, given, NewPasswordFile(call), variable: "", "New password: "));
+            await cluster.Client.Auth.CreateUserAsync(name, password, roles: [], cluster.TimeoutToken).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, $"User {name} created");
         });
     }
@@ -128,10 +129,10 @@ internal static class UserCommands
     private static Task<int> ChangePasswordAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return AdminCommandRunner.RunAsync(call, async cluster =>
         {
-            var password = Credentials.PasswordFrom(call, NewPasswordFile(call), variable: "", "New password: ");
-            await client.Auth.ChangePasswordAsync(name, password, token).ConfigureAwait(false);
+            var password = cluster.WaitForUser(() => Credentials.PasswordFrom(call, NewPasswordFile(call), variable: "", "New password: "));
+            await cluster.Client.Auth.ChangePasswordAsync(name, password, cluster.TimeoutToken).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, "Password updated");
         });
     }

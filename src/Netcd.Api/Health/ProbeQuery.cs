@@ -19,7 +19,8 @@ internal sealed record ProbeQuery(bool IsVerbose, bool IsSerializable, HashSet<s
             isVerbose |= reader.Name.SequenceEqual("verbose"u8);
             if (reader.Name.SequenceEqual("serializable"u8))
             {
-                isSerializable ??= reader.Value.SequenceEqual("true"u8); // As in etcd: only the first value counts, and it must match exactly.
+                // As in etcd: only the first value counts, and it must match exactly.
+                isSerializable ??= reader.Value.SequenceEqual("true"u8);
             }
             else if (reader.Name.SequenceEqual("exclude"u8))
             {

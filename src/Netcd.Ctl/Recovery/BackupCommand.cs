@@ -68,7 +68,10 @@ internal static class BackupCommand
             LogSkipped($"ignoring v3 keys in {DisplayPath(source.Backend)}");
         }
 
-        var copy = new DataCopy(content, initialMembers: [], dialect, v3Start) { V3Buckets = v3Start is null ? [] : revisions?.Buckets ?? [] };
+        var copy = new DataCopy(content, initialMembers: [], dialect, v3Start)
+        {
+            V3Buckets = v3Start is null ? [] : revisions?.Buckets ?? [],
+        };
         foreach (var omission in content.Entries.Select(entry => DescribeOmission(entry, withV3: v3Start is not null)).OfType<string>())
         {
             LogSkipped(omission);

@@ -81,7 +81,7 @@ public sealed class FailureTests
         Assert.Equal((0, "y\n", ""), (written.ExitCode, written.Output, written.Errors));
         Assert.Equal((0, "y\n"), (read.ExitCode, read.Output));
         Assert.Contains(
-            $"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x ", read.Errors, StringComparison.Ordinal);
+            $"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x\n", read.Errors, StringComparison.Ordinal);
         Assert.Contains(
             "error #0: unix:///run/none.sock: there is no socket file /run/none.sock", missing.Errors, StringComparison.Ordinal);
         await server.StopAsync(); // A graceful stop removes the socket file.

@@ -27,6 +27,17 @@ urls=$(sed -E -n "s/^listen-client(-http)?-urls: '([^']*)'.*/\2/p" /settings.yml
 [ -n "$urls" ]
 for url in $urls; do
     url=$(echo "$url" | sed -e 's/0\.0\.0\.0/localhost/')
+    if grep -Eq "^enable-v2: '?false" /settings.yml; then
+        value=$(printf %s "$url" | base64 -w 0)
+        until response=$(ask "$url/v3/kv/put" -d "{\"key\":\"aw==\",\"value\":\"$value\"}" 2>&1); do
+            kill -0 $server && [ $SECONDS -lt 40 ] || { echo "$response"; exit 1; }
+            sleep 0.1
+        done
+        ask "$url/v3/kv/range" -d '{"key":"aw=="}' | grep -F "\"value\":\"$value\""
+        ask "$url/v2/keys/" 2>&1 | grep -F 'error: 404'
+        echo "served: $url"
+        continue
+    fi
     until answer=$(ask "$url/v2/keys/message" -XPUT -d "value=$url" 2>&1); do
         kill -0 $server && [ $SECONDS -lt 40 ] || { echo "$answer"; exit 1; }
         sleep 0.1

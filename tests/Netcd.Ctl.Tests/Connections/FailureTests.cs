@@ -81,7 +81,7 @@ public sealed class FailureTests
         Assert.Equal((0, "y\n", ""), (written.ExitCode, written.Output, written.Errors));
         Assert.Equal((0, "y\n"), (read.ExitCode, read.Output));
         Assert.Contains(
-            $"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x ", read.Errors, StringComparison.Ordinal);
+            $"curl --unix-socket {Path.GetFullPath(name)} -X GET http://localhost/v2/keys/x\n", read.Errors, StringComparison.Ordinal);
         Assert.Contains(
             "error #0: unix:///run/none.sock: there is no socket file /run/none.sock", missing.Errors, StringComparison.Ordinal);
         await server.StopAsync(); // A graceful stop removes the socket file.
@@ -94,5 +94,5 @@ public sealed class FailureTests
     [InlineData("ftp://127.0.0.1")]
     [InlineData("a b")]
     public async Task An_invalid_endpoint_is_rejected_before_any_request(string endpoint) =>
-        Assert.Contains($"\"{endpoint}\" is no endpoint", (await Netcdctl.RunAtAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
+        Assert.Contains($"\"{endpoint}\" is not an endpoint", (await Netcdctl.RunAtAsync(endpoint, "ls")).Errors, StringComparison.Ordinal);
 }

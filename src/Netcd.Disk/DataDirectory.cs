@@ -298,6 +298,12 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Persists whether a peer stores v3 data. Durable on return.</summary>
     public void SetV3Peer(MemberId peer, bool keepsV3) => V3PeerMark(peer).Set(keepsV3);
 
+    /// <summary>Returns whether a peer was last known to enforce v3 users and roles. Thread-safe.</summary>
+    public bool IsV3AuthPeer(MemberId peer) => V3AuthPeerMark(peer).IsSet;
+
+    /// <summary>Persists whether a peer enforces v3 users and roles. Durable on return.</summary>
+    public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeerMark(peer).Set(keepsUsers);
+
     /// <summary>Releases the WAL segments that a saved snapshot makes obsolete. Call it on the WAL's thread.</summary>
     public void ReleaseWal(ulong snapshotIndex) => _segments.Release(snapshotIndex);
 
@@ -328,6 +334,8 @@ public sealed class DataDirectory : IDisposable
     }
 
     private MarkerFile V3PeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-peer-{peer}");
+
+    private MarkerFile V3AuthPeerMark(MemberId peer) => new(_fileSystem, _layout.Member, $"v3-auth-peer-{peer}");
 
     private void Start(WalContents contents) => _wal = new Wal(_segments, Dialect, _options, contents, _logger);
 
@@ -390,8 +398,9 @@ public sealed class DataDirectory : IDisposable
 
         if (KeepsV3Data && _hadV3Data.IsSet && _backend.ReadConsistentIndex() < snapshotIndex)
         {
-            throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys",
-                "Restore it from a backup or, to continue without them, start once with --allow-v3-keys.");
+            throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys or users",
+                "Restore it from a backup or, to continue without them, start once with --allow-v3-keys. "
+                    + "A member of a cluster would then differ from the others: start it with --rejoin instead.");
         }
 
         if (KeepsV3Data && _inspection.IsRestored)

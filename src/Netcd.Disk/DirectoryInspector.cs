@@ -65,7 +65,7 @@ internal sealed class DirectoryInspector(
         var defaultWal = Path.Combine(layout.Member, "wal");
         var isElsewhere = layout.Wal != defaultWal && fileSystem.DirectoryExists(defaultWal) &&
             fileSystem.List(defaultWal).Any(name => SegmentName.Parse(name) is not null);
-        var isBackendUsed = backend.Exists && (segments.Locked.Count == 0 || backend.HasV3Keys(hasLog: false));
+        var isBackendUsed = backend.Exists && (segments.Locked.Count == 0 || backend.HasV3Keys(hasLog: false) || backend.HasV3Users());
         var snapshot = fileSystem.List(layout.Snapshots).LastOrDefault(name => SnapshotName.Parse(name) is not null);
         var evidence = isElsewhere ? defaultWal
             : snapshot is not null ? Path.Combine(layout.Snapshots, snapshot)
@@ -109,7 +109,8 @@ internal sealed class DirectoryInspector(
 
     public void CheckV3Keys(bool hasLog, bool areUntouched, ILogger logger)
     {
-        if (!backend.Exists || !backend.HasV3Keys(hasLog))
+        var content = !backend.Exists ? null : backend.HasV3Keys(hasLog) ? "keys" : backend.HasV3Users() ? "users" : null;
+        if (content is null)
         {
             return;
         }
@@ -122,7 +123,7 @@ internal sealed class DirectoryInspector(
         {
             throw new DataDirectoryException(
                 backend.FilePath,
-                $"holds v3 keys of etcd, which netcd takes over from version {StoredV3Data.EtcdImportVersion} on",
+                $"holds v3 {content} of etcd, which netcd takes over from version {StoredV3Data.EtcdImportVersion} on",
                 "Until then keep using etcd, or let netcd leave them untouched (--allow-v3-keys).");
         }
     }

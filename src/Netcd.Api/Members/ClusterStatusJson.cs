@@ -35,6 +35,11 @@ internal static class ClusterStatusJson
             json.Number(revision);
         }
 
+        if (status.IsV3AuthEnabled is { } isEnabled)
+        {
+            json.Raw(isEnabled ? ",\"v3AuthEnabled\":true"u8 : ",\"v3AuthEnabled\":false"u8);
+        }
+
         if (status.V3LeasesGranted)
         {
             json.Raw(",\"v3LeasesGranted\":true"u8);

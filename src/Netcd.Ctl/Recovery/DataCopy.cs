@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
@@ -47,7 +48,7 @@ internal sealed class DataCopy
         _cluster = RestoredMember.ClusterOf(store, initialMembers);
         _v3Entries =
         [
-            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry))
+            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry) && !V3Entries.IsLogin(entry))
                 .Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } }),
         ];
         _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);
@@ -56,8 +57,12 @@ internal sealed class DataCopy
     /// <summary>The index of the snapshot, and the consistent index of the <c>db</c> beside it.</summary>
     public ulong SnapshotIndex => _snapshot.Id.Index;
 
-    /// <summary>The v3 data that is not in the copied entries.</summary>
-    public IReadOnlyList<BucketSource> V3Buckets { get; init; } = [];
+    /// <summary>The v3 data that is not in the copied entries. Tokens are dropped, like logins: a restore must not revive them.</summary>
+    public IReadOnlyList<BucketSource> V3Buckets
+    {
+        get;
+        init => field = [.. value.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];
+    } = [];
 
     /// <summary>A random member or cluster ID, never zero.</summary>
     public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;

@@ -2,6 +2,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
+using Netcd.Mvcc.Persistence;
 using Netcd.Store;
 using Netcd.Store.Persistence;
 using Netcd.Store.Tree;
@@ -9,7 +10,10 @@ using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>The <c>dump</c> command: prints the snapshots, the keys of the newest one, and every WAL record with its offset.</summary>
+/// <summary>
+/// The <c>dump</c> command: prints the snapshots, the keys of the newest one, the v3 users in <c>db</c>, and every WAL
+/// record with its offset.
+/// </summary>
 internal static class DumpCommand
 {
     public static Task<int> RunAsync(Invocation call)
@@ -27,6 +31,7 @@ internal static class DumpCommand
                 DumpSnapshot(call, reader, file, withKeys: file == files[^1]);
             }
 
+            DumpUsers(call, reader);
             var segment = "";
             foreach (var record in reader.ReadRecords())
             {
@@ -82,6 +87,31 @@ internal static class DumpCommand
             {
                 pending.Push(child);
             }
+        }
+    }
+
+    private static void DumpUsers(Invocation call, DirectoryReader reader)
+    {
+        List<string> lines = [];
+        try
+        {
+            var loader = new MvccLoader();
+            var isEnforced = reader.ReadBuckets([MvccBuckets.Auth, MvccBuckets.Users, MvccBuckets.Roles, MvccBuckets.Tokens], loader.Add);
+            if (loader.Finish() is { Auth.IsUsed: true } store)
+            {
+                lines = [.. V3AuthFormatter.Format(store.Auth, store.Tokens.Count)];
+                lines[0] += isEnforced ? "" : "; left by an etcd, and not enforced by netcd";
+            }
+        }
+        catch (Exception damage) when (damage is DataDirectoryException or MvccFormatException)
+        {
+            lines = [damage.Message];
+        }
+
+        if (lines.Count > 0)
+        {
+            PrintHeading(call, reader.Backend);
+            lines.ForEach(line => PrintLine(call, reader.Backend, line));
         }
     }
 

@@ -31,6 +31,6 @@ internal static class EntryFormatter
 
     /// <summary>Formats a key with its value and expiration.</summary>
     public static string Format(ReadOnlySpan<byte> key, byte[]? value, long expirationNs) =>
-        GoQuote.Quote(key) + (value is null ? " is a directory" : $" = {GoQuote.Quote(value)}")
+        GoQuote.Quote(key) + (value is null ? " is a directory" : $" = {V2ValueFormatter.Format(key, value)}")
         + (expirationNs == 0 ? "" : $" expires={StoredTime.Format(expirationNs)}");
 }

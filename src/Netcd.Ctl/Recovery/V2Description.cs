@@ -10,9 +10,9 @@ internal static class V2Description
     {
         string?[] details =
         [
-            command.Value.Length > 0 ? $"= {GoQuote.Quote(command.Value)}" : null,
+            command.Value.Length > 0 ? $"= {V2ValueFormatter.Format(command.Path.Span, command.Value)}" : null,
             command.Directory ? "dir=true" : null,
-            command.PrevValue.Length > 0 ? $"prevValue={GoQuote.Quote(command.PrevValue)}" : null,
+            command.PrevValue.Length > 0 ? $"prevValue={V2ValueFormatter.Format(command.Path.Span, command.PrevValue)}" : null,
             command.PrevIndex != 0 ? $"prevIndex={command.PrevIndex}" : null,
             command.PrevExist is { } exists ? (exists ? "prevExist=true" : "prevExist=false") : null,
             command.ExpirationNs != 0 ? $"expires={StoredTime.Format(command.ExpirationNs)}" : null,

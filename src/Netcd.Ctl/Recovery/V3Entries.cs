@@ -11,11 +11,13 @@ internal static class V3Entries
     public static bool IsV3(Entry entry) =>
         entry.Type == EntryType.Normal && !entry.Data.IsEmpty && V2CommandCodec.Decode(entry.Data) is null;
 
+    public static bool IsLogin(Entry entry) => EntryEnvelope.Decode(entry.Data).Kind == EntryKind.Authenticate;
+
     /// <summary>The index after which v3 entries belong in a copy; null if there is no v3 data.</summary>
     public static ulong? FindStart(Disk.RecoveredState content, StoredV3Data backend) =>
         backend.Buckets.Count > 0 || CreateData(content, backend.Index) ? backend.Index : null;
 
-    /// <summary>Whether an entry after this index creates a key, a lease or an alarm.</summary>
+    /// <summary>Whether an entry after this index creates a key, a lease, a user, a role or an alarm.</summary>
     public static bool CreateData(Disk.RecoveredState content, ulong after) => content.Entries.Any(
         entry => entry.Index > after && entry.Type == EntryType.Normal
             && UnservedV3Request.CreatesStoreData(EntryEnvelope.Decode(entry.Data)));

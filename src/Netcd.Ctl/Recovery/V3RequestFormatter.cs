@@ -7,10 +7,18 @@ using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
 
-/// <summary>Describes a v3 request from the Raft log, using the names of the v3 API. Omits passwords.</summary>
+/// <summary>Describes a v3 request from the Raft log, using the names of the v3 API. Omits all secrets.</summary>
 internal static class V3RequestFormatter
 {
-    public static string Format(EntryEnvelope entry) => V3CommandCodec.Decode(entry) switch
+    public static string Format(EntryEnvelope entry) => FormatBody(entry)
+        + (entry.Header.UserName.IsEmpty
+            ? ""
+            : $"  by {GoQuote.Quote(entry.Header.UserName.Span)} at auth revision {entry.Header.AuthRevision}");
+
+    public static string Format(KeyRange keys) => GoQuote.Quote(keys.Key.Span)
+        + (keys.IsOneKey ? "" : keys.IsOpen ? " and all behind it" : $" to {GoQuote.Quote(keys.End.Span)}");
+
+    private static string FormatBody(EntryEnvelope entry) => V3CommandCodec.Decode(entry) switch
     {
         V3Command.Keys keys => Format(keys.Request),
         V3Command.Compaction compaction => $"Compact revision={compaction.Revision}",
@@ -21,7 +29,8 @@ internal static class V3RequestFormatter
                 "LeaseCheckpoint")),
         V3Command.AlarmCommand alarm => $"Alarm {NameOf(alarm.Action)} {NameOf(alarm.Alarm.Kind)} member={alarm.Alarm.Member:x}",
         V3Command.Malformed malformed => $"{malformed.Field}, malformed and skipped: {malformed.Reason}",
-        _ => entry.Kind.ToString(),
+        V3Command.AuthChange auth => V3AuthFormatter.Format(auth.Change),
+        var other => V3AuthFormatter.Format(entry, other as V3Command.Login),
     };
 
     private static string Format(MvccRequest request) => request switch
@@ -39,9 +48,6 @@ internal static class V3RequestFormatter
 
     private static string ListOf(string start, IEnumerable<string> parts) =>
         string.Join(", ", parts) is { Length: > 0 } all ? $"{start}({all})" : "";
-
-    private static string Format(KeyRange keys) => GoQuote.Quote(keys.Key.Span)
-        + (keys.IsOneKey ? "" : keys.IsOpen ? " and all behind it" : $" to {GoQuote.Quote(keys.End.Span)}");
 
     private static string Format(Compare compare) =>
         $"{NameOf(compare.Target)}({Format(compare.Keys)}) {OperatorOf(compare.Result)} "

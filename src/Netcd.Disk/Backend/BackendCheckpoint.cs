@@ -91,21 +91,49 @@ public static class BackendCheckpoint
         BackendChecksums.Verify(file, reader);
         foreach (var bucket in buckets)
         {
-            reader.ReadPairs(bucket, (key, value) => visit(bucket, key, value));
+            var source = new BucketSource(bucket, pairs => reader.ReadPairs(bucket, pairs));
+            WithUsersMarker(source, UsersMarker.IsSet(reader)).Read((key, value) => visit(bucket, key, value));
         }
     }
+
+    /// <summary>Removes the checkpoint marker from the meta bucket, and sets or clears the <see cref="UsersMarker"/>.</summary>
+    internal static BucketSource WithUsersMarker(BucketSource bucket, bool isSet) => bucket.Name != BoltLayout.MetaBucket
+        ? bucket
+        : new(bucket.Name, visit =>
+        {
+            bucket.Read((key, value) =>
+            {
+                if (!key.SequenceEqual(CheckpointKey) && !key.SequenceEqual(UsersMarker.Key))
+                {
+                    visit(key, value);
+                }
+            });
+            if (isSet)
+            {
+                visit(UsersMarker.Key, []);
+            }
+        });
 
     /// <summary>Adds the checkpoint marker to the meta bucket. The builder sorts this bucket.</summary>
     private static BucketSource WithMarker(BucketSource meta, byte[] marker, bool isCurrent) => new(meta.Name, visit =>
     {
+        var (hasUsersMarker, hasPlainMarker) = (false, false);
         meta.Read((key, value) =>
         {
-            if (!key.SequenceEqual(CheckpointKey) && !key.SequenceEqual(CurrentFlag.Key))
+            if (key.SequenceEqual(UsersMarker.Key))
+            {
+                hasUsersMarker = true;
+            }
+            else if (key.SequenceEqual(CheckpointKey))
+            {
+                hasPlainMarker = true;
+            }
+            else if (!key.SequenceEqual(CurrentFlag.Key))
             {
                 visit(key, value);
             }
         });
-        visit(CheckpointKey, marker);
+        visit(hasUsersMarker && !hasPlainMarker ? UsersMarker.Key : CheckpointKey, marker);
         visit(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
     });
 }

@@ -33,6 +33,13 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
             : false);
     }
 
+    /// <summary>Returns whether the file has v3 users or roles that netcd has enforced.</summary>
+    public bool HasV3Users()
+    {
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
+        return UsersMarker.IsSet(new BoltReader(file));
+    }
+
     /// <summary>Returns whether the file has data that only v3 requests can create.</summary>
     public bool HasV3Data()
     {
@@ -41,7 +48,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     }
 
     public static bool HasV3Data(IFile file, BoltReader reader) =>
-        BoltLayout.V3Buckets.Any(bucket => reader.HasKeys(bucket) == true)
+        BoltLayout.V3Buckets.Any(bucket => reader.HasKeys(bucket) == true) || UsersMarker.IsSet(reader)
 
         // When all keys are deleted and compacted, only this key still has the store's revision.
         || (reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is { Bytes: >= sizeof(ulong) } compaction
@@ -110,7 +117,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     /// <summary>Replaces the file with a checkpoint of a snapshot's v3 data, unless the file is newer. Durable on return.</summary>
     /// <param name="index">The index of the snapshot.</param>
     /// <param name="cluster">The membership as of the snapshot.</param>
-    /// <param name="revisions">The v3 keys, leases and alarms.</param>
+    /// <param name="revisions">The v3 buckets.</param>
     public void WriteCheckpoint(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
     {
         using var scope = _gate.EnterScope();
@@ -274,7 +281,8 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
 
     private static long? FindIndexOffset(BoltReader reader) => FindNumber(reader, BoltLayout.ConsistentIndexKey);
 
-    private static long? FindMarkerOffset(BoltReader reader) => FindNumber(reader, BoltLayout.CheckpointKey);
+    private static long? FindMarkerOffset(BoltReader reader) =>
+        FindNumber(reader, BoltLayout.CheckpointKey) ?? FindNumber(reader, UsersMarker.Name);
 
     private static long? FindNumber(BoltReader reader, string key) =>
         reader.Find(BoltLayout.MetaBucket, key) is { Bytes: sizeof(ulong) } location ? location.Offset : null;

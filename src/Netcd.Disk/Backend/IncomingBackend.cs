@@ -35,6 +35,11 @@ public sealed class IncomingBackend : IDisposable
     {
         _data.Flush();
         _file.Sync();
+        if (HasUsersOfEtcd(new BoltReader(_file)))
+        {
+            visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
+        }
+
         BackendCheckpoint.Read(_file, buckets, visit);
         return BackendFile.ReadConsistentIndex(_file);
     }
@@ -44,24 +49,20 @@ public sealed class IncomingBackend : IDisposable
     /// <see cref="Finish"/> has succeeded.
     /// </summary>
     /// <param name="cluster">The membership as of the snapshot.</param>
-    /// <exception cref="IOException">The file has v3 users or roles, which only etcd can keep.</exception>
     public void ConvertToCheckpoint(BackendMembership cluster)
     {
         var reader = new BoltReader(_file);
-        if (!BackendFile.HasV3Data(_file, reader) || BackendFile.IsCheckpoint(_file, reader)) // Adopting it reads both, and must not fail.
+        var hasUsers = HasUsersOfEtcd(reader);
+
+        // Adopting the file reads both, and must not fail.
+        if ((!BackendFile.HasV3Data(_file, reader) && !hasUsers) || BackendFile.IsCheckpoint(_file, reader))
         {
             return;
         }
 
-        if (BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true))
-        {
-            throw new IOException(
-                "it has users or roles of the v3 API, which netcd cannot keep yet: replace this member with an etcd, or remove them "
-                + "with ETCDCTL_API=3 etcdctl auth disable, user delete and role delete");
-        }
-
         using var stored = StoredV3Data.Read(_fileSystem.Open(_path, FileOpenMode.Read));
-        BackendCheckpoint.Write(_fileSystem, _path, BackendCheckpoint.BucketsOf(stored.Index, cluster, stored.Buckets), stored.Index);
+        BucketSource[] buckets = [.. stored.Buckets.Select(bucket => BackendCheckpoint.WithUsersMarker(bucket, hasUsers))];
+        BackendCheckpoint.Write(_fileSystem, _path, BackendCheckpoint.BucketsOf(stored.Index, cluster, buckets), stored.Index);
     }
 
     public void Dispose()
@@ -82,4 +83,7 @@ public sealed class IncomingBackend : IDisposable
             _isAdopted = true;
         }
     }
+
+    /// <summary>An etcd leader enforces the users that it sends, so this member must too.</summary>
+    private bool HasUsersOfEtcd(BoltReader reader) => UsersMarker.HasAuthState(_file, reader) && !BackendFile.IsCheckpoint(_file, reader);
 }

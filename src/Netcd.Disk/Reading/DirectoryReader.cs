@@ -146,9 +146,19 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             : null;
     });
 
-    /// <summary>Returns whether the backend has v3 keys.</summary>
+    /// <summary>Returns whether the backend has v3 keys, or users that netcd has enforced.</summary>
     /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
-    public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket)) == true;
+    public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket) == true || UsersMarker.IsSet(reader));
+
+    /// <summary>Reads buckets of the backend, if there is one.</summary>
+    /// <returns>Whether netcd enforces the users in it.</returns>
+    /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
+    public bool ReadBuckets(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+        ReadBackend((file, reader) =>
+        {
+            BackendCheckpoint.Read(file, buckets, visit);
+            return UsersMarker.IsSet(reader);
+        });
 
     /// <summary>Runs a function on the backend. Returns the default value if there is no backend.</summary>
     private T? ReadBackend<T>(Func<IFile, BoltReader, T> read)

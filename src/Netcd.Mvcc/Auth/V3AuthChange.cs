@@ -20,6 +20,9 @@ public sealed record V3AuthChange(EntryKind Kind)
 
     public bool NoPassword { get; init; }
 
+    /// <summary>Whether a netcd proposed this UserAdd or RoleAdd. No member may skip it then.</summary>
+    public bool IsFromNetcd { get; init; }
+
     /// <summary>Describes the change without its secrets.</summary>
     public override string ToString() => $"{Kind} {User} {Role}";
 }

@@ -10,6 +10,8 @@ namespace Netcd.Mvcc.Auth;
 /// <remarks>Malformed input throws <see cref="WireFormatException"/>. As in proto3, empty fields are omitted.</remarks>
 public static class V3AuthCodec
 {
+    private const int FromNetcdField = 100; // netcd's addition to etcd's requests, which etcd skips.
+
     public static V3AuthChange DecodeChange(EntryKind kind, ReadOnlyMemory<byte> body)
     {
         var change = new V3AuthChange(kind);
@@ -44,6 +46,10 @@ public static class V3AuthCodec
                 case (EntryKind.RoleRevokePermission, 3):
                     revoked = revoked with { End = body[reader.BytesRange()] };
                     break;
+                case (EntryKind.UserAdd or EntryKind.RoleAdd, FromNetcdField):
+                    change = change with { IsFromNetcd = true };
+                    reader.Skip();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -52,6 +58,12 @@ public static class V3AuthCodec
 
         return kind == EntryKind.RoleRevokePermission ? change with { Permission = new(V3PermissionType.Read, revoked) } : change;
     }
+
+    /// <summary>Sets <see cref="V3AuthChange.IsFromNetcd"/> in a request that creates a user or a role. Returns others unchanged.</summary>
+    internal static ReadOnlySpan<byte> MarkAsFromNetcd(EntryKind kind, ReadOnlySpan<byte> request) =>
+        kind is EntryKind.UserAdd or EntryKind.RoleAdd
+            ? (byte[])[.. request, .. Message(static writer => writer.Varint(FromNetcdField, 1))]
+            : request;
 
     internal static byte[] Encode(V3User user) => Message(writer =>
     {

@@ -28,6 +28,12 @@ public sealed class V3AuthState
 
     public bool IsEnabled { get; }
 
+    /// <summary>Whether authentication is or was on. Until then, etcd stores no switch.</summary>
+    public bool WasEnabled { get; private init; }
+
+    /// <summary>Whether there is or was a user or a role.</summary>
+    public bool IsUsed => Revision > 1 || !Users.IsEmpty || !Roles.IsEmpty;
+
     /// <summary>Starts at 1, and grows with each change of a user or role, and when authentication is disabled.</summary>
     public ulong Revision { get; }
 
@@ -38,7 +44,8 @@ public sealed class V3AuthState
     /// <summary>An estimate of the memory of all users and roles.</summary>
     public long SizeBytes { get; }
 
-    internal V3AuthState With(bool isEnabled, ulong revision) => new(isEnabled, revision, Users, Roles, SizeBytes);
+    internal V3AuthState With(bool isEnabled, ulong revision) =>
+        new(isEnabled, revision, Users, Roles, SizeBytes) { WasEnabled = WasEnabled || isEnabled };
 
     /// <summary>Replaces a user, or deletes it if <paramref name="user"/> is null.</summary>
     internal V3AuthState WithUser(string name, V3User? user) => new(
@@ -46,7 +53,8 @@ public sealed class V3AuthState
         Revision,
         user is null ? Users.Remove(name) : Users.SetItem(name, user),
         Roles,
-        SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)));
+        SizeBytes + SizeOf(user) - SizeOf(Users.GetValueOrDefault(name)))
+    { WasEnabled = WasEnabled };
 
     /// <summary>Replaces a role, or deletes it if <paramref name="role"/> is null.</summary>
     internal V3AuthState WithRole(string name, V3Role? role) => new(
@@ -54,7 +62,8 @@ public sealed class V3AuthState
         Revision,
         Users,
         role is null ? Roles.Remove(name) : Roles.SetItem(name, role),
-        SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)));
+        SizeBytes + SizeOf(role) - SizeOf(Roles.GetValueOrDefault(name)))
+    { WasEnabled = WasEnabled };
 
     /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>
     internal UserPermissions? PermissionsOf(string name) =>

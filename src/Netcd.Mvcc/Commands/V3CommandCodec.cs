@@ -17,7 +17,10 @@ public static class V3CommandCodec
     /// <param name="request">The serialized v3 request.</param>
     /// <param name="caller">The authenticated user, if any.</param>
     public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request, V3Identity caller = default) =>
-        EntryEnvelope.Encode(field, request, new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision));
+        EntryEnvelope.Encode(
+            field,
+            V3AuthCodec.MarkAsFromNetcd(field, request),
+            new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision));
 
     /// <summary>Encodes an entry that revokes a lease.</summary>
     public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease, V3Identity caller = default) =>
@@ -68,7 +71,8 @@ public static class V3CommandCodec
         }
     }
 
-    private static bool IsAuthChange(EntryKind kind) => kind is EntryKind.AuthEnable or EntryKind.AuthDisable
+    /// <summary>Whether an entry changes users or roles, or switches authentication.</summary>
+    public static bool IsAuthChange(EntryKind kind) => kind is EntryKind.AuthEnable or EntryKind.AuthDisable
         or EntryKind.UserAdd or EntryKind.UserDelete or EntryKind.UserChangePassword or EntryKind.UserGrantRole or EntryKind.UserRevokeRole
         or EntryKind.RoleAdd or EntryKind.RoleDelete or EntryKind.RoleGrantPermission or EntryKind.RoleRevokePermission;
 

@@ -8,10 +8,10 @@ namespace Netcd.Mvcc.Persistence;
 /// <summary>Stores users and roles in etcd's buckets, and simple tokens in a bucket that etcd ignores.</summary>
 internal static class AuthBuckets
 {
-    private const string Settings = "auth";
-    private const string Users = "authUsers";
-    private const string Roles = "authRoles";
-    private const string Tokens = "netcd_tokens";
+    private const string Settings = MvccBuckets.Auth;
+    private const string Users = MvccBuckets.Users;
+    private const string Roles = MvccBuckets.Roles;
+    private const string Tokens = MvccBuckets.Tokens;
 
     public static readonly string[] Names = [Settings, Roles, Users, Tokens];
 
@@ -24,8 +24,9 @@ internal static class AuthBuckets
     {
         IEnumerable<(byte[] Key, byte[] Value)> pairs = bucket switch
         {
-            Settings when auth.Revision > 1 =>
+            Settings when auth.WasEnabled =>
                 [(EnabledKey.ToArray(), [auth.IsEnabled ? (byte)1 : (byte)0]), (RevisionKey.ToArray(), Encode(auth.Revision))],
+            Settings when auth.IsUsed => [(RevisionKey.ToArray(), Encode(auth.Revision))],
             Users => auth.Users.Values.Select(static user => (Encoding.UTF8.GetBytes(user.Name), V3AuthCodec.Encode(user))),
             Roles => auth.Roles.Values.Select(static role => (Encoding.UTF8.GetBytes(role.Name), V3AuthCodec.Encode(role))),
             Tokens => tokens.All.Select(static token => (Convert.FromHexString(token.Digest), token.Encode())),
@@ -46,7 +47,7 @@ internal static class AuthBuckets
             switch (bucket)
             {
                 case Settings when key.SequenceEqual(EnabledKey):
-                    state.Auth = state.Auth.With(isEnabled: value is [1], state.Auth.Revision);
+                    state.Auth = state.Auth.With(isEnabled: true, state.Auth.Revision).With(isEnabled: value is [1], state.Auth.Revision);
                     break;
                 case Settings when key.SequenceEqual(RevisionKey):
                     state.Auth = BinaryPrimitives.TryReadUInt64BigEndian(value, out var revision)

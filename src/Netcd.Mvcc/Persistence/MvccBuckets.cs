@@ -9,6 +9,12 @@ public static class MvccBuckets
 
     /// <summary>Shared with other components, which keep their own values here.</summary>
     public const string Meta = "meta";
+    public const string Auth = "auth";
+    public const string Users = "authUsers";
+    public const string Roles = "authRoles";
+
+    /// <summary>The digests of simple tokens. etcd ignores this bucket, and backups omit it.</summary>
+    public const string Tokens = "netcd_tokens";
 
     internal static ReadOnlySpan<byte> ScheduledCompaction => "scheduledCompactRev"u8;
 

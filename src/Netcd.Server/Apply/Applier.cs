@@ -53,13 +53,23 @@ internal sealed class Applier(
             return v2;
         }
 
-        if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
+        if (v3Applier is null && UnservedV3Request.CreatesNetcdUsers(envelope))
+        {
+            throw new EntryNotApplicableException(entry.Id, UnservedV3Request.UsersNotKeptError);
+        }
+
+        if (UnservedV3Request.CreatesUsers(envelope) && v3Applier is { HasInactiveUsers: true }
+            && !UnservedV3Request.CreatesNetcdUsers(envelope))
+        {
+            SkipV3Write(entry.Id, UnservedV3Request.InactiveUsersError); // An etcd adds to users that this member has not loaded.
+        }
+        else if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
         {
             ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Index);
         }
         else if (UnservedV3Request.FindWrite(envelope) is { } written)
         {
-            SkipV3Write(entry.Id, written);
+            SkipV3Write(entry.Id, UnservedV3Request.DescribeError(written));
         }
 
         return null;
@@ -118,11 +128,11 @@ internal sealed class Applier(
         pending.Complete(command.RequestId, applier.Apply(command, hasWaiter: pending.IsWaiting(command.RequestId)));
     }
 
-    private void SkipV3Write(EntryId entry, string written)
+    private void SkipV3Write(EntryId entry, string error)
     {
         if (!allowV3)
         {
-            throw new EntryNotApplicableException(entry, UnservedV3Request.DescribeError(written));
+            throw new EntryNotApplicableException(entry, error);
         }
 
         if (!_hasLoggedV3Skip)

@@ -23,6 +23,9 @@ internal sealed class V3Applier(
     /// <summary>Whether the store already reflects an entry. It may have been loaded from a file that is ahead of the log.</summary>
     public bool HasApplied(ulong index) => index <= state.ConsistentIndex;
 
+    /// <inheritdoc cref="AppliedState.HasInactiveUsers"/>
+    public bool HasInactiveUsers => state.HasInactiveUsers;
+
     public ProposalResult Apply(V3Command command, bool hasWaiter)
     {
         while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())

@@ -21,6 +21,7 @@ public sealed class PasswordAuthenticator
     private readonly PasswordDigestCache _digests;
     private readonly LoginQueue _queue;
     private readonly KnownLogins _known;
+    private readonly long[] _counts = new long[Enum.GetValues<LoginStatus>().Length];
 
     /// <summary>Derives the digest keys for unknown user names.</summary>
     private readonly DigestKey _dummyKey = new();
@@ -41,6 +42,9 @@ public sealed class PasswordAuthenticator
         _records = records;
         _time = time;
     }
+
+    /// <summary>Returns how many checks have ended with a status.</summary>
+    public long CountOf(LoginStatus status) => Interlocked.Read(ref _counts[(int)status]);
 
     /// <summary>Returns the user if the name exists and the password matches. Completes synchronously for a cached password.</summary>
     /// <param name="name">The user's name.</param>
@@ -66,7 +70,7 @@ public sealed class PasswordAuthenticator
             _known.Record(cached.User.Name, from, now);
             if (!cached.TryBeginRenewal(_time, now, RenewalAge))
             {
-                return new ValueTask<LoginResult>(new LoginResult(LoginStatus.Verified, cached.User));
+                return new ValueTask<LoginResult>(Count(LoginStatus.Verified, cached.User));
             }
         }
 
@@ -81,10 +85,10 @@ public sealed class PasswordAuthenticator
         if (cached is not null)
         {
             cached.EndRenewal(); // The next request retries. The cached digest is valid for a while yet.
-            return new ValueTask<LoginResult>(new LoginResult(LoginStatus.Verified, cached.User));
+            return new ValueTask<LoginResult>(Count(LoginStatus.Verified, cached.User));
         }
 
-        return new ValueTask<LoginResult>(new LoginResult(LoginStatus.TooMany, User: null));
+        return new ValueTask<LoginResult>(Count(LoginStatus.TooMany, user: null));
     }
 
     private async Task<LoginResult> FinishAsync(
@@ -96,7 +100,7 @@ public sealed class PasswordAuthenticator
         if (!isMatch || record is null || _records.PeekUser(name) is not { } current
             || current.User.PasswordHash != record.User.PasswordHash)
         {
-            return new LoginResult(LoginStatus.Refused, User: null);
+            return Count(LoginStatus.Refused, user: null);
         }
 
         if (current == record) // A newer record has a different digest key.
@@ -105,7 +109,13 @@ public sealed class PasswordAuthenticator
         }
 
         _known.Record(current.User.Name, from, _time.GetTimestamp());
-        return new LoginResult(LoginStatus.Verified, current.User);
+        return Count(LoginStatus.Verified, current.User);
+    }
+
+    private LoginResult Count(LoginStatus status, AuthUser? user)
+    {
+        Interlocked.Increment(ref _counts[(int)status]);
+        return new LoginResult(status, user);
     }
 
     private static async Task<LoginResult> RenewAsync(UserRecord record, Task<LoginResult> finishing)

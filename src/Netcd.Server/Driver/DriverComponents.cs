@@ -25,7 +25,7 @@ internal sealed class DriverComponents
         var versions = new VersionGate(membership, shared.Version, _membershipLog);
         versions.CheckCurrent();
 
-        var transfers = new SnapshotTransfers(node, state, peers, shared.Clock, logger);
+        var transfers = new SnapshotTransfers(node, state, peers, shared.Receiver, shared.PeerCapabilities, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
         Snapshots = new Snapshotter(directory, state, node, log, shared.Inbox, options, logger);
         Snapshots.StartFrom(start.State.Snapshot);

@@ -18,6 +18,7 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
         ServerInstruments.Add(meter, member);
         SpaceInstruments.Add(meter, dataPath, member);
         V2StoreInstruments.Add(meter, member.Store);
+        AuthInstruments.Add(meter, member);
         if (member.V3.IsServed)
         {
             MvccInstruments.Add(meter, member.V3.Revisions, member.V3.MvccCounters, member.V3.LeaseClocks);

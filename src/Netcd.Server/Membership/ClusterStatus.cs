@@ -25,6 +25,9 @@ public sealed record ClusterStatus
     /// </summary>
     public bool V3LeasesGranted { get; init; }
 
+    /// <summary>Whether v3 authentication is on. Null if the reporting member keeps no v3 data, and so no users.</summary>
+    public bool? IsV3AuthEnabled { get; init; }
+
     /// <summary>Sorted by ID.</summary>
     public required ImmutableArray<MemberStatus> Members { get; init; }
 

@@ -1,20 +1,23 @@
 using System.Text.Json;
 using Netcd.Disk;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Driver;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
+using Netcd.Wire;
 
 namespace Netcd.Server.Membership;
 
 /// <summary>
-/// Blocks the first v3 write until every member is known to keep v3 data: any other member would stop at that entry. Thread-safe.
+/// Blocks the first v3 write until every member is known to keep v3 data, and the first v3 user or role until every member is known to
+/// enforce them: any other member would stop at that entry. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result is kept
-/// while the peer is down, and across restarts. Nothing is checked once there is a key.
+/// while the peer is down, and across restarts.
 /// </remarks>
 internal sealed class PeerCapabilities(
     ClusterMembership membership,
@@ -36,12 +39,15 @@ internal sealed class PeerCapabilities(
     private enum Support
     {
         Unknown,
+        KeepsV3AndUsers,
         KeepsV3,
         NetcdWithoutV3,
         Etcd,
     }
 
-    private bool IsNeeded => revisions.CurrentRevision <= 1 && membership.Current.Members.Count > 1;
+    private bool IsAlone => membership.Current.Members.Count <= 1;
+
+    private bool HasKeys => revisions.CurrentRevision > 1;
 
     /// <summary>Starts background probes, once the log has been replayed.</summary>
     public void Start()
@@ -54,7 +60,7 @@ internal sealed class PeerCapabilities(
     /// <summary>Probes the peers that have connected or published themselves. Driver thread, at each tick.</summary>
     public void ProbeInBackground()
     {
-        if (!_isStarted || !IsNeeded)
+        if (!_isStarted || IsAlone)
         {
             return;
         }
@@ -63,7 +69,8 @@ internal sealed class PeerCapabilities(
         {
             foreach (var peer in UpdatePeers())
             {
-                var isRetryDue = peer.Support != Support.KeepsV3 && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
+                var isInDoubt = HasKeys ? peer.Support == Support.Unknown : !KeepsV3(peer.Support);
+                var isRetryDue = isInDoubt && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
                 if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
                     || (peer.Record.HasPublished && !peer.HadPublished))
                 {
@@ -75,18 +82,18 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    /// <summary>Returns why no v3 request may be proposed yet, or null. Concurrent callers share their probes.</summary>
-    public async ValueTask<ProposalResult.Failed?> FindObstacleAsync(CancellationToken cancellationToken)
+    /// <summary>Returns why a v3 request may not be proposed yet, or null. Concurrent callers share their probes.</summary>
+    public async ValueTask<ProposalResult.Failed?> FindObstacleAsync(EntryKind kind, CancellationToken cancellationToken)
     {
         // A probe that was in flight may have begun before its peer was up, so a second round follows it.
-        for (var round = 1; IsNeeded; round++)
+        for (var round = 1; IsChecked(kind); round++)
         {
             bool isFinal;
             Task probes;
             lock (_gate)
             {
                 var unconfirmed = UpdatePeers().FindAll(
-                    peer => peer.Support != Support.KeepsV3 || HasReconnected(peer) || !peer.Probe.IsCompleted);
+                    peer => !Accepts(peer.Support, kind) || HasReconnected(peer) || !peer.Probe.IsCompleted);
                 isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
                 probes = Task.WhenAll(unconfirmed.Select(Probe));
             }
@@ -94,10 +101,10 @@ internal sealed class PeerCapabilities(
             await probes.WaitAsync(cancellationToken);
             lock (_gate)
             {
-                var incapable = UpdatePeers().Find(static peer => peer.Support != Support.KeepsV3);
+                var incapable = UpdatePeers().Find(peer => !Accepts(peer.Support, kind));
                 if (incapable is null || isFinal)
                 {
-                    return incapable is not null && IsNeeded ? NotCapable(incapable) : null;
+                    return incapable is not null && IsChecked(kind) ? NotCapable(incapable, kind) : null;
                 }
             }
         }
@@ -105,18 +112,54 @@ internal sealed class PeerCapabilities(
         return null;
     }
 
-    private static ProposalResult.Failed NotCapable(Peer peer)
+    /// <summary>
+    /// Returns whether a peer would enforce the users in a snapshot. Returns null, and probes the peer, if that is not known yet.
+    /// </summary>
+    public bool? EnforcesUsers(MemberId id)
+    {
+        lock (_gate)
+        {
+            if (UpdatePeers().Find(peer => peer.Record.Id == id) is not { } peer)
+            {
+                return null;
+            }
+
+            if (peer.Support == Support.Unknown || HasReconnected(peer))
+            {
+                _ = Probe(peer);
+            }
+
+            return peer.Support == Support.Unknown || !peer.Probe.IsCompleted ? null
+                : peer.Support is Support.KeepsV3AndUsers or Support.Etcd;
+        }
+    }
+
+    private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers;
+
+    private static ProposalResult.Failed NotCapable(Peer peer, EntryKind kind)
     {
         var problem = peer.Support switch
         {
             Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (an older one, or one with --allow-v3-keys)",
+            Support.KeepsV3 => "is an older netcd that knows no v3 users",
             Support.Etcd => "is an etcd",
             _ => "has not responded yet, or is an etcd",
         };
         return new ProposalResult.Failed(
             $"etcdserver: not capable: member {peer.Record.Id} at {string.Join(',', peer.Record.PeerUrls)} {problem}; "
-            + "before the first write of the v3 API every member must have run as a netcd that keeps v3 data");
+            + (V3CommandCodec.IsAuthChange(kind)
+                ? "before the first v3 user or role every member must have run as a netcd that enforces them"
+                : "before the first write of the v3 API every member must have run as a netcd that keeps v3 data"));
     }
+
+    /// <summary>Once the store has a key or a user, it is too late to protect a member from another one.</summary>
+    private bool IsChecked(EntryKind kind) => !IsAlone && (V3CommandCodec.IsAuthChange(kind)
+        ? !revisions.Auth.IsUsed
+        : !HasKeys && !(kind == EntryKind.Authenticate && revisions.Auth.IsUsed));
+
+    private bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
+        ? support == Support.KeepsV3AndUsers || (support == Support.Etcd && HasKeys)
+        : KeepsV3(support);
 
     private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
 
@@ -127,7 +170,7 @@ internal sealed class PeerCapabilities(
         foreach (var removed in _peers.Keys.Where(id => !members.ContainsKey(id)).ToList())
         {
             _peers.Remove(removed);
-            Persist(removed, keepsV3: false);
+            Persist(removed, Support.Unknown);
         }
 
         var others = new List<Peer>();
@@ -135,7 +178,9 @@ internal sealed class PeerCapabilities(
         {
             if (!_peers.TryGetValue(record.Id, out var peer))
             {
-                var support = directory.IsV3Peer(record.Id) ? Support.KeepsV3 : Support.Unknown;
+                var support = !directory.IsV3Peer(record.Id) ? Support.Unknown
+                    : directory.IsV3AuthPeer(record.Id) ? Support.KeepsV3AndUsers
+                    : Support.KeepsV3;
                 _peers[record.Id] = peer = new Peer { Record = record, Support = support, HadPublished = record.HasPublished };
             }
 
@@ -158,7 +203,7 @@ internal sealed class PeerCapabilities(
                 lock (_gate)
                 {
                     peer.Support = support;
-                    Persist(peer.Record.Id, support == Support.KeepsV3);
+                    Persist(peer.Record.Id, support);
                 }
 
                 return;
@@ -184,7 +229,7 @@ internal sealed class PeerCapabilities(
 
             using var document = JsonDocument.Parse(json);
             return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("v3Revision", out _)
-                ? Support.KeepsV3
+                ? root.TryGetProperty("v3AuthEnabled", out _) ? Support.KeepsV3AndUsers : Support.KeepsV3
                 : Support.NetcdWithoutV3;
         }
         catch (Exception failure) when (failure is JsonException or OperationCanceledException)
@@ -193,11 +238,12 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    private void Persist(MemberId peer, bool keepsV3) => inbox.Post(() =>
+    private void Persist(MemberId peer, Support support) => inbox.Post(() =>
     {
         try
         {
-            directory.SetV3Peer(peer, keepsV3);
+            directory.SetV3AuthPeer(peer, support == Support.KeepsV3AndUsers);
+            directory.SetV3Peer(peer, KeepsV3(support));
         }
         catch (IOException)
         {

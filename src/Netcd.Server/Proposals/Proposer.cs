@@ -117,7 +117,7 @@ public sealed class Proposer
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        if (await _capabilities.FindObstacleAsync(cancellationToken) is { } rejection)
+        if (await _capabilities.FindObstacleAsync(field, cancellationToken) is { } rejection)
         {
             return _pending.Reject(rejection);
         }

@@ -1,3 +1,4 @@
+using Netcd.Disk.Backend;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Wire;
@@ -11,6 +12,15 @@ namespace Netcd.Server.Proposals;
 /// </remarks>
 public static class UnservedV3Request
 {
+    /// <summary>Why a member without v3 data stops at <see cref="CreatesNetcdUsers"/>, and what to do.</summary>
+    public const string UsersNotKeptError =
+        "it creates a v3 user or role, which every member must enforce; start this member without --allow-v3-keys";
+
+    /// <summary>Why a member with the inactive users of an etcd stops at <see cref="CreatesUsers"/>, and what to do.</summary>
+    public const string InactiveUsersError =
+        $"it writes {Users} by a request of the v3 API, and db holds those of an etcd, which netcd takes over from version "
+        + $"{StoredV3Data.EtcdImportVersion} on; until then keep using etcd or, if nobody needs v3 keys here, start with --allow-v3-keys";
+
     private const string Key = "a key";
     private const string Lease = "a lease";
     private const string Users = "users or roles";
@@ -25,6 +35,13 @@ public static class UnservedV3Request
     /// <summary>Whether an entry may create a key, a lease, a user, a role or an alarm.</summary>
     public static bool CreatesStoreData(EntryEnvelope entry) => V3CommandCodec.Decode(entry) is { } command
         && (command is V3Command.AlarmCommand { Action: AlarmAction.Activate } || FindWrite(command) is not null);
+
+    /// <summary>Whether a netcd has created a user or a role with this entry. A member that skipped it would not enforce them.</summary>
+    public static bool CreatesNetcdUsers(EntryEnvelope entry) =>
+        CreatesUsers(entry) && V3CommandCodec.Decode(entry) is V3Command.AuthChange { Change.IsFromNetcd: true };
+
+    /// <summary>Whether an entry may create a user or a role.</summary>
+    public static bool CreatesUsers(EntryEnvelope entry) => entry.Kind is EntryKind.UserAdd or EntryKind.RoleAdd;
 
     /// <summary>Explains why such a request stops the member and what to do, as a sentence fragment.</summary>
     public static string DescribeError(string written) =>

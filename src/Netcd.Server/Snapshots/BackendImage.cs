@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
 
@@ -19,7 +20,10 @@ public sealed class BackendImage
     internal static BackendImage Capture(ulong appliedIndex, AppliedState state) =>
         new(appliedIndex, ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze());
 
-    public void Write(IBufferWriter<byte> output) => SnapshotBackend.WriteBackup(_index, _cluster, _state.Buckets, output);
+    /// <summary>Writes the file without the tokens: a restore must not revive them.</summary>
+    public void Write(IBufferWriter<byte> output) =>
+        SnapshotBackend.WriteBackup(
+            _index, _cluster, [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
 
     /// <summary>Computes etcd's hash of the whole content.</summary>
     public uint Hash() => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets);

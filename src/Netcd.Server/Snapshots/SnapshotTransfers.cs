@@ -5,17 +5,26 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
 
 /// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
-internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeerTransport peers, TimeProvider time, ILogger logger)
+internal sealed class SnapshotTransfers(
+    RaftNode node,
+    AppliedState state,
+    IPeerTransport peers,
+    IPeerReceiver receiver,
+    PeerCapabilities capabilities,
+    TimeProvider time,
+    ILogger logger)
 {
     /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
 
     private readonly List<Transfer> _transfers = [];
+    private MemberId _lastRefused; // Raft retries at each heartbeat, and one log line is enough.
 
     /// <summary>
     /// The lowest index of the snapshots in flight, or null if there are none. The log after it must be kept, or the follower would
@@ -46,6 +55,12 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
     /// <summary>Sends the applied state together with Raft's snapshot message.</summary>
     public void Begin(Message message)
     {
+        if (state.Revisions.Auth.IsUsed && !EnforcesUsers(message.To))
+        {
+            receiver.ReportSnapshot(message.To, isReceived: false);
+            return;
+        }
+
         var index = node.AppliedIndex;
         var metadata = new SnapshotMetadata
         {
@@ -59,6 +74,18 @@ internal sealed class SnapshotTransfers(RaftNode node, AppliedState state, IPeer
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
             frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
+    }
+
+    private bool EnforcesUsers(MemberId follower)
+    {
+        var enforces = capabilities.EnforcesUsers(follower);
+        if (enforces == false && follower != _lastRefused)
+        {
+            _lastRefused = follower;
+            StorageLog.SnapshotWithheld(logger, follower);
+        }
+
+        return enforces == true;
     }
 
     /// <param name="To">The follower.</param>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.State;
+using Netcd.Server.Storage;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -48,12 +49,13 @@ internal sealed class StartupStateLoader(
     private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
     {
         var (identity, state, applied) = MemberRecovery.Recover(directory);
-        if (!options.AllowV3Keys)
+        var entries = options.ForceNewCluster
+            ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
+            : state.Entries;
+        V3WriteCheck.CheckLog(entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
+        if (applied.HasInactiveUsers)
         {
-            var entries = options.ForceNewCluster
-                ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
-                : state.Entries;
-            V3WriteCheck.CheckLog(entries, directory.KeepsV3Data);
+            StorageLog.HasInactiveUsers(logger, directory.BackendPath);
         }
 
         var start = new StartupState

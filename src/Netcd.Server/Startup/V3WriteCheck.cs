@@ -2,6 +2,7 @@ using Netcd.Disk.Backend;
 using Netcd.Raft.Log;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
+using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
@@ -16,15 +17,14 @@ internal static class V3WriteCheck
 
     /// <summary>Checks all entries, since uncommitted ones will most likely be committed.</summary>
     /// <exception cref="MemberStartException">The log has such a write.</exception>
-    public static void CheckLog(IEnumerable<Entry> entries, bool keepsV3Data)
+    public static void CheckLog(IEnumerable<Entry> entries, AppliedState applied, bool keepsV3Data, bool allowV3)
     {
         foreach (var entry in entries)
         {
-            if (entry.Type == EntryType.Normal && FindWrite(entry, keepsV3Data) is { } written)
+            if (entry.Type == EntryType.Normal && FindError(entry, applied, keepsV3Data, allowV3) is { } error)
             {
                 throw new MemberStartException(
-                    $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: "
-                    + UnservedV3Request.DescribeError(written));
+                    $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: {error}");
             }
         }
     }
@@ -48,14 +48,26 @@ internal static class V3WriteCheck
         }
     }
 
-    private static string? FindWrite(Entry entry, bool keepsV3Data)
+    private static string? FindError(Entry entry, AppliedState applied, bool keepsV3Data, bool allowV3)
     {
         try
         {
             var envelope = EntryEnvelope.Decode(entry.Data);
-            return keepsV3Data && Enum.IsDefined(envelope.Kind)
-                ? null
-                : UnservedV3Request.FindWrite(envelope);
+            var isFromNetcd = UnservedV3Request.CreatesNetcdUsers(envelope);
+            if (!keepsV3Data && isFromNetcd)
+            {
+                return UnservedV3Request.UsersNotKeptError;
+            }
+
+            // The first user that a netcd creates replaces the inactive ones, unless an etcd has applied that entry.
+            if (UnservedV3Request.CreatesUsers(envelope) && applied.HasInactiveUsers)
+            {
+                return (isFromNetcd ? entry.Index <= applied.ConsistentIndex : !allowV3) ? UnservedV3Request.InactiveUsersError : null;
+            }
+
+            return !allowV3 && !(keepsV3Data && Enum.IsDefined(envelope.Kind)) && UnservedV3Request.FindWrite(envelope) is { } written
+                ? UnservedV3Request.DescribeError(written)
+                : null;
         }
         catch (WireFormatException)
         {

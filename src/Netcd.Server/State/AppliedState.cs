@@ -9,6 +9,7 @@ namespace Netcd.Server.State;
 internal sealed class AppliedState
 {
     private readonly IBucketOwner[] _owners;
+    private readonly CarriedBuckets _carried;
 
     /// <summary>Creates the state before the first entry.</summary>
     public AppliedState()
@@ -19,14 +20,18 @@ internal sealed class AppliedState
     private AppliedState(V2Store keys)
     {
         var v3 = new V3StoreBuckets();
-        (Keys, Revisions, _owners) = (keys, v3.Store, [v3, new CarriedBuckets()]);
+        _carried = new CarriedBuckets(v3.Store);
+        (Keys, Revisions, _owners) = (keys, v3.Store, [v3, _carried]);
     }
 
     /// <summary>The v2 keys, with members, users and roles.</summary>
     public V2Store Keys { get; }
 
-    /// <summary>The v3 keys, leases and alarms.</summary>
+    /// <summary>The v3 keys, leases, alarms, users and roles.</summary>
     public MvccStore Revisions { get; }
+
+    /// <inheritdoc cref="CarriedBuckets.HasInactiveUsers"/>
+    public bool HasInactiveUsers => _carried.HasInactiveUsers;
 
     /// <summary>The last entry that the buckets included when they were loaded. They may be ahead of the v2 keys.</summary>
     public ulong ConsistentIndex { get; private set; }

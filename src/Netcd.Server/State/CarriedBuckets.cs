@@ -1,19 +1,24 @@
 using Netcd.Disk.Backend;
+using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 
 namespace Netcd.Server.State;
 
 /// <summary>
-/// Preserves, unchanged, the metadata that etcd 3.5 left in <c>db</c> and needs if it takes over again. It accepts every key, so it must
-/// be the last owner.
+/// Preserves, unchanged, what etcd left in <c>db</c> and needs if it takes over again: the metadata of 3.5, and users and roles
+/// without the <see cref="UsersMarker"/> until the cluster has its own. It accepts every key, so it must be the last owner.
 /// </summary>
-internal sealed class CarriedBuckets : IBucketOwner
+internal sealed class CarriedBuckets(MvccReader revisions) : IBucketOwner
 {
     private List<(string Bucket, byte[] Key, byte[] Value)> _pairs = []; // Immutable once loaded.
 
-    public IReadOnlyList<string> Buckets { get; } = [MvccBuckets.Meta];
+    public IReadOnlyList<string> Buckets { get; } = [MvccBuckets.Meta, MvccBuckets.Auth, MvccBuckets.Roles, MvccBuckets.Users];
 
     public bool IsReplicated => false;
+
+    /// <summary>Whether it has users or roles of an etcd, which this member does not enforce. Any thread.</summary>
+    public bool HasInactiveUsers =>
+        !revisions.Auth.IsUsed && _pairs.Exists(static pair => pair.Bucket is MvccBuckets.Users or MvccBuckets.Roles);
 
     public bool TryLoad(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -25,8 +30,10 @@ internal sealed class CarriedBuckets : IBucketOwner
     {
     }
 
-    public IEnumerable<BucketSource> Freeze() => _pairs.GroupBy(static pair => pair.Bucket).Select(
-        static bucket => new BucketSource(bucket.Key, emit =>
+    public IEnumerable<BucketSource> Freeze() => _pairs
+        .Where(pair => pair.Bucket == MvccBuckets.Meta || !revisions.Auth.IsUsed)
+        .GroupBy(static pair => pair.Bucket)
+        .Select(static bucket => new BucketSource(bucket.Key, emit =>
         {
             foreach (var (_, key, value) in bucket)
             {

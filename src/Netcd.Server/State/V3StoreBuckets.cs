@@ -4,10 +4,11 @@ using Netcd.Mvcc.Persistence;
 
 namespace Netcd.Server.State;
 
-/// <summary>Stores the v3 keys, leases and alarms.</summary>
+/// <summary>Stores the v3 keys, leases, alarms, users, roles and tokens.</summary>
 internal sealed class V3StoreBuckets : IBucketOwner
 {
     private MvccLoader? _loader;
+    private bool _hasUsersMarker; // The meta bucket is loaded first.
 
     public MvccStore Store { get; } = new();
 
@@ -17,7 +18,12 @@ internal sealed class V3StoreBuckets : IBucketOwner
 
     public bool TryLoad(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (!MvccLoader.Owns(bucket, key))
+        if (bucket == MvccBuckets.Meta && key.SequenceEqual(UsersMarker.Key))
+        {
+            return _hasUsersMarker = true;
+        }
+
+        if (!MvccLoader.Owns(bucket, key) || (!_hasUsersMarker && bucket is MvccBuckets.Auth or MvccBuckets.Users or MvccBuckets.Roles))
         {
             return false;
         }
@@ -38,7 +44,12 @@ internal sealed class V3StoreBuckets : IBucketOwner
     public IEnumerable<BucketSource> Freeze()
     {
         var snapshot = Store.Freeze();
-        return Buckets.Select(name => new BucketSource(name, emit => snapshot.Read(name, emit)));
+        List<BucketSource> buckets =
+        [
+            .. Buckets.Where(name => name != MvccBuckets.Tokens || Store.Tokens.Count > 0)
+                .Select(name => new BucketSource(name, emit => snapshot.Read(name, emit))),
+        ];
+        return Store.Auth.IsUsed ? [.. buckets, new BucketSource(MvccBuckets.Meta, static emit => emit(UsersMarker.Key, []))] : buckets;
     }
 
     public void Restore(IBucketOwner loaded) => Store.Restore(((V3StoreBuckets)loaded).Store);

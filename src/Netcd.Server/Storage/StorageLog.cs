@@ -28,4 +28,14 @@ internal static partial class StorageLog
         Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
             + "and the rest is reserved for restarts and requests. " + Remedy + "; or give the member more memory")]
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
+
+    [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
+        Message = "{File} holds v3 users or roles of an etcd. netcd keeps them for that etcd, but does not enforce them. "
+            + "To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
+    public static partial void HasInactiveUsers(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
+        Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
+            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
+    public static partial void SnapshotWithheld(ILogger logger, Raft.MemberId member);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Netcd.Ctl.Tests.Recovery;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Diagnosis;
@@ -38,6 +39,31 @@ public sealed class SelfReportTests : IDisposable
         using var second = await ServerProcess.StartAsync(Server, options);
         await second.StopAsync();
         Assert.Equal(servesV3, Warns(second.Log));
+    }
+
+    [Fact]
+    public async Task Nothing_warns_of_an_open_v3_api_while_v3_authentication_is_on()
+    {
+        var options = new ServerOptions { DataDir = _directory.Path, Extra = ["--enable-v2"] };
+        using (var first = await ServerProcess.StartAsync(Server, options))
+        {
+            await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:secret");
+            var enabled = await Netcdctl.RunAtAsync(options.ClientUrl, "auth", "enable");
+            Assert.Contains("etcdctl auth enable", enabled.Errors, StringComparison.Ordinal);
+            await EtcdctlV3.RunAsync(options, "--user=root:secret", "user", "add", "root:v3-secret");
+            await EtcdctlV3.RunAsync(options, "--user=root:secret", "user", "grant-role", "root", "root");
+            await EtcdctlV3.RunAsync(options, "--user=root:secret", "auth", "enable");
+
+            Assert.False(Warns((await Netcdctl.RunAtAsync(options.ClientUrl, "doctor")).Output));
+            await first.KillAsync();
+        }
+
+        using var second = await ServerProcess.StartAsync(Server, options);
+        await second.StopAsync();
+        Assert.False(Warns(second.Log));
+        var dump = (await Netcdctl.RunAsync(["dump", "--data-dir", _directory.Path], "")).Output;
+        Assert.Contains("(hidden)", dump, StringComparison.Ordinal); // The hash of v2's root.
+        Assert.DoesNotContain("$2a$", dump, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -177,15 +177,28 @@ public class BackendTests
     }
 
     [Fact]
-    public void A_received_backend_with_v3_users_is_rejected()
+    public void Users_received_from_an_etcd_leader_are_enforced_at_the_next_start()
     {
-        using var directory = TestDirectory.Bootstrap(new MemoryFileSystem(), TestDirectory.Options(dialect: null));
-        var sent = BackendBuilder.Build([new("key", [([1], [1])]), new("authUsers", [("root"u8.ToArray(), [1])])], consistentIndex: 5);
-        using var keys = Receive(directory, sent, out _);
+        var (disk, options) = (new MemoryFileSystem(), TestDirectory.Options(dialect: null));
+        TestDirectory.Bootstrap(disk, options).CloseCleanly();
+        using (var directory = TestDirectory.Open(disk, options))
+        {
+            directory.Recover();
+            var sent = BackendBuilder.Build([new("authUsers", [("root"u8.ToArray(), [1])])], consistentIndex: 50);
+            using var users = Receive(directory, sent, out var index);
+            users.ConvertToCheckpoint(BackendMembership.Empty);
+            using var snapshot = directory.ReceiveSnapshot();
+            snapshot.Data.Write("{}"u8);
+            snapshot.Finish(new SnapshotMetadata { Id = new EntryId(Term: 2, index), Voters = [TestDirectory.Metadata.Member] });
+            directory.InstallSnapshot(snapshot, users, BackendMembership.Empty, TestDirectory.State(term: 2, index));
+        }
 
-        var refused = Assert.Throws<IOException>(() => keys.ConvertToCheckpoint(BackendMembership.Empty));
-
-        Assert.Contains("has users or roles of the v3 API", refused.Message, StringComparison.Ordinal);
+        using var again = TestDirectory.Open(disk, options);
+        again.Recover();
+        var found = new List<byte[]>();
+        again.ReadV3Data(["meta", "authUsers"], (_, key, _) => found.Add(key.ToArray()));
+        Assert.Contains(UsersMarker.Key.ToArray(), found);
+        Assert.Contains("root"u8.ToArray(), found);
     }
 
     [Fact]

@@ -153,7 +153,7 @@ public sealed class V3ReplicationTests
     {
         var cluster = await RunningCluster.BootstrapAsync(
             options => options with { ServesV3 = true, CompactionRule = rule, SnapshotCount = 20, SnapshotCatchUpEntries = 10 }, names);
-        cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
+        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
         return cluster;
     }
 

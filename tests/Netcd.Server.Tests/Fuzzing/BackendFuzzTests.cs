@@ -97,7 +97,7 @@ public sealed class BackendFuzzTests
         }
     }
 
-    /// <summary>Starts a member with v2 keys, a lease, tombstones, a compaction, an alarm, and enough v3 keys for a branch page.</summary>
+    /// <summary>Starts a member with v2 keys, a lease, tombstones, a compaction, an alarm, users, and a branch page of v3 keys.</summary>
     internal static async Task<ScriptedMember> FillAsync()
     {
         var scripted = await ScriptedMember.StartAsync();
@@ -113,6 +113,12 @@ public sealed class BackendFuzzTests
 
         await CommitAsync(EntryKind.Compaction, Number(1, 5));
         await CommitAsync(EntryKind.Alarm, [.. Number(1, 1), .. Number(2, 9), .. Number(3, 1)]);
+        var random = new Random(Seed: 1);
+        foreach (var kind in (EntryKind[])[EntryKind.UserAdd, EntryKind.RoleAdd, EntryKind.RoleGrantPermission, EntryKind.Authenticate])
+        {
+            await CommitAsync(kind, ValidEntries.V3Body(kind, random, revision: 1));
+        }
+
         return scripted;
 
         Task CommitAsync(EntryKind field, byte[] body) => scripted.CommitAsync(V3CommandCodec.Encode(requestId: 1, field, body));

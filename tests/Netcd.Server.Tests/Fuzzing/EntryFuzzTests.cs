@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
@@ -21,6 +22,9 @@ public sealed class EntryFuzzTests
 
     private static readonly EntryKind[] StoreKinds =
         [.. Enum.GetValues<EntryKind>().Where(static kind => kind is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint)];
+
+    private static readonly EntryKind[] AuthKinds =
+        [EntryKind.Authenticate, .. Enum.GetValues<EntryKind>().Where(V3CommandCodec.IsAuthChange)];
 
     [Fact]
     public async Task Any_v3_request_is_applied_and_a_restart_has_the_same_hash()
@@ -96,16 +100,19 @@ public sealed class EntryFuzzTests
 
     private static byte[] V3Entry(Random random, ScriptedMember follower, bool mutatesBody)
     {
-        var field = random.GetItems([EntryKind.Put, EntryKind.Txn, EntryKind.Txn, .. StoreKinds], 1)[0];
+        var field = random.GetItems(random.Next(3) == 0 ? AuthKinds : [EntryKind.Put, EntryKind.Txn, EntryKind.Txn, .. StoreKinds], 1)[0];
         var body = ValidEntries.V3Body(field, random, follower.Member.V3.Revisions.CurrentRevision);
-        return V3CommandCodec.Encode(requestId: 1, field, mutatesBody ? ProtoMutation.Of(body, random, GrowthBytesMax) : body).ToArray();
+        var caller = new V3Identity(random.Next(4) > 0 ? "root" : "app", follower.Member.V3.Revisions.Auth.Revision);
+        return V3CommandCodec.Encode(requestId: 1, field, mutatesBody ? ProtoMutation.Of(body, random, GrowthBytesMax) : body, caller)
+            .ToArray();
     }
 
     /// <summary>Also checks that the state can be written as a <c>db</c>.</summary>
     private static async Task<string> DescribeAsync(Member member)
     {
-        (await member.V3.FreezeBackendAsync()).Write(new ArrayBufferWriter<byte>());
+        var image = await member.V3.FreezeBackendAsync();
+        image.Write(new ArrayBufferWriter<byte>());
         var store = member.V3.Revisions;
-        return $"{store.CurrentRevision} {store.Hash(revision: 0, out _)} {string.Join(',', member.V3.AlarmNames.Order())}";
+        return $"{store.CurrentRevision} {store.Hash(revision: 0, out _)} {image.Hash()} {string.Join(',', member.V3.AlarmNames.Order())}";
     }
 }

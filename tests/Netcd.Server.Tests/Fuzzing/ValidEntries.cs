@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Netcd.Mvcc.Auth;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
@@ -25,6 +26,15 @@ internal static class ValidEntries
         EntryKind.LeaseRevoke => Number(1, (ulong)random.Next(1, 6)),
         EntryKind.Alarm => [.. Number(1, random.Next(20) == 0 ? 1UL : 2), .. Number(2, 9), .. Number(3, 1)],
         EntryKind.LeaseCheckpoint => Bytes(1, [.. Number(1, 1), .. Number(2, 30)]),
+        EntryKind.AuthEnable or EntryKind.AuthDisable => [],
+        EntryKind.Authenticate => new TokenRecord($"{random.Next(4):X64}", "root", "AB", revision, revision + 9).EncodeEntry("letters"),
+        EntryKind.UserAdd => [.. Name(1, random), .. Bytes(3, Number(1, (ulong)random.Next(2))), .. Bytes(4, "aGFzaA=="u8)],
+        EntryKind.UserChangePassword => [.. Name(1, random), .. Bytes(3, "bmV3"u8)],
+        EntryKind.UserDelete or EntryKind.RoleAdd or EntryKind.RoleDelete => Name(1, random),
+        EntryKind.UserGrantRole or EntryKind.UserRevokeRole => [.. Name(1, random), .. Name(2, random)],
+        EntryKind.RoleGrantPermission =>
+            [.. Name(1, random), .. Bytes(2, [.. Number(1, (ulong)random.Next(3)), .. Key(2, random), .. Bytes(3, [0])])],
+        EntryKind.RoleRevokePermission => [.. Name(1, random), .. Key(2, random), .. Bytes(3, [0])],
         _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Add a body for it."),
     };
 
@@ -59,6 +69,8 @@ internal static class ValidEntries
         });
         return output.WrittenSpan.ToArray();
     }
+
+    private static byte[] Name(int number, Random random) => Bytes(number, random.Next(3) > 0 ? "root"u8 : "app"u8);
 
     private static byte[] Key(int number, Random random) => Bytes(number, [(byte)'k', (byte)random.Next(8)]);
 

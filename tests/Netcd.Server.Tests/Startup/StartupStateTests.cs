@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Disk;
 using Netcd.Raft;
-using Netcd.Raft.Log;
 using Netcd.Server.Membership;
 using Netcd.Server.Startup;
 using Netcd.TestKit.Files;
@@ -130,37 +128,6 @@ public class StartupStateTests
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", Dialect = dialect, ServesV3 = true });
 
         Assert.Equal((isOff, isOff), (!running.Member.V3.IsServed, running.Log.Has("the v3 API is off")));
-    }
-
-    [Fact]
-    public async Task A_log_that_writes_v3_users_is_refused_before_anybody_is_met()
-    {
-        var disk = new MemoryFileSystem();
-        await using (var running = await RunningMember.StartAsync(disk))
-        {
-            await running.PutAsync("/k", "v");
-        }
-
-        using (var directory = DataDirectory.Open(
-            disk, new DataDirectoryOptions { Path = "/data" }, NullLogger.Instance))
-        {
-            var recovery = directory.Recover(static _ => false);
-            var last = recovery.Entries[^1].Id;
-            directory.Wal.Save(recovery.State, [new Entry
-            {
-                Type = EntryType.Normal,
-                Id = last with { Index = last.Index + 1 },
-                Data = Convert.FromHexString("e2440c0a04726f6f74120272701a00a206020805"),
-            }]);
-            directory.CloseCleanly();
-        }
-
-        var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(disk));
-
-        Assert.Contains("in the data directory cannot be applied: it writes users or roles by", refusal.Message, StringComparison.Ordinal);
-        await using var allowed = await RunningMember.StartAsync(
-            disk, new MemberOptions { Name = "default", DataDirectory = "/data", AllowV3Keys = true });
-        Assert.Equal("v", allowed.Read("/k"));
     }
 
     private static MemberOptions Options() => new()

@@ -20,7 +20,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
-        _cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
+        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
         _leader = await _cluster.LeaderAsync();
         _followers = [.. _cluster.Members.Where(member => member != _leader)];
     }

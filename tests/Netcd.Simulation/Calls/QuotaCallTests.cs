@@ -147,7 +147,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     private async Task FoundAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
         _cluster = await RunningCluster.BootstrapAsync(options => adapt(options with { ServesV3 = true }), names);
-        _cluster.Network.Status = """{"v3Revision":1}"""u8.ToArray();
+        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
         _leader = await _cluster.LeaderAsync();
     }
 

@@ -27,7 +27,7 @@ internal sealed class SimulatedInquiry(
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,
         timeout,
-        static member => Encoding.UTF8.GetBytes($$"""{"v3Revision":{{member.V3.Revisions.CurrentRevision}}}"""));
+        static member => Encoding.UTF8.GetBytes($$"""{"v3AuthEnabled":false,"v3Revision":{{member.V3.Revisions.CurrentRevision}}}"""));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> SendLeaseRequestAsync(

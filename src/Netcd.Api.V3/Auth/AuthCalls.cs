@@ -73,7 +73,7 @@ internal sealed class AuthCalls(
     public async ValueTask<IMessage> ChangePasswordAsync(AuthUserChangePasswordRequest request, V3Call call)
     {
         // etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one that nobody knows.
-        var isKnown = request.Password.Length > 0 && request.HashedPassword.Length == 0;
+        var isKnown = request.Password.Length > 0;
         var password = isKnown ? request.Password : RandomNumberGenerator.GetHexString(stringLength: 64);
         var hash = isKnown ? await HashAsync(password)
             : request.HashedPassword.Length > 0 ? request.HashedPassword
@@ -114,10 +114,7 @@ internal sealed class AuthCalls(
     {
         await authorizer.RequireAsync(call, a => HasRole(call.Identity.User, request.Role) ? null : a.CheckRoot(), isCurrent: true);
         var role = Auth.Roles.GetValueOrDefault(request.Role) ?? throw RpcErrors.Of(V3Error.RoleNotFound);
-        var permissions = role.Name == V3User.Root
-            ? [new(V3PermissionType.ReadWrite, new(Key: default, End: new byte[] { 0 }))]
-            : role.Permissions;
-        return new AuthRoleGetResponse { Header = headers.AtCurrentRevision(), Perm = { permissions.Select(ToMessage) } };
+        return new AuthRoleGetResponse { Header = headers.AtCurrentRevision(), Perm = { role.Permissions.Select(ToMessage) } };
     }
 
     public ValueTask<IMessage> ListUsersAsync(AuthUserListRequest request, V3Call call) =>

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Mvccpb;
 using Netcd.Api.V3.Tests.SideBySide;
+using Netcd.Api.V3.Tests.Users;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Clients;
@@ -118,6 +119,26 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
         await _client.PutAsync("w/a", "2");
         Assert.Equal("Put 2", await past.Reader.ReadAsync(timeout.Token));
         Assert.False(seen.Reader.TryRead(out _));
+    }
+
+    [Fact]
+    public async Task A_user_with_a_password_has_the_permissions_of_its_role()
+    {
+        await _server.RequireAllAsync([.. AuthRequests.UserWith("app", AuthRequests.ReadWrite, "k/", "k0"), .. AuthRequests.EnableAuth()]);
+        using var user = new EtcdClient(_server.ClientUrl, "app", AuthRequests.Password);
+        using var timeout = new CancellationTokenSource(TestTimeout);
+        var seen = Channel.CreateUnbounded<WatchResponse>();
+        await user.WatchRangeAsync("k/", (WatchResponse response) => seen.Writer.TryWrite(response));
+        Assert.Equal("", (await seen.Reader.ReadAsync(timeout.Token)).CancelReason);
+
+        var lease = await user.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600 });
+        var held = await user.LockAsync(new V3Lockpb.LockRequest { Name = ByteString.CopyFromUtf8("k/lock"), Lease = lease.ID });
+        Assert.Equal(held.Key, Assert.Single((await seen.Reader.ReadAsync(timeout.Token)).Events).Kv.Key);
+        await user.PutAsync("k/a", "1");
+        Assert.Equal("1", await user.GetValAsync("k/a"));
+
+        Assert.Equal(StatusCode.PermissionDenied, (await Assert.ThrowsAsync<RpcException>(() => user.PutAsync("l", "1"))).StatusCode);
+        Assert.Equal(StatusCode.InvalidArgument, (await Assert.ThrowsAsync<RpcException>(() => _client.GetAsync("k/a"))).StatusCode);
     }
 
     [Fact]

@@ -38,7 +38,8 @@ internal sealed class Patroni : IDisposable
     /// <param name="name">The node's name in the Patroni cluster.</param>
     /// <param name="directory">A new directory for its data.</param>
     /// <param name="clientUrls">The client URLs of the netcd members.</param>
-    public static Patroni Start(string name, string directory, IEnumerable<string> clientUrls)
+    /// <param name="discoversMembers">Whether it lists the members. It does so before its login, which authentication forbids.</param>
+    public static Patroni Start(string name, string directory, IEnumerable<string> clientUrls, bool discoversMembers)
     {
         var port = FreePorts.Take();
         var postgres = $"127.0.0.1:{FreePorts.Take()}";
@@ -51,7 +52,11 @@ internal sealed class Patroni : IDisposable
             scope: {{Cluster}}
             name: {{name}}
             restapi: { listen: "127.0.0.1:{{port}}", connect_address: "127.0.0.1:{{port}}" }
-            etcd3: { hosts: "{{string.Join(',', clientUrls.Select(static url => new Uri(url).Authority))}}", username: root, password: p }
+            etcd3:
+              hosts: "{{string.Join(',', clientUrls.Select(static url => new Uri(url).Authority))}}"
+              username: patroni
+              password: p
+              {{(discoversMembers ? "" : "use_proxies: true")}}
             bootstrap:
               dcs: { ttl: 30, loop_wait: 1, retry_timeout: 10 }
               initdb: [ encoding: UTF8, no-sync ]

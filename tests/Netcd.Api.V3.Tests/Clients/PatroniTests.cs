@@ -2,10 +2,12 @@ using System.Net;
 using System.Runtime.Versioning;
 using Netcd.Api.V3.Tests.SideBySide;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+using static Netcd.Api.V3.Tests.Users.AuthRequests;
 
 namespace Netcd.Api.V3.Tests.Clients;
 
-/// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster.</summary>
+/// <summary>Tests Patroni's <c>etcd3</c> backend, as a user with one prefix, against a three-member netcd cluster.</summary>
 [SupportedOSPlatform("linux")]
 [Trait("Takes", "Long")]
 public sealed class PatroniTests : IAsyncLifetime, IDisposable
@@ -35,14 +37,18 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request()
     {
-        foreach (var name in new[] { "a", "b" })
-        {
-            _patronis.Add(Patroni.Start(name, _directory.Child(name), _members.Select(static member => member.ClientUrl)));
-        }
+        // One node starts before authentication is enabled, and the other after.
+        var clientUrls = _members.Select(static member => member.ClientUrl).ToList();
+        _patronis.Add(Patroni.Start("a", _directory.Child("a"), clientUrls, discoversMembers: true));
+        await Poll.UntilAsync(
+            "the first leads", async () => await _patronis[0].HasRoleAsync("leader") ? "done" : null, Logs, deadline: 4 * Poll.Deadline);
+        await _members[0].RequireAllAsync([.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()]);
+        _patronis.Add(Patroni.Start("b", _directory.Child("b"), clientUrls, discoversMembers: false));
 
         var (leader, replica) = await WaitForRolesAsync();
 
-        var isLeader = await Task.WhenAll(_members.Select(static member => member.IsLeaderAsync()));
+        var (header, root) = BasicAuth.Header("root:p");
+        var isLeader = await Task.WhenAll(_members.Select(member => member.IsLeaderAsync(new() { { header, root } })));
         var killedIndex = Array.IndexOf(isLeader, value: true);
         await _members[killedIndex].KillAsync();
         await ChangeSettingAsync(leader);
@@ -94,7 +100,7 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     {
         var read = await ChildProcess.RunAsync(
             "/usr/bin/etcdctl",
-            ["--endpoints", server.ClientUrl, "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}"],
+            ["--endpoints", server.ClientUrl, "--user", "patroni:p", "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}"],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         return read.Output;
     }

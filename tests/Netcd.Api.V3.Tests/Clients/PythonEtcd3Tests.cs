@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Api.V3.Tests.SideBySide;
+using Netcd.Api.V3.Tests.Users;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.V3.Tests.Clients;
@@ -7,11 +8,14 @@ namespace Netcd.Api.V3.Tests.Clients;
 [Trait("Takes", "Long")]
 public sealed class PythonEtcd3Tests
 {
-    [Fact]
-    public async Task Programs_with_python_etcd3_work()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Programs_with_python_etcd3_work(bool hasPassword)
     {
         using var directory = new TemporaryDirectory();
         using var server = await V3Server.StartNetcdAsync(directory.Child("data"), snapshotCount: 100);
+        await server.RequireAllAsync(hasPassword ? AuthRequests.EnableAuth() : []);
 
         // Use Debian's interpreter: another one that comes first on PATH would not have the package.
         var result = await ChildProcess.RunAsync(
@@ -20,6 +24,7 @@ public sealed class PythonEtcd3Tests
             new Dictionary<string, string>
             {
                 ["NETCD_PORT"] = new Uri(server.ClientUrl).Port.ToString(CultureInfo.InvariantCulture),
+                ["NETCD_ROOT_PASSWORD"] = hasPassword ? AuthRequests.Password : "",
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
             });
 

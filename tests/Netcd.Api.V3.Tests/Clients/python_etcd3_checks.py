@@ -13,7 +13,9 @@ PATIENCE = 30
 
 
 def client():
-    return etcd3.client(host="127.0.0.1", port=int(os.environ["NETCD_PORT"]), timeout=PATIENCE)
+    password = os.environ["NETCD_ROOT_PASSWORD"]
+    login = {"user": "root", "password": password} if password else {}
+    return etcd3.client(host="127.0.0.1", port=int(os.environ["NETCD_PORT"]), timeout=PATIENCE, **login)
 
 
 class WithClient(unittest.TestCase):

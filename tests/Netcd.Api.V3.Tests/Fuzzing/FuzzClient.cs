@@ -88,7 +88,7 @@ internal sealed class FuzzClient(ServerProcess server, HeldUrls urls) : IDisposa
         _streams.ForEach(static stream => stream.Dispose());
     }
 
-    private static bool IsEndless(MethodDescriptor method) => method.Name == "Watch";
+    private static bool IsEndless(MethodDescriptor method) => method.Name is "Watch" or "Observe" or "Lock" or "Campaign";
 
     private static bool HasUrls(string request) => request.Contains("http", StringComparison.Ordinal);
 
@@ -129,6 +129,7 @@ internal sealed class FuzzClient(ServerProcess server, HeldUrls urls) : IDisposa
         using var timeout = new CancellationTokenSource(Poll.Deadline);
         var socket = new ClientWebSocket();
         _streams.Add(socket);
+        socket.Options.SetRequestHeader(Root.Name, Root.Value);
         await socket.ConnectAsync(new Uri($"ws://127.0.0.1:{server.Options.ClientPort}{path}"), timeout.Token);
         await socket.SendAsync(Bytes(message), WebSocketMessageType.Binary, endOfMessage: true, timeout.Token);
     }

@@ -60,6 +60,11 @@ public sealed class RequestFuzzTests : IDisposable
         {
             var root = RawRequest.Create("PUT", "/v2/auth/users/root", [], """{"user":"root","password":"root"}""");
             Assert.Equal(201, (await server.SendAsync(root)).Status);
+
+            // With a root in both APIs, the requests turn authentication of each on and off.
+            var auth = new Messages.Auth.AuthClient(_channel);
+            await auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "root" });
+            await auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
             for (var round = 1; round <= Rounds; round++)
             {
                 await RunRoundAsync(server, round, new Random(seeds.Next()));
@@ -76,7 +81,9 @@ public sealed class RequestFuzzTests : IDisposable
 
         // A fuzzer whose requests all fail the first check proves nothing.
         _output.WriteLine($"Accepted: {string.Join(", ", _accepted)}");
-        Assert.All(["gRPC Put", "gRPC Txn", "JSON Put", "JSON Txn", "PUT /v2/keys"], name => Assert.True(_accepted[name] > 0, name));
+        Assert.All(
+            ["gRPC Put", "gRPC Txn", "JSON Put", "JSON Txn", "JSON AuthEnable", "PUT /v2/keys"],
+            name => Assert.True(_accepted[name] > 0, name));
     }
 
     private async Task RunRoundAsync(ServerProcess server, int round, Random random)
@@ -109,16 +116,16 @@ public sealed class RequestFuzzTests : IDisposable
     private static IEnumerable<(string Name, Func<Random, Task<bool>> SendAsync)> Calls(
         FuzzClient client, ValidRequests valid, Random random)
     {
-        foreach (var method in ValidRequests.V3Methods)
+        foreach (var method in ServerMethods.All)
         {
             // Key requests have most of the structure, and reach the log.
             for (var count = method.Name switch { "Txn" => 10, "Put" or "Range" or "Watch" => 4, _ => 1 }; count > 0; count--)
             {
                 var request = valid.V3(method.InputType, random);
                 yield return ($"gRPC {method.Name}", own => client.SendGrpcAsync(method, request.ToByteArray(), own));
-                if (method.File == RpcReflection.Descriptor)
+                if (method.File != HealthReflection.Descriptor)
                 {
-                    var (path, json) = (ServerMethods.PathOf(request), JsonFormatter.Default.Format(request));
+                    var (path, json) = (ServerMethods.PathOf(request, method), JsonFormatter.Default.Format(request));
                     yield return ($"JSON {method.Name}", own => client.SendJsonAsync(method, path, json, own));
                 }
             }
@@ -135,16 +142,17 @@ public sealed class RequestFuzzTests : IDisposable
     {
         await DisarmAsync();
         var cluster = new Messages.Cluster.ClusterClient(_channel);
-        foreach (var member in (await cluster.MemberListAsync(new MemberListRequest())).Members.Where(static member => member.IsLearner))
+        var members = (await cluster.MemberListAsync(new MemberListRequest(), AsRoot)).Members;
+        foreach (var member in members.Where(static member => member.IsLearner))
         {
             await cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = member.ID }, AsRoot);
         }
 
         var leases = new Lease.LeaseClient(_channel);
-        var lease = await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { ID = ValidRequests.Lease });
+        var lease = await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { ID = ValidRequests.Lease }, AsRoot);
         if (lease.GrantedTTL == 0)
         {
-            await leases.LeaseGrantAsync(new LeaseGrantRequest { ID = ValidRequests.Lease, TTL = 100_000 });
+            await leases.LeaseGrantAsync(new LeaseGrantRequest { ID = ValidRequests.Lease, TTL = 100_000 }, AsRoot);
         }
 
         try
@@ -161,7 +169,7 @@ public sealed class RequestFuzzTests : IDisposable
 
     private async Task DisarmAsync()
     {
-        foreach (var alarm in (await _maintenance.AlarmAsync(new AlarmRequest())).Alarms)
+        foreach (var alarm in (await _maintenance.AlarmAsync(new AlarmRequest(), AsRoot)).Alarms)
         {
             var request = new AlarmRequest { MemberID = alarm.MemberID, Alarm = alarm.Alarm };
             request.Action = AlarmRequest.Types.AlarmAction.Deactivate;
@@ -172,7 +180,8 @@ public sealed class RequestFuzzTests : IDisposable
     private async Task<ServerProcess> RestartAndCompareAsync(ServerProcess server)
     {
         // Leases and keys may expire meanwhile: compare at a fixed revision, and leave out the v2 keys that expire soon.
-        var revision = (await new KV.KVClient(_channel).PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") })).Header.Revision;
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("k") };
+        var revision = (await new KV.KVClient(_channel).PutAsync(put, AsRoot)).Header.Revision;
         var soon = DateTimeOffset.UtcNow.AddHours(1);
         var before = await ReadStateAsync(server, revision, soon);
         await server.KillAsync();
@@ -197,7 +206,12 @@ public sealed class RequestFuzzTests : IDisposable
         await GetAsync("/health");
         var hash = await _maintenance.HashKVAsync(new HashKVRequest { Revision = revision }, AsRoot);
         string[] rest = [await GetAsync("/v2/auth/users"), await GetAsync("/v2/auth/roles"), await GetAsync("/v2/members")];
-        return [$"{hash.Hash} {hash.CompactRevision}", .. Lines(tree["node"]!, soon), .. rest];
+        var auth = new Messages.Auth.AuthClient(_channel);
+        var status = await auth.AuthStatusAsync(new AuthStatusRequest(), AsRoot);
+        var users = (await auth.UserListAsync(new AuthUserListRequest(), AsRoot)).Users;
+        var roles = (await auth.RoleListAsync(new AuthRoleListRequest(), AsRoot)).Roles;
+        return [$"{hash.Hash} {hash.CompactRevision} {status.Enabled} {status.AuthRevision} {users} {roles}",
+            .. Lines(tree["node"]!, soon), .. rest];
 
         async Task<string> GetAsync(string target)
         {

@@ -15,9 +15,6 @@ internal sealed class ValidRequests(HeldUrls urls, ulong learner, long revision)
 
     private const int DepthMax = 5;
 
-    public static IReadOnlyList<MethodDescriptor> V3Methods { get; } =
-        [.. RpcReflection.Descriptor.Services.Concat(HealthReflection.Descriptor.Services).SelectMany(static service => service.Methods)];
-
     /// <summary>Fills a message from its descriptor, so that new methods and fields are covered too.</summary>
     public IMessage V3(MessageDescriptor type, Random random, int depth = 0)
     {
@@ -100,10 +97,13 @@ internal sealed class ValidRequests(HeldUrls urls, ulong learner, long revision)
     {
         (FieldType.Message, _) => V3(field.MessageType, random, depth + 2),
         (FieldType.Bytes, "range_end") => ByteString.CopyFromUtf8(random.GetItems(["", "", "", "k3", "\0"], 1)[0]),
+        (FieldType.Bytes, "name") => ByteString.CopyFromUtf8($"name{random.Next(3)}"),
         (FieldType.Bytes, _) => ByteString.CopyFromUtf8($"k{random.Next(40)}"),
         (FieldType.String, "peerURLs") => urls.Pick(random),
         (FieldType.String, "service") => "",
-        (FieldType.String, _) => "root",
+        (FieldType.String, "hashedPassword") => random.GetItems(["", "", "JDJhJDA0JA=="], 1)[0],
+        (FieldType.String, _) when field.ContainingType == AuthenticateRequest.Descriptor => "root",
+        (FieldType.String, _) => $"n{random.Next(2)}", // Never root, so that the test can always log in.
         (FieldType.Bool, _) => random.Next(field.Name.StartsWith("ignore", StringComparison.Ordinal) ? 20 : 2) == 0,
         (FieldType.Enum, _) =>
             Enum.ToObject(field.EnumType.ClrType, field.EnumType.Values[random.Next(field.EnumType.Values.Count)].Number),

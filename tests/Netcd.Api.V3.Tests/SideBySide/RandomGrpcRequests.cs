@@ -11,6 +11,10 @@ internal sealed class RandomGrpcRequests(int seed)
 
     private readonly Random _random = new(seed);
     private long _revision = 1; // Approximates the current revision, for requests that specify one.
+    private ByteString _lastKey = ByteString.Empty;
+
+    /// <summary>Whether a range may end before its key.</summary>
+    public bool HasInvertedRanges { get; init; } = true;
 
     public bool IsNextAsJson => _random.Next(2) == 0;
 
@@ -37,12 +41,12 @@ internal sealed class RandomGrpcRequests(int seed)
 
     private long Lease() => 1 + _random.Next(3);
 
-    private ByteString Key() => _random.Next(40) == 0 ? ByteString.Empty : Text($"{Names[_random.Next(Names.Length)]}");
+    private ByteString Key() => _lastKey = _random.Next(40) == 0 ? ByteString.Empty : Text($"{Names[_random.Next(Names.Length)]}");
 
     private ByteString RangeEnd() => _random.Next(4) switch
     {
         0 => ByteString.CopyFrom(0),
-        1 => Text($"{Names[_random.Next(Names.Length)]}x"),
+        1 => Text($"{Names[_random.Next(HasInvertedRanges || _lastKey.IsEmpty ? 0 : _lastKey[0] - 'a', Names.Length)]}x"),
         _ => ByteString.Empty,
     };
 

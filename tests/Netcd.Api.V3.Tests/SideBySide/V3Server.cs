@@ -4,7 +4,6 @@ using System.Net.WebSockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Netcd.Api.V3.Messages;
@@ -84,6 +83,15 @@ internal sealed partial class V3Server : IDisposable
         catch (RpcException error)
         {
             return $"{error.StatusCode} {error.Status.Detail}";
+        }
+    }
+
+    /// <summary>Makes gRPC calls that must succeed, in order.</summary>
+    public async Task RequireAllAsync(params IMessage[] requests)
+    {
+        foreach (var request in requests)
+        {
+            await SendAsync(request, headers: []);
         }
     }
 
@@ -237,9 +245,9 @@ internal sealed partial class V3Server : IDisposable
     public WatchCall WatchRequiringLeader() => new(new Watch.WatchClient(_channel).Watch(new Metadata { { "hasleader", "true" } }));
 
     /// <summary>Returns whether this member is the leader.</summary>
-    public async Task<bool> IsLeaderAsync()
+    public async Task<bool> IsLeaderAsync(Metadata? credentials = null)
     {
-        var status = await _maintenance.StatusAsync(new StatusRequest());
+        var status = await _maintenance.StatusAsync(new StatusRequest(), credentials);
         return status.Leader == status.Header.MemberId;
     }
 
@@ -260,15 +268,11 @@ internal sealed partial class V3Server : IDisposable
     private static async Task<V3Server> StartAsync(ServerProgram program, ServerOptions options) =>
         new(await ServerProcess.StartAsync(program, options));
 
-    /// <summary>Finds the method for a request. Each request type belongs to exactly one.</summary>
-    private static MethodDescriptor MethodOf(IMessage request) =>
-        ServerMethods.All.Single(method => method.InputType == request.Descriptor);
-
     private async Task<IMessage> SendAsync(IMessage request, (string Name, string Value)[] headers)
     {
         var metadata = new Metadata();
         Array.ForEach(headers, header => metadata.Add(header.Name, header.Value));
-        var descriptor = MethodOf(request);
+        var descriptor = ServerMethods.Of(request);
         var method = new Method<IMessage, IMessage>(
             MethodType.Unary,
             descriptor.Service.FullName,

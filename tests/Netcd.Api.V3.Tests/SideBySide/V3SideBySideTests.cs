@@ -102,7 +102,8 @@ public sealed partial class V3SideBySideTests : EtcdComparisonTestBase
             Assert.True(differences.Length == 0, differences);
         }
 
-        var unary = ServerMethods.All.Where(static method => !method.IsClientStreaming && !method.IsServerStreaming);
+        var unary = ServerMethods.All.Except(Users.AuthScript.Methods) // Those are compared with etcd 3.5.
+            .Where(static method => !method.IsClientStreaming && !method.IsServerStreaming);
         Assert.Equal(["etcdserverpb.HashRequest", "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckRequest.service"],
             // The remaining ones are tested separately.
             coverage.Missing(unary.Select(static method => method.InputType)).Order(StringComparer.Ordinal));

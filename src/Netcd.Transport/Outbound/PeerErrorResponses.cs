@@ -72,7 +72,8 @@ internal static class PeerErrorResponses
                 return new PeerFailure(
                     "version",
                     $"request sent was ignored by peer {member} (server version incompatible)",
-                    $"it is of version {theirVersion} and this one of {local.Version.Server}: use the same dialect on all members");
+                    $"the peer's version is {theirVersion} and the local one is {local.Version.Server}: "
+                        + "use the same dialect on all members");
             case "cluster ID mismatch":
                 return new PeerFailure(
                     "cluster",

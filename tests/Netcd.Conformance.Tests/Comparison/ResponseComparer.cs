@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace Netcd.Conformance.Tests.Comparison;
@@ -8,7 +9,7 @@ namespace Netcd.Conformance.Tests.Comparison;
 /// </param>
 internal sealed class ResponseComparer(bool raftIndexDrifts)
 {
-    private static readonly TimeSpan DateTolerance = TimeSpan.FromSeconds(5);
+    private static readonly DateTime RunStart = Process.GetCurrentProcess().StartTime.ToUniversalTime().AddSeconds(-1);
 
     private ulong _raftIndex;
 
@@ -52,7 +53,7 @@ internal sealed class ResponseComparer(bool raftIndexDrifts)
 
     private bool AreEqual(string name, string reference, string subject, ObservedResponse response) => name switch
     {
-        "Date" => AreNearDates(reference, subject),
+        "Date" => IsDateOfThisRun(subject),
         "Content-Length" => reference == subject || MayContainTimes(response),
         "X-Raft-Index" when raftIndexDrifts => IsNonDecreasing(subject),
         _ => reference == subject,
@@ -62,9 +63,9 @@ internal sealed class ResponseComparer(bool raftIndexDrifts)
     private bool MayContainTimes(ObservedResponse response) =>
         TimeTolerantComparer.ContainsTimes(response.Body) || (raftIndexDrifts && response.Body.Length == 0);
 
-    private static bool AreNearDates(string reference, string subject) =>
+    private static bool IsDateOfThisRun(string subject) =>
         DateTime.TryParseExact(subject, "R", CultureInfo.InvariantCulture, DateTimeStyles.None, out var actual) &&
-        (actual - DateTime.ParseExact(reference, "R", CultureInfo.InvariantCulture)).Duration() < DateTolerance;
+        actual >= RunStart && actual <= DateTime.UtcNow;
 
     private bool IsNonDecreasing(string index)
     {

@@ -30,8 +30,5 @@ internal static class AuthInstruments
     }
 
     private static IEnumerable<Measurement<long>> LoginsOf(string api, PasswordAuthenticator passwords) =>
-        from result in Results
-        let count = passwords.CountOf(result.Status)
-        where count > 0
-        select new Measurement<long>(count, new("api", api), new("result", result.Label));
+        Results.Select(result => new Measurement<long>(passwords.CountOf(result.Status), new("api", api), new("result", result.Label)));
 }

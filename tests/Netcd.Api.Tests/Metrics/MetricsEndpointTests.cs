@@ -101,7 +101,7 @@ public sealed class MetricsEndpointTests
         Assert.All(
             response.Body.TrimEnd('\n').Split('\n'),
             line => Assert.Matches(
-                """^(# (HELP|TYPE) [a-z_]+ .+|[a-z_]+({[A-Za-z_]+="[^"]*"(,[A-Za-z_]+="[^"]*")*})? [0-9.e+-]+)$""", line));
+                """^(# (HELP|TYPE) [a-z0-9_]+ .+|[a-z0-9_]+({[A-Za-z_]+="[^"]*"(,[A-Za-z_]+="[^"]*")*})? [0-9.e+-]+)$""", line));
     }
 
     private static IEnumerable<string> Families(ApiResponse response) => response.Body.Split('\n')

@@ -7,7 +7,7 @@ using static Netcd.Api.V3.Tests.Users.AuthRequests;
 
 namespace Netcd.Api.V3.Tests.Clients;
 
-/// <summary>Tests Patroni's <c>etcd3</c> backend, as a user with one prefix, against a three-member netcd cluster.</summary>
+/// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster, also as a user with one prefix.</summary>
 [SupportedOSPlatform("linux")]
 [Trait("Takes", "Long")]
 public sealed class PatroniTests : IAsyncLifetime, IDisposable
@@ -34,16 +34,17 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
         _directory.Dispose();
     }
 
-    [Fact]
-    public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request(bool hasAuth)
     {
-        // One node starts before authentication is enabled, and the other after.
+        await _members[0].RequireAllAsync(hasAuth ? [.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()] : []);
         var clientUrls = _members.Select(static member => member.ClientUrl).ToList();
-        _patronis.Add(Patroni.Start("a", _directory.Child("a"), clientUrls, discoversMembers: true));
-        await Poll.UntilAsync(
-            "the first leads", async () => await _patronis[0].HasRoleAsync("leader") ? "done" : null, Logs, deadline: 4 * Poll.Deadline);
-        await _members[0].RequireAllAsync([.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()]);
-        _patronis.Add(Patroni.Start("b", _directory.Child("b"), clientUrls, discoversMembers: false));
+        foreach (var name in new[] { "a", "b" })
+        {
+            _patronis.Add(Patroni.Start(name, _directory.Child(name), clientUrls, discoversMembers: !hasAuth));
+        }
 
         var (leader, replica) = await WaitForRolesAsync();
 

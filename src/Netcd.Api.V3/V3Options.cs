@@ -1,3 +1,4 @@
+using Netcd.Api.V3.Auth;
 using Netcd.Server.Auth;
 
 namespace Netcd.Api.V3;
@@ -51,6 +52,12 @@ public sealed record V3Options
 
     /// <summary>How long a simple token stays valid without use. Default 5 min, as in etcd (<c>--auth-token-ttl</c>).</summary>
     public TimeSpan TokenTtl { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The key of the JWTs that v3 users get at login; null, the default, for simple tokens (<c>--auth-token</c>).</summary>
+    public JwtKey? JwtKey { get; init; }
+
+    /// <summary>How long a JWT is valid after the login. Default 5 min, as in etcd (<c>ttl</c> in <c>--auth-token</c>).</summary>
+    public TimeSpan JwtTtl { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The cost of the hashes of new v3 passwords. Default 10, as in etcd (<c>--bcrypt-cost</c>).</summary>
     public int BcryptCost { get; init; } = PasswordHash.DefaultCost;

@@ -189,6 +189,9 @@ internal sealed class NetcdProcess : IDisposable
     {
         var dependencies = new HostDependencies { Time = _time };
         var options = MemberOptionsFactory.Create(_settings);
+        var v3 = _settings.V3 is { Jwt: { } jwt } // First of all, so that a wrong key leaves no trace in the cluster.
+            ? _settings.V3.Options with { JwtKey = JwtKeyLoader.Load(_settings.NameOf(V3Flags.Token), jwt) }
+            : _settings.V3?.Options;
         if (_settings.Rejoin is [var running, ..])
         {
             var login = _settings.RejoinLoginFile.Length > 0
@@ -212,7 +215,7 @@ internal sealed class NetcdProcess : IDisposable
         {
             Member = options,
             Api = ApiOptions(),
-            V3 = _settings.V3?.Options,
+            V3 = v3,
             ServesJsonGateway = _settings.V3 is { HasGateway: true },
             PeerTls = dialing,
         };

@@ -15,19 +15,23 @@ namespace Netcd.Api.V3.Auth;
 internal sealed class CallAuthenticator(Member member, V3Options options, Action<EndPoint?, ReadOnlySpan<byte>, LoginStatus> logFailedLogin)
 {
     private readonly SimpleTokens _tokens = new(member, options);
+    private readonly JwtTokens? _jwts = options.JwtKey is { } key ? new(key, options.JwtTtl, member.Clock) : null;
 
     /// <summary>Verifies a password and issues a token.</summary>
     /// <exception cref="Grpc.Core.RpcException">The login failed.</exception>
     public async ValueTask<string> LogInAsync(byte[] name, byte[] password, bool isV3User, V3Call call)
     {
         var user = await VerifyPasswordAsync(name, password, isV3User, call);
-        return await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
+
+        // A JWT does not say which API its user belongs to, so a v2 user always gets a simple token.
+        return isV3User && _jwts is not null ? IssueJwt(_jwts, user) : await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
     }
 
     /// <summary>Identifies a v3 user. Returns null for a caller without credentials.</summary>
     /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
     public async ValueTask<Principal?> IdentifyV3Async(V3Call call) =>
-        await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
+        VerifyJwt(call) is { } principal ? principal
+        : await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
         : options.ClientCertAuth && call.Origin is { IsForwarded: false, CommonName: { } name } ? new Principal(name)
         : null;
 
@@ -38,7 +42,34 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
             ?? (options.ClientCertAuth ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
 
     /// <summary>Returns the v3 user of a token, by the local state. Null if the token is not valid.</summary>
-    public string? FindTokenUser(byte[] credentials) => _tokens.Verify(TokenOf(credentials), member.V3.Users)?.Name;
+    public string? FindTokenUser(byte[] credentials)
+    {
+        var token = TokenOf(credentials);
+        return _jwts?.Verify(token)?.User ?? _tokens.Verify(token, member.V3.Users)?.Name;
+    }
+
+    /// <summary>Signs the current auth revision, unless the password has changed since it was verified.</summary>
+    private string IssueJwt(JwtTokens jwts, AuthUser user)
+    {
+        var auth = member.V3.Revisions.Auth;
+        return auth.Users.GetValueOrDefault(user.Name)?.PasswordHash != user.PasswordHash ? throw RpcErrors.LoginFailed()
+            : jwts.CanIssue ? jwts.Issue(user.Name, auth.Revision)
+            : throw RpcErrors.VerifyOnlyKey();
+    }
+
+    /// <summary>Returns null for all but a valid JWT. An invalid one then fails as a simple token.</summary>
+    private Principal? VerifyJwt(V3Call call)
+    {
+        if (_jwts is null)
+        {
+            return null;
+        }
+
+        var credentials = call.Origin.ReadCredentials();
+        var principal = credentials.Contains((byte)'.') ? _jwts.Verify(TokenOf(credentials)) : null; // Basic credentials have no dot.
+        CryptographicOperations.ZeroMemory(credentials);
+        return principal;
+    }
 
     private async ValueTask<AuthUser?> IdentifyAsync(V3Call call, bool isV3User)
     {

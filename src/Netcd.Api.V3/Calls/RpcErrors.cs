@@ -84,6 +84,9 @@ internal static class RpcErrors
     public static RpcException LoginFailed() =>
         New(StatusCode.InvalidArgument, "authentication failed, invalid user ID or password");
 
+    /// <summary>Creates the error for a login at a member that has only the public key for JWTs.</summary>
+    public static RpcException VerifyOnlyKey() => new(new Status(StatusCode.Unknown, "auth: token signing attempted with verify-only key"));
+
     /// <summary>Creates the error for an invalid or expired token. Clients then request a new one.</summary>
     public static RpcException InvalidToken() => New(StatusCode.Unauthenticated, "invalid auth token");
 

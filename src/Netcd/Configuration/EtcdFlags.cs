@@ -105,7 +105,8 @@ internal static class EtcdFlags
         "File with name:password of a user with the root role, for --rejoin when authentication is enabled.");
 
     public static readonly Flag<bool> EnableV2 = new(
-        "enable-v2", "true", FlagReaders.Boolean, "Serve etcd's v2 API; with false, /v2/ returns 404 and the data is kept.");
+        "enable-v2", "true", FlagReaders.Boolean,
+        "Serve etcd's v2 API; false returns 404 and keeps the data. If given, v3 authentication leaves an unused v2 API open.");
 
     public static readonly Flag<bool> Debug =
         new("debug", "false", FlagReaders.Boolean, "Log at level DEBUG; also prints the stack trace of a failure.");

@@ -34,8 +34,6 @@ internal static class UnsupportedEtcdFlags
         [Switch("socket-reuse-port")] = "a port belongs to one server",
         [Switch("socket-reuse-address")] = "it is always so",
         [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
-        [Text("auth-token", "simple")] = V3Reason,
-        [Text("bcrypt-cost", "10")] = "v2 passwords use bcrypt cost 10, as in etcd",
     };
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Flags;
 using Netcd.GoText;
+using Netcd.Server.Auth;
 using Netcd.Server.Compaction;
 
 namespace Netcd.Configuration;
@@ -53,13 +54,19 @@ internal static class V3Flags
     };
 
     public static readonly Flag<int> TokenTtl = new(
-        "auth-token-ttl", "3600", FlagReaders.Count, "Lifetime of a v3 auth token, in seconds; 0 for the default.");
+        "auth-token-ttl", "300", FlagReaders.Count, "Seconds without use after which a simple token expires; 0 for the default.");
+
+    public static readonly Flag<string> Token = Text(
+        "auth-token", "simple", "The tokens of v3 users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m.");
+
+    public static readonly Flag<int> BcryptCost = new(
+        "bcrypt-cost", "10", FlagReaders.Count, "The cost of the hashes of new v3 passwords, from 4 to 31. Each step doubles the time.");
 
     public static IReadOnlyList<Flag> All { get; } =
     [
         Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin,
         PingInterval,
-        PingTimeout, ProgressInterval, TokenTtl,
+        PingTimeout, ProgressInterval, Token, TokenTtl, BcryptCost,
     ];
 
     /// <summary>
@@ -81,6 +88,11 @@ internal static class V3Flags
         if (!IsEnabled(flags))
         {
             yield break;
+        }
+
+        if (JwtSettings.Parse(flags.Get(Token), out var problem) is null && problem is not null)
+        {
+            yield return $"{flags.NameOf(Token)}: {problem}";
         }
 
         if (ParseQuota(flags) is null)
@@ -127,14 +139,40 @@ internal static class V3Flags
     /// <summary>Warns about values that etcd also accepts but that are probably a mistake.</summary>
     public static IEnumerable<string> Warnings(FlagValues flags)
     {
-        if (IsEnabled(flags) && ParseCompactionRule(flags) is { Revisions: > 0 and var revisions }
-            && char.IsLetter(flags.Get(CompactionRetention)[^1]))
+        if (!IsEnabled(flags))
+        {
+            yield break;
+        }
+
+        if (ParseBcryptCost(flags) is null)
+        {
+            yield return $"{flags.NameOf(BcryptCost)} is not from {PasswordHash.CostMin} to {PasswordHash.CostMax}, "
+                + $"so {PasswordHash.DefaultCost} is used, as in etcd";
+        }
+
+        var jwt = JwtSettings.Parse(flags.Get(Token), out _);
+        foreach (var option in jwt?.UnknownOptions ?? [])
+        {
+            yield return $"{flags.NameOf(Token)}: the unknown option {StrayText.Sanitize(option)} is ignored, as in etcd "
+                + "(the options are sign-method, pub-key, priv-key and ttl)";
+        }
+
+        if (jwt is { Ttl: null } && flags.IsSet(TokenTtl))
+        {
+            yield return $"{flags.NameOf(TokenTtl)} does not apply to JWTs, as in etcd (add ttl=TIME to {flags.NameOf(Token)})";
+        }
+
+        if (ParseCompactionRule(flags) is { Revisions: > 0 and var revisions } && char.IsLetter(flags.Get(CompactionRetention)[^1]))
         {
             yield return $"{flags.NameOf(CompactionRetention)} is a time, which revision mode reads as {revisions} revisions to "
                 + $"keep, as in etcd; "
                 + "to compact old revisions, give a number or use periodic mode";
         }
     }
+
+    /// <summary>Returns the cost, or null if bcrypt has no such cost.</summary>
+    public static int? ParseBcryptCost(FlagValues flags) =>
+        flags.Get(BcryptCost) is >= PasswordHash.CostMin and <= PasswordHash.CostMax and var cost ? cost : null;
 
     /// <summary>The quota in bytes: 0 for the default, -1 for none, null if the value is invalid.</summary>
     public static long? ParseQuota(FlagValues flags) =>

@@ -17,6 +17,9 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
     /// <summary>The minimum client ping interval of grpc-go, and therefore of etcd, if none is set.</summary>
     private static readonly TimeSpan GrpcGoMinPingInterval = TimeSpan.FromMinutes(5);
 
+    /// <summary>The key files for JWTs, which are read at startup; null for simple tokens.</summary>
+    public JwtSettings? Jwt { get; init; }
+
     /// <summary>
     /// Returns null if v3 is disabled. Invalid values get their default and are reported by <see cref="V3Flags.Problems"/>.
     /// </summary>
@@ -28,6 +31,7 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
         }
 
         var defaults = new V3Options();
+        var jwt = JwtSettings.Parse(flags.Get(V3Flags.Token), out _);
         return new V3Settings(
             defaults with
             {
@@ -41,9 +45,14 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
                 PingTimeout = V3Flags.ParseDuration(flags, V3Flags.PingTimeout, PingTimeMin) ?? defaults.PingTimeout,
                 ProgressInterval = V3Flags.ParseDuration(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? defaults.ProgressInterval,
                 TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : defaults.TokenTtl,
+                JwtTtl = jwt?.Ttl ?? defaults.JwtTtl,
+                BcryptCost = V3Flags.ParseBcryptCost(flags) ?? defaults.BcryptCost,
             },
             flags.Get(V3Flags.Gateway),
             V3Flags.ParseQuota(flags) ?? 0,
-            V3Flags.ParseCompactionRule(flags) ?? CompactionRule.KeepAll);
+            V3Flags.ParseCompactionRule(flags) ?? CompactionRule.KeepAll)
+        {
+            Jwt = jwt,
+        };
     }
 }

@@ -39,8 +39,19 @@ internal sealed class PrivateKeyFile
         return null;
     }
 
+    /// <summary>Returns the first usable key.</summary>
+    /// <exception cref="TlsFileException">There is none.</exception>
+    public AsymmetricAlgorithm ImportFirst() => _keys.Select(TryImportKey).FirstOrDefault(static key => key is not null)
+        ?? throw ExplainUnreadable() ?? CreateError("failed to parse private key", "give an RSA or ECDSA key");
+
     /// <summary>Creates the exception that explains why no key matches the certificate.</summary>
-    public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile)
+    public TlsFileException ExplainMismatch(X509Certificate2 certificate, string certFile) => ExplainUnreadable() ?? (_keys.Any(IsKey)
+        ? CreateError("tls: private key does not match public key", $"give the key that {certFile} was made for")
+        : CreateError(
+            "tls: failed to parse private key",
+            $"give an RSA or ECDSA key; the certificate has one of {certificate.PublicKey.Oid.FriendlyName}"));
+
+    private TlsFileException? ExplainUnreadable()
     {
         if (_keys.Any(block => block.IsEncrypted))
         {
@@ -59,11 +70,7 @@ internal sealed class PrivateKeyFile
                 TlsFile.Read(_flag, _file).Length == 0 ? "the file is empty: write the key to it" : "give the key in PEM form");
         }
 
-        return _keys.Any(IsKey)
-            ? CreateError("tls: private key does not match public key", $"give the key that {certFile} was made for")
-            : CreateError(
-                "tls: failed to parse private key",
-                $"give an RSA or ECDSA key; the certificate has one of {certificate.PublicKey.Oid.FriendlyName}");
+        return null;
     }
 
     private static bool IsKey(PemBlock block)
@@ -98,7 +105,8 @@ internal sealed class PrivateKeyFile
             ?? (AsymmetricAlgorithm?)Import(ECDsa.Create(), key => key.ImportECPrivateKey(data, out _));
     }
 
-    private static T? Import<T>(T key, Action<T> import)
+    /// <summary>Returns the key if the import succeeds, and otherwise disposes it.</summary>
+    internal static T? Import<T>(T key, Action<T> import)
         where T : AsymmetricAlgorithm
     {
         try

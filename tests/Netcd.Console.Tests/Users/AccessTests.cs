@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
 
@@ -61,6 +62,35 @@ public sealed class AccessTests(BrowserFixture browser)
         await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("red");
         Assert.DoesNotContain("wonder",
             await session.Page.EvaluateAsync<string>("JSON.stringify([localStorage, sessionStorage, document.cookie, location.href])"));
+    });
+
+    [Fact]
+    public Task The_root_of_v3_logs_in_to_add_a_member() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
+    {
+        await session.SendAsync("POST", "/v3/auth/user/add", """{"name":"root","password":"r00t"}""");
+        await session.SendAsync("POST", "/v3/auth/user/grant", """{"user":"root","role":"root"}""");
+        await session.SendAsync("POST", "/v3/auth/enable", "{}");
+        var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
+        await session.OpenAsync("members/");
+        await AddMemberAsync();
+        await Expect(session.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("log in");
+        await session.ConfirmAsync("Cancel");
+
+        await session.Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
+        await session.FillAsync("Name", "root");
+        await session.FillAsync("Password", "r00t");
+        await session.ConfirmAsync("Log in");
+        await session.ExpectDialogClosedAsync();
+        await AddMemberAsync();
+        await Expect(session.Dialog.Last).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");
+
+        async Task AddMemberAsync()
+        {
+            await session.ClickButtonAsync("Add a member");
+            await session.FillAsync("Peer URLs", peerUrl);
+            await session.ConfirmAsync("Add");
+        }
     });
 
     /// <summary>The page evaluates permissions locally, so its result must match the server's.</summary>

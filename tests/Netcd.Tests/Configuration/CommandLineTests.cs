@@ -225,8 +225,8 @@ public sealed class CommandLineTests
         "--enable-v3=false --quota-backend-bytes 5",
         "flag \"--quota-backend-bytes\" has no effect in netcd - ignoring (the v3 API is off, see --enable-v3).")]
     [InlineData(
-        "--auth-token jwt",
-        "flag \"--auth-token\" has no effect in netcd - ignoring (netcd's v3 API does not have this option yet).")]
+        "--enable-v3=false --auth-token jwt",
+        "flag \"--auth-token\" has no effect in netcd - ignoring (the v3 API is off, see --enable-v3).")]
     [InlineData(
         "--metrics extensive",
         "flag \"--metrics\" has no effect in netcd - ignoring (every series is always there).")]

@@ -19,11 +19,25 @@ public sealed class V3FlagsTests
     }
 
     [Theory]
-    [InlineData("", 3600)]
-    [InlineData("--auth-token-ttl=0", 3600)]
-    [InlineData("--auth-token-ttl=300", 300)]
+    [InlineData("", 300)]
+    [InlineData("--auth-token-ttl=0", 300)]
+    [InlineData("--auth-token-ttl=3600", 3600)]
     public void Tokens_have_the_given_TTL(string flags, int seconds) =>
         Assert.Equal(TimeSpan.FromSeconds(seconds), Settings(flags)?.Options.TokenTtl);
+
+    [Theory]
+    [InlineData("--bcrypt-cost=4", 4, "")]
+    [InlineData("--bcrypt-cost=3", 10, "so 10 is used")]
+    [InlineData("--bcrypt-cost=32", 10, "so 10 is used")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k,tll=1m", 10, "the unknown option tll is ignored")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k --auth-token-ttl=9", 10, "does not apply to JWTs")]
+    public void Authentication_flags_that_etcd_ignores_cause_a_warning(string flags, int cost, string warning)
+    {
+        Assert.Equal(cost, Settings(flags)?.Options.BcryptCost);
+        var notes = string.Concat(Assert.IsType<CommandLine.RunServer>(Read(flags)).Notes);
+        Assert.Equal(warning.Length == 0, notes.Length == 0);
+        Assert.Contains(warning, notes, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_flags_are_not_validated_when_v3_is_disabled() =>
@@ -84,6 +98,15 @@ public sealed class V3FlagsTests
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=-3", "a number of revisions")]
     [InlineData("--auto-compaction-mode=revision --auto-compaction-retention=1.5", "a number of revisions")]
     [InlineData("--auto-compaction-retention=-1h", "give a time such as 8h")]
+    [InlineData("--auth-token=oauth", "give simple or jwt,")]
+    [InlineData("--auth-token=jwt", "give one of RS256")]
+    [InlineData("--auth-token=jwt,sign-method=none,priv-key=k", "give one of RS256")]
+    [InlineData("--auth-token=jwt,sign-method=RS256", "give priv-key, or pub-key")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,pub-key=k", "give its file as priv-key")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key", "not name=value")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k,priv-key=l", "given twice")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k,ttl=300", "give a positive time")]
+    [InlineData("--auth-token=jwt,sign-method=HS256,priv-key=k,ttl=-5m", "give a positive time")]
     [InlineData("--max-txn-ops=0", "give a whole number from 1")]
     public void An_invalid_value_is_rejected(string flags, string advice) => Assert.Contains(
         advice,

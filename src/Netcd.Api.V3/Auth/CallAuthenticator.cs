@@ -32,7 +32,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
     public async ValueTask<Principal?> IdentifyV3Async(V3Call call) =>
         VerifyJwt(call) is { } principal ? principal
         : await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
-        : options.ClientCertAuth && call.Origin is { IsForwarded: false, CommonName: { } name } ? new Principal(name)
+        : options.ClientCertAuth && call.Origin is { IgnoresCertificate: false, CommonNames: [var name, ..] } ? new Principal(name)
         : null;
 
     /// <summary>Identifies a v2 user. Returns null for a caller without credentials.</summary>

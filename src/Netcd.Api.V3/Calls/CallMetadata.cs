@@ -26,8 +26,8 @@ internal sealed record CallMetadata
     /// <summary>The common name of the client certificate itself; null if there is none.</summary>
     public string? CommonName => CommonNames is [{ Length: > 0 } own, ..] ? own : null;
 
-    /// <summary>Whether a proxy forwarded the call. The certificate is then the proxy's, and identifies no v3 user.</summary>
-    public bool IsForwarded { get; init; }
+    /// <summary>Whether the certificate identifies no v3 user.</summary>
+    public bool IgnoresCertificate { get; init; }
 
     /// <summary>
     /// Reads the client's credentials: HTTP Basic credentials or a token, or an empty array if there are none. Valid only during the

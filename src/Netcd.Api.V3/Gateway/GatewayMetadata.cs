@@ -22,7 +22,9 @@ internal static class GatewayMetadata
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
             CommonNames = exchange.ClientCommonNames,
-            IsForwarded = !exchange.Header("X-Forwarded-For"u8).IsEmpty,
+
+            // A forwarded request has the proxy's certificate. One without a name counts as none here, as in etcd.
+            IgnoresCertificate = !exchange.Header("X-Forwarded-For"u8).IsEmpty || exchange.ClientCommonName is null,
             ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;

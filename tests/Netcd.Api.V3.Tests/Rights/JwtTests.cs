@@ -76,18 +76,18 @@ public sealed class JwtTests : IDisposable
             servers, "auth/authenticate", token: "", """{"name":"alice","password":"wonder"}""",
             "2 auth: token signing attempted with verify-only key");
 
-        const string Valid = """{"username":"alice","revision":100}""";
+        const string Valid = """{"username":"alice","revision":8}"""; // The auth revision after the setup.
         foreach (var (token, expected) in ((string, string)[])
         [
             (Sign("RS256", Valid), "OK"),
-            (Sign("RS256", """{"username":"alice","revision":100,"nbf":1,"exp":9e9}"""), "OK"),
-            (Sign("RS256", """{"username":"alice","revision":100,"exp":1}"""), Invalid),
-            (Sign("RS256", """{"username":"alice","revision":100,"exp":"never"}"""), Invalid),
-            (Sign("RS256", """{"username":"alice","revision":100,"nbf":9e9}"""), Invalid),
+            (Sign("RS256", """{"username":"alice","revision":8,"nbf":1,"exp":9e9}"""), "OK"),
+            (Sign("RS256", """{"username":"alice","revision":8,"exp":1}"""), Invalid),
+            (Sign("RS256", """{"username":"alice","revision":8,"exp":"never"}"""), Invalid),
+            (Sign("RS256", """{"username":"alice","revision":8,"nbf":9e9}"""), Invalid),
             (Sign("RS256", """{"username":"alice","revision":0}"""), "3 etcdserver: user name is empty"),
-            (Sign("RS256", """{"username":"nobody","revision":100}"""), "7 etcdserver: permission denied"),
+            (Sign("RS256", """{"username":"nobody","revision":8}"""), "7 etcdserver: permission denied"),
             (Sign("RS256", """{"username":"alice"}"""), Invalid),
-            (Sign("RS256", """{"username":1,"revision":100}"""), Invalid),
+            (Sign("RS256", """{"username":1,"revision":8}"""), Invalid),
             (Sign("RS256", "[]"), Invalid),
             (Sign("RS512", Valid), Invalid),
             (Sign("none", Valid, static _ => []), Invalid),

@@ -11,6 +11,9 @@ public sealed record CertificateSpec
     /// <summary>The common name, or null to use the file name.</summary>
     public string? CommonName { get; init; }
 
+    /// <summary>The whole subject, instead of <see cref="CommonName"/>.</summary>
+    public string? Subject { get; init; }
+
     /// <summary>The subject alternative names: DNS names and IP addresses.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = ["localhost", "127.0.0.1"];
 

@@ -53,7 +53,7 @@ public sealed class TestAuthority : IDisposable
     {
         spec ??= new CertificateSpec();
         using var key = NewKey(spec.RsaBits);
-        var request = RequestFor(new X500DistinguishedName($"CN={spec.CommonName ?? name}"), key);
+        var request = RequestFor(new X500DistinguishedName(spec.Subject ?? $"CN={spec.CommonName ?? name}"), key);
         request.CertificateExtensions.Add(NamesOf(spec));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));

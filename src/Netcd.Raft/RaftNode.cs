@@ -75,6 +75,9 @@ public sealed class RaftNode
     /// <summary>The term of an entry in memory or of the last compacted one.</summary>
     public ulong TermAt(ulong index) => _member.Log.TermAt(index);
 
+    /// <summary>An entry in memory: one after <see cref="Compacted"/>, up to <see cref="Last"/>.</summary>
+    public Entry EntryAt(ulong index) => _member.Log.At(index);
+
     /// <summary>
     /// Advances the logical clock by one tick: a leader's heartbeats become due, and other members move closer to an election.
     /// </summary>

@@ -38,6 +38,9 @@ internal sealed record ClusterParameters
     /// <summary>Whether the members also serve the v3 API. Every second client then uses it.</summary>
     public bool ServesV3 { get; private init; }
 
+    /// <summary>Whether further v3 clients enable authentication, change permissions and act as users.</summary>
+    public bool HasV3Users { get; private init; }
+
     /// <summary>The auto-compaction rule for v3 revisions.</summary>
     public CompactionRule CompactionRule { get; private init; } = CompactionRule.KeepAll;
 
@@ -53,6 +56,7 @@ internal sealed record ClusterParameters
             CompactionRule = random.Percent(30)
                 ? new CompactionRule(random.Between(CompactionPeriodMin, CompactionPeriodMax), Revisions: 0)
                 : CompactionRule.KeepAll,
+            HasV3Users = random.Percent(40),
         };
     }
 

@@ -120,7 +120,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
     {
         try
         {
-            await new InProcessV3Api(member).PutAsync(
+            await new InProcessV3Api(member, Checks.V3.AuthModel.Root).PutAsync(
                 new PutRequest { Key = ByteString.CopyFromUtf8("probe"), Value = ByteString.CopyFromUtf8(host.Name) },
                 CancellationToken.None);
             return true;

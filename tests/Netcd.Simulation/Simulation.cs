@@ -212,6 +212,14 @@ internal sealed class Simulation
             V3Watchers.Add(new SimulatedV3Watcher(this, random.Fork(), number: 0, SimulatedV3Keys.All));
             V3Watchers.Add(new SimulatedV3Watcher(this, random.Fork(), number: 1, SimulatedV3Keys.DrawPrefix(random)));
         }
+
+        // A planted bug may fork the log, and must break its own rule rather than one that replays the log.
+        if (_parameters is { ServesV3: true, HasV3Users: true } && _options.Bug is null)
+        {
+            Checks.V3.ChecksAuth = true;
+            _clients.Add(new SimulatedV3Admin(this, random.Fork()));
+            _clients.AddRange(SimulatedV3Admin.Users.Select(user => new SimulatedV3User(this, random.Fork(), user)));
+        }
     }
 
     private static KeyPath[] Keys(string name, int count) =>
@@ -231,6 +239,9 @@ internal sealed class Simulation
         V3Reads = Checks.V3.Responses.Reads,
         V3WatchedChanges = V3Watchers.Sum(watcher => watcher.Count),
         LeasesExpired = Checks.V3.Leases.Expired,
+        AuthChanges = Checks.V3.Auth.Changes,
+        UserRequestsAllowed = Checks.V3.Auth.Allowed,
+        UserRequestsDenied = Checks.V3.Auth.Denied,
         Leaders = Checks.Members.LeaderCount,
         Snapshots = Network.Counters.Snapshots,
         LostMessages = Network.Counters.Lost,

@@ -63,6 +63,12 @@ internal enum Rule
     /// <summary>A renewal that reaches the leader in time keeps its lease alive, even if the leader cannot respond.</summary>
     RenewalsCountOnArrival,
 
+    /// <summary>A v3 request succeeds only with its permissions, and is denied only without them.</summary>
+    PermissionsHold,
+
+    /// <summary>Every member has the v3 users, roles and auth revision that the committed log yields.</summary>
+    EqualAuthStates,
+
     /// <summary>A new leader waits one election timeout before it expires keys.</summary>
     GraceOfNewLeaders,
 

@@ -33,6 +33,12 @@ internal sealed record RunStatistics
 
     public long LeasesExpired { get; init; }
 
+    public long AuthChanges { get; init; }
+
+    public long UserRequestsAllowed { get; init; }
+
+    public long UserRequestsDenied { get; init; }
+
     public long Leaders { get; init; }
 
     public long Snapshots { get; init; }
@@ -65,6 +71,9 @@ internal sealed record RunStatistics
         V3Reads = one.V3Reads + other.V3Reads,
         V3WatchedChanges = one.V3WatchedChanges + other.V3WatchedChanges,
         LeasesExpired = one.LeasesExpired + other.LeasesExpired,
+        AuthChanges = one.AuthChanges + other.AuthChanges,
+        UserRequestsAllowed = one.UserRequestsAllowed + other.UserRequestsAllowed,
+        UserRequestsDenied = one.UserRequestsDenied + other.UserRequestsDenied,
         Leaders = one.Leaders + other.Leaders,
         Snapshots = one.Snapshots + other.Snapshots,
         LostMessages = one.LostMessages + other.LostMessages,
@@ -81,6 +90,7 @@ internal sealed record RunStatistics
         {Runs:N0} seeds, {SimulatedTime.TotalHours:F2} simulated hours, {Steps:N0} steps
         {Writes:N0} writes acknowledged, {Reads:N0} quorum reads, {TimedOut:N0} requests given up, {WatchedEvents:N0} events watched, {Expirations:N0} keys expired
         v3: {V3Writes:N0} writes acknowledged, {V3Reads:N0} ranges, {V3WatchedChanges:N0} changes watched, {LeasesExpired:N0} leases over
+        v3 users: {AuthChanges:N0} changes, {UserRequestsAllowed:N0} requests allowed, {UserRequestsDenied:N0} denied
         {Leaders:N0} leaders, {Snapshots:N0} snapshots sent, {BrokenSnapshots:N0} of them broken off; {LostMessages:N0} messages lost, {DuplicatedMessages:N0} repeated, {ReorderedMessages:N0} overtaken
         faults: {string.Join(", ", Faults.Select(pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Key} {pair.Value:N0}")))}
         """);

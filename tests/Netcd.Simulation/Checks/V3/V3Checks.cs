@@ -21,6 +21,11 @@ internal sealed class V3Checks
 
     public LeaseChecks Leases { get; } = new();
 
+    public AuthChecks Auth { get; } = new();
+
+    /// <summary>Whether the run has v3 users.</summary>
+    public bool ChecksAuth { get; set; }
+
     public void OnStart(Host host)
     {
         _applied.Remove(host.Number);
@@ -32,6 +37,11 @@ internal sealed class V3Checks
     public void Observe(Host host, Member member, TimeSpan now)
     {
         var applied = host.Process!.Driver!.Node.AppliedIndex; // The member is running.
+        if (ChecksAuth)
+        {
+            Auth.Observe(host.Name, host.Process.Driver.Node, member.V3.Revisions.Auth);
+        }
+
         if (member.V3.IsServed && _applied.GetValueOrDefault(host.Number) != applied)
         {
             _applied[host.Number] = applied;
@@ -61,6 +71,7 @@ internal sealed class V3Checks
                     + $"at {states.Key}, and {hosts.First().Name} at {StateOf(hosts.First().Member!.V3.Revisions)}");
         }
 
+        Auth.AtEnd(Enumerable.Range(0, (int)History.Last + 1).SelectMany(revision => History.At(revision)));
         Responses.AtEnd(hosts.First().Member!.V3.Revisions.CurrentRevision);
     }
 

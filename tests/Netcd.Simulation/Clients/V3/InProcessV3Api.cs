@@ -11,7 +11,10 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Simulation.Clients.V3;
 
 /// <summary>The v3 call handlers of a member, without the network layer.</summary>
-internal sealed class InProcessV3Api(Member member)
+/// <param name="member">The member.</param>
+/// <param name="user">The name in the caller's client certificate, if it has one.</param>
+/// <param name="options">Replaces <see cref="Options"/> for all calls but watches.</param>
+internal sealed class InProcessV3Api(Member member, string? user = null, V3Options? options = null)
 {
     /// <summary>
     /// Small limits, because runs are short. With the defaults, no watch would need a second batch to catch up, and no queue would
@@ -24,9 +27,10 @@ internal sealed class InProcessV3Api(Member member)
         WatchQueueBytesMax = 1000,
         WatchesPerStreamMax = 8,
         BcryptCost = 4,
+        ClientCertAuth = true,
     };
 
-    private readonly V3Handlers _api = new(member, Options, writeAudit: null, static (_, _, _) => { });
+    private readonly V3Handlers _api = new(member, options ?? Options, writeAudit: null, static (_, _, _) => { });
 
     public Member Member => member;
 
@@ -54,7 +58,7 @@ internal sealed class InProcessV3Api(Member member)
     public Task<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken) =>
         CallAsync<LeaseTimeToLiveResponse>(request, cancellationToken);
 
-    /// <summary>Calls the method that takes <paramref name="request"/> anonymously, and returns its last response.</summary>
+    /// <summary>Calls the method that takes <paramref name="request"/> without a token, and returns its last response.</summary>
     public Task<TResponse> CallAsync<TResponse>(IMessage request, CancellationToken cancellationToken)
         where TResponse : IMessage => CallAsync<TResponse>(request, token: "", cancellationToken);
 
@@ -87,5 +91,14 @@ internal sealed class InProcessV3Api(Member member)
             member.Clock);
     }
 
-    private static CallMetadata MetadataOf(string token) => new() { ReadCredentials = () => Encoding.UTF8.GetBytes(token) };
+    /// <summary>Observes an election until the member ends the call.</summary>
+    public Task ObserveAsync(LeaderRequest request, Func<LeaderResponse, Task> receiveAsync)
+    {
+        var transport = new InMemoryTransport([request.ToByteArray()], bytes => receiveAsync(LeaderResponse.Parser.ParseFrom(bytes)));
+        var method = _api.Methods.Find("/v3electionpb.Election/Observe")!;
+        return _api.Dispatcher.RunAsync(new V3Call(method, MetadataOf(token: ""), transport, CancellationToken.None)).AsTask();
+    }
+
+    private CallMetadata MetadataOf(string token) =>
+        new() { ReadCredentials = () => Encoding.UTF8.GetBytes(token), CommonNames = user is null ? [] : [user] };
 }

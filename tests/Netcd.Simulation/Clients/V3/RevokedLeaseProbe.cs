@@ -13,7 +13,7 @@ internal static class RevokedLeaseProbe
         {
             if (host is { Member: { } member, Process: { } process })
             {
-                var calls = new InProcessV3Api(member);
+                var calls = new InProcessV3Api(member, AuthModel.Root);
                 process.Spawn(() => Task.WhenAll(
                     CheckAsync(lease, "LeaseKeepAlive", IsRenewedAsync(calls, lease)),
                     CheckAsync(lease, "LeaseTimeToLive", HasTimeLeftAsync(calls, lease)),

@@ -29,7 +29,7 @@ internal sealed class SimulatedV3Client(Simulation simulation, SimulationRandom 
         {
             try
             {
-                var revision = await callAsync(new InProcessV3Api(member));
+                var revision = await callAsync(new InProcessV3Api(member, AuthModel.Root));
                 return () => Checks.Responses.OnReceived(revision);
             }
             catch (RpcException error) when (error.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)

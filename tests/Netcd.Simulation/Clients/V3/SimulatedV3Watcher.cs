@@ -48,7 +48,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
 
         var stream = new Stream(host.Process!); // A running member has a process.
         _stream = stream;
-        stream.Process.Spawn(() => new InProcessV3Api(member)
+        stream.Process.Spawn(() => new InProcessV3Api(member, AuthModel.Root)
             .Watch(response => ReceiveAsync(stream, response, member.V3.Revisions.CurrentRevision))
             .RunAsync(stream.Requests.Reader, CancellationToken.None));
         Send(stream, new WatchRequest
@@ -71,6 +71,12 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
             if (stream != _stream)
             {
                 break; // The client has left this stream.
+            }
+
+            if (received.CancelReason.EndsWith("user name is empty", StringComparison.Ordinal))
+            {
+                _stream = null; // The watch is older than authentication. Resume it as root.
+                break;
             }
 
             if (received.Canceled)

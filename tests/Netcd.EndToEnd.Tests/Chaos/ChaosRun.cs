@@ -120,6 +120,7 @@ internal sealed class ChaosRun : IAsyncDisposable
             .. v2History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // etcd expires keys by its own clock.
             .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, v2History.Operations)),
             .. v3History?.Check(MaxHeartbeatDelay) ?? [],
+            _load.V3?.Locks.Check() ?? Verdict.Good,
         ];
         if (verdicts.FirstOrDefault(verdict => verdict.Violation is not null) is { } bad)
         {
@@ -249,7 +250,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
             + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
         _report($"{v2History}; at most {longestMs} ms without an acknowledged write");
-        _report(v3History is null ? "no v3 keys, for an etcd is among the members" : $"v3: {v3History}");
+        _report(v3History is null ? "no v3 keys, for an etcd is among the members" : $"v3: {v3History}; {_load.V3?.Locks}");
         _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 

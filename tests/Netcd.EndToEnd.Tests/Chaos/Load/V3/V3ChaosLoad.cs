@@ -20,11 +20,16 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, l
     private readonly V3ChaosWatcher[] _watchers = [.. cluster.Members.Select(member => new V3ChaosWatcher(member))];
     private V3ChaosClient[] _clients = [];
 
+    public LockHistory Locks { get; } = new();
+
     public Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
         _clients = [.. Enumerable.Range(0, ClientCount).Select(
             number => new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number))];
-        return Task.WhenAll(_clients.Select(client => Task.Run(() => client.RunAsync(interval, stop), CancellationToken.None)));
+        var contenders = Enumerable.Range(ClientCount, ClientCount).Select(number => Task.Run(
+            () => new V3ChaosLocker(cluster, Locks, seed + number).RunAsync(stop), CancellationToken.None));
+        return Task.WhenAll(
+            _clients.Select(client => Task.Run(() => client.RunAsync(interval, stop), CancellationToken.None)).Concat(contenders));
     }
 
     public Task WatchAsync(CancellationToken stop) =>

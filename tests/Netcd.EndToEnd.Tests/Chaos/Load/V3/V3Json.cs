@@ -57,5 +57,5 @@ internal static class V3Json
     public static string Text(JsonNode? base64) =>
         base64 is null ? "" : Encoding.UTF8.GetString(Convert.FromBase64String(base64.GetValue<string>()));
 
-    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+    public static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

@@ -41,13 +41,13 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
     {
         while (true)
         {
-            var caller = call.Identity;
+            var (caller, auth) = (call.Identity, member.V3.Revisions.Auth);
             var result = ResultOf(await member.Proposals.ProposeRequestAsync(
                 field, body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
             if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
             {
                 await authorizer.RecheckAsync(call);
-                if (call.Identity != caller)
+                if (call.Identity != caller || member.V3.Revisions.Auth != auth) // Authentication may have gone on and off again.
                 {
                     continue;
                 }

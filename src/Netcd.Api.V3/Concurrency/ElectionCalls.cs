@@ -4,6 +4,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using RangeRequest = Netcd.Mvcc.Requests.RangeRequest;
+using SortOrder = Netcd.Mvcc.Requests.SortOrder;
 using SortTarget = Netcd.Mvcc.Requests.SortTarget;
 
 namespace Netcd.Api.V3.Concurrency;
@@ -34,7 +35,12 @@ internal sealed class ElectionCalls(
 
     public async ValueTask<IMessage> LeaderAsync(LeaderRequest request, V3Call call)
     {
-        var first = new RangeRequest(Contender.RangeOf(request.Name)) { Target = SortTarget.CreateRevision, Limit = 1 };
+        var first = new RangeRequest(Contender.RangeOf(request.Name))
+        {
+            Order = SortOrder.Ascending, // Without an order, the limit applies before the sort.
+            Target = SortTarget.CreateRevision,
+            Limit = 1,
+        };
         return await keys.RangeAsync(first, call) is V3Result.Found { Keys: [var leader] } found
             ? new LeaderResponse { Header = headers.At(found.Revision), Kv = KeyValue.Parser.ParseFrom(leader.Stored) }
             : throw RpcErrors.NoElectionLeader();

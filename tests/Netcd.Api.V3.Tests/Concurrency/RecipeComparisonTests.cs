@@ -29,7 +29,7 @@ public sealed class RecipeComparisonTests
     private static string Normalize(string response) =>
         response.StartsWith('5') && JsonNode.Parse(response[response.IndexOf('{', StringComparison.Ordinal)..]) is { } error
             ? $"{response[..3]} {error["code"]} {error["message"]}"
-            : response.Replace(", \"", ",\"", StringComparison.Ordinal);
+            : response.Replace(", ", ",", StringComparison.Ordinal);
 
     private static async Task<string> PlayAsync(V3Server server)
     {

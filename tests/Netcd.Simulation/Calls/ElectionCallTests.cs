@@ -36,6 +36,17 @@ public sealed class ElectionCallTests : ContenderTestBase
     }
 
     [Fact]
+    public async Task The_leader_is_the_oldest_key_whatever_its_name()
+    {
+        foreach (var key in (string[])["n/4", "n/3", "n/2", "n/1"])
+        {
+            await AtLeaderAsync(new PutRequest { Key = Text(key) });
+        }
+
+        Assert.Equal(Text("n/4"), (await CallAsync<LeaderResponse>(Follower, new LeaderRequest { Name = Text("n") })).Kv.Key);
+    }
+
+    [Fact]
     public async Task A_candidate_whose_lease_has_ended_is_not_elected()
     {
         await CampaignAsync(lease: 1, "a");

@@ -21,6 +21,9 @@ internal sealed class AuthCalls(
     /// <summary>The limit for all users and roles together.</summary>
     private const long StateBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>The longest key of bbolt. A longer name would stop an etcd that applies the entry.</summary>
+    private const int NameBytesMax = 32 * 1024;
+
     private const long BcryptNs = 100_000_000;
 
     private V3AuthState Auth => member.V3.Revisions.Auth;
@@ -86,7 +89,13 @@ internal sealed class AuthCalls(
     public async ValueTask<IMessage> ChangeAsync(EntryKind kind, IMessage request, V3Call call)
     {
         var auth = Auth;
-        var (next, error) = V3AuthTransition.Of(auth, V3AuthCodec.DecodeChange(kind, request.ToByteArray()), hashPassword: static _ => "");
+        var change = V3AuthCodec.DecodeChange(kind, request.ToByteArray());
+        if (Math.Max(Encoding.UTF8.GetByteCount(change.User), Encoding.UTF8.GetByteCount(change.Role)) > NameBytesMax)
+        {
+            throw RpcErrors.NameTooLong(NameBytesMax);
+        }
+
+        var (next, error) = V3AuthTransition.Of(auth, change, hashPassword: static _ => "");
         if (error is { } rejection)
         {
             throw RpcErrors.Of(rejection);

@@ -44,10 +44,10 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
                 return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index}");
-            case ProposalResult.Failed failed when isV3User:
+            case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
             default:
-                ApplyLocally(record); // Such as beside an etcd, where no v3 entry may be proposed. Only this member accepts the token.
+                ApplyLocally(record); // With a full disk, or for a v2 user beside an etcd. Only this member accepts the token.
                 return $"{letters}.0";
         }
     }
@@ -67,7 +67,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
         var now = NowMs;
         var replicated = member.V3.Revisions.Tokens.Find(cached.Digest);
-        if ((replicated ?? _localTokens.Find(cached.Digest)) is not { } record || record.ExpiresAtMs <= now
+        if ((replicated ?? _localTokens.Find(cached.Digest)) is not { } record || cached.HasExpired(record, now)
             || users.PeekUser(cached.UserName ??= Encoding.UTF8.GetBytes(record.User))?.User is not { } user)
         {
             return null;
@@ -84,6 +84,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             AddToCache(token, cached);
         }
 
+        cached.LastUsedMs = now;
         var lifetimeMs = record.ExpiresAtMs - record.ProposedAtMs;
         if (now - record.ProposedAtMs >= lifetimeMs / 5 && cached.TryBeginRenewal())
         {
@@ -153,6 +154,12 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
         /// <summary>The password hash that the token's record was last found to match.</summary>
         public string? VerifiedHash { get; set; }
+
+        public long LastUsedMs { get; set; }
+
+        /// <summary>Without a quorum or disk space no renewal is applied, but a token that is in use at this member goes on.</summary>
+        public bool HasExpired(TokenRecord record, long nowMs) =>
+            record.ExpiresAtMs <= nowMs && nowMs - LastUsedMs > (record.ExpiresAtMs - record.ProposedAtMs) * 4 / 5;
 
         public bool TryBeginRenewal() => Interlocked.Exchange(ref _isRenewing, 1) == 0;
 

@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Google.Protobuf;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Streams the member's <c>db</c> file for <c>etcdctl snapshot save</c>. Thread-safe.</summary>
-internal sealed class BackupCalls(Member member)
+internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
 {
     private const int QueuedBlobsMax = 8;
 
@@ -16,6 +17,7 @@ internal sealed class BackupCalls(Member member)
     {
         var cancellationToken = call.CancellationToken;
         var image = await member.V3.FreezeBackendAsync();
+        await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await KvWorkEstimate.ForFullScan(member.V3.Revisions);
         cancellationToken.ThrowIfCancellationRequested();

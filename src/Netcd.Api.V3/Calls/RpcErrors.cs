@@ -94,6 +94,9 @@ internal static class RpcErrors
 
     public static RpcException PasswordTooLong() => new(new Status(StatusCode.Unknown, "bcrypt: password length exceeds 72 bytes"));
 
+    public static RpcException NameTooLong(int bytesMax) =>
+        New(StatusCode.InvalidArgument, $"user or role name is longer than {bytesMax} bytes");
+
     public static RpcException TooManyUsersAndRoles(long bytesMax) =>
         New(StatusCode.ResourceExhausted, $"users and roles would take more than {bytesMax >> 20} MiB; delete some first");
 

@@ -104,6 +104,12 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
         TxnRequest txn => txn.Success.Concat(txn.Failure).SelectMany(KeysOf),
         Messages.AuthRoleGrantPermissionRequest { Perm: { } permission } => [permission.Key.Memory],
         Messages.AuthRoleRevokePermissionRequest revoke => [revoke.Key.Memory],
+        Messages.LockRequest @lock => [@lock.Name.Memory],
+        Messages.UnlockRequest unlock => [unlock.Key.Memory],
+        Messages.CampaignRequest campaign => [campaign.Name.Memory],
+        Messages.LeaderRequest leader => [leader.Name.Memory],
+        Messages.ProclaimRequest { Leader: { } leader } => [leader.Key.Memory],
+        Messages.ResignRequest { Leader: { } leader } => [leader.Key.Memory],
         _ => [],
     };
 }

@@ -27,7 +27,7 @@ internal sealed class V3Handlers
         Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
-        Backups = new BackupCalls(member);
+        Backups = new BackupCalls(member, authorizer);
         Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
         var queues = new ContenderQueues(member.V3.Revisions, headers, options);
         var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);

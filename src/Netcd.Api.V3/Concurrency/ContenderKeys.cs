@@ -64,6 +64,11 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
                 return null;
             }
 
+            if (waiter.HasWaited)
+            {
+                await WaitWhileExpiringAsync(lease, call);
+            }
+
             var isImmediate = !waiter.HasWaited && await WasFirstAsync(name, waiter.Contender, created.Revision);
             var confirmed = isImmediate ? created : await ConfirmAsync(waiter.Contender, call);
             call.CancellationToken.ThrowIfCancellationRequested();
@@ -71,7 +76,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException && (created.Succeeded || waiter.HasWaited))
         {
-            await TryDeleteAsync(waiter.Contender, call);
+            await TryLeaveQueueAsync(name, waiter.Contender, call);
             throw;
         }
     }
@@ -121,6 +126,15 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         }
     }
 
+    /// <summary>Waits until a lease with less than a second left is renewed or revoked. It may have run out already.</summary>
+    private async Task WaitWhileExpiringAsync(long lease, V3Call call)
+    {
+        while (await member.V3.LeaseTimes.ReadAsync(lease, withKeys: false, call.CancellationToken) is { SecondsLeft: 0 })
+        {
+            await Task.Delay(member.ElectionTimeout / 10, member.Clock, call.CancellationToken);
+        }
+    }
+
     /// <summary>Whether no older key existed at a revision. The queue may have seen only later ones.</summary>
     private async ValueTask<bool> WasFirstAsync(ByteString name, Contender contender, long revision)
     {
@@ -150,12 +164,22 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         }
     }
 
-    /// <summary>Makes one attempt only. The client may hold the lock through another member by the time of a later one.</summary>
-    private async Task TryDeleteAsync(Contender contender, V3Call call)
+    /// <summary>Deletes a key unless it is the first: by now, the client may hold the lock through a retry at another member.</summary>
+    private async Task TryLeaveQueueAsync(ByteString name, Contender contender, V3Call call)
     {
+        var all = Contender.RangeOf(name);
+        var isFirst = new Compare
+        {
+            Key = ByteString.CopyFrom(all.Key.Span),
+            RangeEnd = ByteString.CopyFrom(all.End.Span),
+            Target = Compare.Types.CompareTarget.Create,
+            Result = Compare.Types.CompareResult.Greater,
+            CreateRevision = contender.CreateRevision - 1,
+        };
+        var unlessFirst = new TxnRequest { Compare = { isFirst }, Failure = { Delete(contender.Key) } };
         try
         {
-            await RunToCompletionAsync(IfCreatedAt(contender, Delete(contender.Key)), call);
+            await RunToCompletionAsync(IfCreatedAt(contender, new RequestOp { RequestTxn = unlessFirst }), call);
         }
         catch (RpcException)
         {

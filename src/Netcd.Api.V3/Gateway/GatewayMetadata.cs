@@ -24,7 +24,7 @@ internal static class GatewayMetadata
             CommonNames = exchange.ClientCommonNames,
 
             // A forwarded request has the proxy's certificate. One without a name counts as none here, as in etcd.
-            IgnoresCertificate = !exchange.Header("X-Forwarded-For"u8).IsEmpty || exchange.ClientCommonName is null,
+            IgnoresCertificate = exchange.IsRelayed || exchange.ClientCommonName is null,
             ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;

@@ -65,8 +65,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
         string? user;
         if (header.IsEmpty)
         {
-            // The certificate of a forwarded request is the proxy's.
-            user = options.ClientCertAuth && exchange.Header("X-Forwarded-For"u8).IsEmpty ? exchange.ClientCommonName : null;
+            user = options.ClientCertAuth && !exchange.IsRelayed ? exchange.ClientCommonName : null;
         }
         else if (HasScheme(header, "Basic "u8))
         {

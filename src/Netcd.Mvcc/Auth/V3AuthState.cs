@@ -19,6 +19,10 @@ public sealed class V3AuthState
     private readonly ConcurrentDictionary<string, UserPermissions> _permissions =
         new(concurrencyLevel: 1, capacity: 0, StringComparer.Ordinal);
 
+    // Users with the same roles share one result.
+    private readonly ConcurrentDictionary<string, UserPermissions> _permissionsByRoles =
+        new(concurrencyLevel: 1, capacity: 0, StringComparer.Ordinal);
+
     private V3AuthState(
         bool isEnabled,
         ulong revision,
@@ -68,8 +72,11 @@ public sealed class V3AuthState
     /// <summary>Returns what all roles of a user allow, merged once per auth revision. Null if there is no such user.</summary>
     internal UserPermissions? PermissionsOf(string name) =>
         _permissions.TryGetValue(name, out var cached) ? cached
-        : Users.TryGetValue(name, out var user) ? _permissions.GetOrAdd(name, Merge(user))
+        : Users.TryGetValue(name, out var user) ? _permissions.GetOrAdd(name, FindOrMerge(user))
         : null;
+
+    private UserPermissions FindOrMerge(V3User user) =>
+        _permissionsByRoles.GetOrAdd(string.Concat(user.Roles.Select(static role => $"{role.Length}:{role}")), _ => Merge(user));
 
     private UserPermissions Merge(V3User user)
     {

@@ -147,6 +147,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     /// <summary>Copies to pinned memory, since the GC would leave copies behind when it moves an array.</summary>
     private static byte[] CopyPinned(ReadOnlySpan<byte> password)
     {
+        password = password[..Math.Min(password.Length, PasswordHash.KeyBytesMax)]; // bcrypt ignores the rest.
         var copy = GC.AllocateUninitializedArray<byte>(password.Length, pinned: true);
         password.CopyTo(copy);
         return copy;

@@ -40,11 +40,8 @@ internal static class ForwardedRequest
             request.Headers.Host = Encoding.Latin1.GetString(exchange.Host);
         }
 
-        if (BuildForwardedFor(exchange) is { Length: > 0 } forwardedFor)
-        {
-            request.Headers.TryAddWithoutValidation("X-Forwarded-For", forwardedFor);
-        }
-
+        // Always sent: without it, a member would take the proxy's certificate for the client's.
+        request.Headers.TryAddWithoutValidation("X-Forwarded-For", BuildForwardedFor(exchange));
         return request;
     }
 
@@ -80,12 +77,9 @@ internal static class ForwardedRequest
     private static string BuildForwardedFor(HttpExchange exchange)
     {
         var existing = Encoding.Latin1.GetString(exchange.Header("X-Forwarded-For"u8));
-        if (exchange.RemoteEndPoint is not IPEndPoint { Address: var address })
-        {
-            return existing;
-        }
-
-        var client = (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+        var client = exchange.RemoteEndPoint is IPEndPoint { Address: var address }
+            ? (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString()
+            : "unknown";
         return existing.Length > 0 ? $"{existing}, {client}" : client;
     }
 }

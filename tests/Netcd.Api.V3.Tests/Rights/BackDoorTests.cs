@@ -167,7 +167,7 @@ public sealed class BackDoorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_proves_root_unless_a_proxy_forwarded_the_request()
+    public async Task A_certificate_proves_root_unless_a_proxy_or_another_site_sends_the_request()
     {
         using var server = await ServerProcess.StartAsync(Program, new ServerOptions
         {
@@ -180,14 +180,17 @@ public sealed class BackDoorTests : IDisposable
             ],
         });
         await server.EnableV3AuthAsync();
-        foreach (var (name, isForwarded, expected) in ((string, bool, string)[])
-            [("root", false, "404 200"), ("root", true, "401 400"), ("alice", false, "401 403")])
+        foreach (var (name, header, expected) in ((string, string, string)[])
+        [
+            ("root", "X-Other", "404 200"), ("root", "X-Forwarded-For", "401 400"), ("root", "Origin", "401 400"),
+            ("alice", "X-Other", "401 403"),
+        ])
         {
             using var client = await server.ConnectAsync(_folder.Authority.ClientOptions(_folder.Authority.Issue(name)));
-            (string, string)[] headers = isForwarded ? [("X-Forwarded-For", "127.0.0.1")] : [];
+            (string, string)[] headers = [(header, "https://other.example")];
             var remove = await client.ExchangeAsync(Request("DELETE", "/v2/members/1", credentials: "", body: null, headers));
             var list = await client.ExchangeAsync(Request("POST", "/v3/auth/user/list", credentials: "", "{}", headers));
-            Assert.Equal((name, isForwarded, expected), (name, isForwarded, $"{remove.Status} {list.Status}"));
+            Assert.Equal((name, header, expected), (name, header, $"{remove.Status} {list.Status}"));
         }
     }
 

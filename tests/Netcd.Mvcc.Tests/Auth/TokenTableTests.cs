@@ -26,12 +26,13 @@ public sealed class TokenTableTests
     }
 
     [Fact]
-    public void Beyond_the_limit_the_token_that_expires_first_is_dropped()
+    public void Beyond_the_limit_the_user_with_the_most_tokens_loses_the_oldest()
     {
+        var other = Login(0, atMs: 0) with { User = "other" };
         var table = Enumerable.Range(1, TokenTable.TokensMax)
-            .Aggregate(TokenTable.Empty.Apply(Login(0, atMs: 0)), static (table, number) => table.Apply(Login(number, atMs: 1)));
+            .Aggregate(TokenTable.Empty.Apply(other), static (table, number) => table.Apply(Login(number, atMs: 1)));
 
-        Assert.Equal((TokenTable.TokensMax, null), (table.Count, table.Find(Digest(0))));
+        Assert.Equal((TokenTable.TokensMax, other, null), (table.Count, table.Find(Digest(0)), table.Find(Digest(1))));
     }
 
     [Fact]

@@ -85,6 +85,16 @@ public sealed class AuthCallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_name_that_etcd_could_not_store_is_rejected()
+    {
+        await AsRootAsync(new AuthRoleAddRequest { Name = new string('x', 32_768) });
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => AsRootAsync(new AuthRoleAddRequest { Name = new string('ä', 16_385) }));
+
+        Assert.Equal("etcdserver: user or role name is longer than 32768 bytes", failure.Status.Detail);
+    }
+
+    [Fact]
     public async Task The_stored_state_has_no_token_and_no_password()
     {
         await AsRootAsync(new AuthUserAddRequest { Name = "v", Password = "a secret phrase" });

@@ -117,6 +117,38 @@ public sealed class LockCallTests : ContenderTestBase
     }
 
     [Fact]
+    public async Task A_late_cancellation_does_not_take_the_lock_from_a_retry_at_another_member()
+    {
+        await LockAsync(Leader, lease: 1);
+        using var cancellation = new CancellationTokenSource();
+        var abandoned = LockAsync(Follower, lease: 2, cancellationToken: cancellation.Token);
+        await KeysAsync(Follower);
+        Cluster.Network.ShouldDrop = message => message.To == Follower.Id;
+        await UnlockAsync("n/1");
+        await LockAsync(Leader, lease: 2);
+
+        await cancellation.CancelAsync();
+        Cluster.Network.ShouldDrop = static _ => false;
+
+        await Cluster.TickUntilDoneAsync(Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned));
+        Assert.Equal(["n/2"], await KeysAsync(Leader));
+    }
+
+    [Fact]
+    public async Task A_waiter_whose_lease_has_run_out_does_not_get_the_lock_before_the_revocation()
+    {
+        await LockAsync(Leader, lease: 1);
+        await AtLeaderAsync(new LeaseGrantRequest { ID = 9, TTL = 2 });
+        var waiting = LockAsync(Leader, lease: 9);
+        await KeysAsync(Leader);
+        await Cluster.TickUntilAsync(() => Leader.V3.LeaseClocks.SecondsLeft(9) == 0, "the lease's last second");
+
+        await UnlockAsync("n/1");
+
+        Assert.Equal(Expired, await Cluster.TickUntilDoneAsync(ErrorOfAsync(waiting)));
+    }
+
+    [Fact]
     public async Task A_waiter_survives_a_leader_change_and_a_compaction()
     {
         var waiting = await QueueBehindHolderAsync();

@@ -66,7 +66,7 @@ internal sealed class SimulatedInquiry(
         return time is null ? null : time.IsNotFound ? [] : LeaseMessages.WriteRenewResponse(lease, time.SecondsLeft).ToArray();
     }
 
-    private static async Task<byte[]?> ReadTimeToLiveAsync(Member member, ReadOnlyMemory<byte> request)
+    internal static async Task<byte[]?> ReadTimeToLiveAsync(Member member, ReadOnlyMemory<byte> request)
     {
         var (lease, withKeys) = LeaseMessages.ReadTtlRequest(request.Span);
         var time = await member.V3.LeaseTimes.ReadForPeerAsync(lease, withKeys, CancellationToken.None);

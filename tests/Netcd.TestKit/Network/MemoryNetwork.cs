@@ -95,6 +95,10 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         }
     }
 
+    /// <summary>Serves a lease request at a peer URL. By default nobody responds, since only the API layer does.</summary>
+    public Func<string, ReadOnlyMemory<byte>, Task<byte[]?>> ServeLeaseRequest { get; set; } =
+        static (_, _) => Task.FromResult<byte[]?>(null);
+
     /// <summary>Cuts all links of a member.</summary>
     public void Isolate(MemberId member)
     {
@@ -131,7 +135,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<byte[]?>(null); // Only the API layer serves lease requests.
+        ServeLeaseRequest(peerUrl, request);
 
     /// <summary>A netcd leader promotes learners automatically.</summary>
     public Task<bool> RequestPromotionAsync(

@@ -149,7 +149,7 @@ public sealed class Member : IAsyncDisposable
             // Without a heap limit the kernel kills the process, and this is the last line of its log.
             if (directory.IsInitialized && MeasureData() is var dataBytes && dataBytes > options.Memory.LimitBytes / 4 * 3)
             {
-                StorageLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
+                MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
             }
 
             var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);

@@ -9,6 +9,8 @@ namespace Netcd.Server;
 /// <summary>All log messages of a member. Event IDs are 3000 to 3999 and are never reused.</summary>
 internal static partial class MemberLog
 {
+    private const string NoSpaceRemedy = "Delete keys, compact, then run etcdctl alarm disarm";
+
     [LoggerMessage(EventId = 3000, Level = LogLevel.Information,
         Message = "starting member {Member} in cluster {Cluster}")]
     public static partial void Starting(ILogger logger, MemberId member, ClusterId cluster);
@@ -285,4 +287,36 @@ internal static partial class MemberLog
         Message = "the v3 API is off, because the cluster uses the dialect of etcd 2.3; to enable it, stop all members and start them "
             + "with --dialect=3.4")]
     public static partial void V3OffByDialect(ILogger logger);
+
+    [LoggerMessage(EventId = 3300, Level = LogLevel.Information,
+        Message = "lowered the default of --quota-backend-bytes to {QuotaMiB} MiB, because v3 keys live in memory and 2 GiB would not fit: "
+            + "{Need}")]
+    public static partial void QuotaLowered(ILogger logger, long quotaMiB, string need);
+
+    [LoggerMessage(EventId = 3301, Level = LogLevel.Warning,
+        Message = "--quota-backend-bytes is {QuotaMiB} MiB, but puts may fail with NOSPACE sooner, because v3 keys live in memory: {Need}")]
+    public static partial void QuotaExceedsMemory(ILogger logger, long quotaMiB, string need);
+
+    [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
+    public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
+
+    [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
+        Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
+            + "(--quota-backend-bytes). " + NoSpaceRemedy)]
+    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes);
+
+    [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
+        Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
+            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy + "; or give the member more memory")]
+    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
+
+    [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
+        Message = "{File} holds v3 users or roles of an etcd. netcd keeps them for that etcd, but does not enforce them. "
+            + "To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
+    public static partial void HasInactiveUsers(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
+        Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
+            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
+    public static partial void SnapshotWithheld(ILogger logger, MemberId member);
 }

@@ -45,6 +45,16 @@ public sealed partial class SourceTests
             select $"{page}: {name.Value}");
     }
 
+    /// <summary>The generator emits several such classes in a random order, so the build would not be reproducible.</summary>
+    [Fact]
+    public void A_project_has_its_log_messages_in_one_file() =>
+        Assert.Empty(
+            from project in Repository.Projects
+            let logs = project.SourceFiles.Where(
+                static file => File.ReadAllText(file).Contains("\n    [LoggerMessage", StringComparison.Ordinal))
+            where logs.Count() > 1
+            select string.Join(", ", logs));
+
     private static ILookup<string, string> TopLevelTypes() => Files
         .SelectMany(static file => TypeDeclaration().Matches(File.ReadAllText(file)), static (file, type) => (file, type))
         .ToLookup(static found => found.type.Groups["name"].Value, static found => found.file);

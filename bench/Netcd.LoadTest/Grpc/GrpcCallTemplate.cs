@@ -43,7 +43,8 @@ internal sealed class GrpcCallTemplate
             .. token is null ? [] : (byte[])[0x40, 5, .. "token"u8, (byte)token.Length, .. Encoding.ASCII.GetBytes(token)],
         ];
         _first = [.. Frame(type: 1, EndHeaders, literalHeaders), .. data];
-        _later = [.. Frame(type: 1, EndHeaders, [0x83, 0x86, .. token is null ? [] : (byte[])[0xc3], 0xc2, 0xc1, 0xc0, 0xbf, 0xbe]), .. data];
+        byte[] indexedHeaders = [0x83, 0x86, .. token is null ? [] : (byte[])[0xc3], 0xc2, 0xc1, 0xc0, 0xbf, 0xbe];
+        _later = [.. Frame(type: 1, EndHeaders, indexedHeaders), .. data];
         _dataBytes = data.Length;
         var keyAt = CallKey.Find(data);
         _keyFromEnd = keyAt < 0 ? 0 : data.Length - keyAt;

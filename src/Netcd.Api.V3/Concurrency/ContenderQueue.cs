@@ -19,7 +19,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
     private readonly Dictionary<ByteString, Contender> _byKey = [];
     private readonly SortedSet<Contender> _ordered = new(Contender.Order);
     private readonly Dictionary<long, HashSet<QueueWaiter>> _waiters = []; // By create revision. Calls with one lease share a key.
-    private readonly HashSet<LeaderObserver> _observers = [];
+    private readonly HashSet<ElectionObserver> _observers = [];
     private long _revision;
     private bool _needsLoad = true;
     private volatile bool _isClosed;
@@ -150,11 +150,11 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
     {
         switch (subscriber)
         {
-            case LeaderObserver observer when isAdded:
+            case ElectionObserver observer when isAdded:
                 _observers.Add(observer);
                 Announce([observer]);
                 break;
-            case LeaderObserver observer:
+            case ElectionObserver observer:
                 _observers.Remove(observer);
                 break;
             case QueueWaiter waiter when isAdded:
@@ -187,7 +187,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
         : QueuePosition.Behind);
 
     /// <summary>Offers the first key, as of the queue's revision.</summary>
-    private void Announce(HashSet<LeaderObserver> observers)
+    private void Announce(HashSet<ElectionObserver> observers)
     {
         if (observers.Count == 0 || _ordered.Count == 0)
         {

@@ -52,7 +52,7 @@ internal sealed class ElectionCalls(
         var name = ((LeaderRequest)call.Request!).Name; // The dispatcher has received it.
         await raft.WaitForReadIndexAsync(call);
         await contenders.RequireReadAsync(name, isCurrent: true, call);
-        var observer = new LeaderObserver(options.WatchQueueBytesMax);
+        var observer = new ElectionObserver(options.WatchQueueBytesMax);
         using var subscription = queues.Subscribe(name, observer);
         while (true)
         {

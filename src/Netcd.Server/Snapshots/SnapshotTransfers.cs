@@ -5,7 +5,6 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
-using Netcd.Server.Storage;
 using Netcd.Transport;
 
 namespace Netcd.Server.Snapshots;
@@ -82,7 +81,7 @@ internal sealed class SnapshotTransfers(
         if (enforces == false && follower != _lastRefused)
         {
             _lastRefused = follower;
-            StorageLog.SnapshotWithheld(logger, follower);
+            MemberLog.SnapshotWithheld(logger, follower);
         }
 
         return enforces == true;

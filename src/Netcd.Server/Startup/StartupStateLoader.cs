@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.State;
-using Netcd.Server.Storage;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -55,7 +54,7 @@ internal sealed class StartupStateLoader(
         V3WriteCheck.CheckLog(entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
         if (applied.HasInactiveUsers)
         {
-            StorageLog.HasInactiveUsers(logger, directory.BackendPath);
+            MemberLog.HasInactiveUsers(logger, directory.BackendPath);
         }
 
         var start = new StartupState

@@ -87,16 +87,16 @@ public sealed class StorageQuota
         if (logsLoweredDefault && _configuredBytes == 0 && Bytes < DefaultBytes)
         {
             var need = _memory.DescribeNeed(DefaultBytes);
-            StorageLog.QuotaLowered(_logger, Bytes / MemoryBudget.MiB, need);
+            MemberLog.QuotaLowered(_logger, Bytes / MemoryBudget.MiB, need);
         }
 
         if (size.Bytes > _memory.QuotaBytesMax || size.MemoryBytes >= _memory.StoreBytesMax)
         {
-            StorageLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), DescribeNeed(size));
+            MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), DescribeNeed(size));
         }
         else if (Bytes > _memory.QuotaBytesMax)
         {
-            StorageLog.QuotaExceedsMemory(_logger, MemoryBudget.ToMiB(Bytes), _memory.DescribeNeed(Bytes));
+            MemberLog.QuotaExceedsMemory(_logger, MemoryBudget.ToMiB(Bytes), _memory.DescribeNeed(Bytes));
         }
     }
 
@@ -118,11 +118,11 @@ public sealed class StorageQuota
         var size = _store.ReadSize();
         if (Bytes > 0 && size.Bytes + bytes >= Bytes)
         {
-            StorageLog.QuotaReached(_logger, size.Bytes, bytes, Bytes);
+            MemberLog.QuotaReached(_logger, size.Bytes, bytes, Bytes);
         }
         else
         {
-            StorageLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
+            MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
         }
 
         await _proposals.ProposeRequestAsync(EntryKind.Alarm, EncodeAlarm(), int.MaxValue, CancellationToken.None);

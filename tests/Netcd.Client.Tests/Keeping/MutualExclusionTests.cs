@@ -62,7 +62,7 @@ public sealed class MutualExclusionTests
         Func<NetcdClient, TimeSpan, CancellationToken, Task<Ownership>> acquire)
     {
         using var cancellation = new CancellationTokenSource();
-        Contender[] contenders = [.. Enumerable.Range(0, 3).Select(number => new Contender($"{number}", simulation, store, random))];
+        LockContender[] contenders = [.. Enumerable.Range(0, 3).Select(number => new LockContender($"{number}", simulation, store, random))];
         var highest = 0UL;
         simulation.Check = () =>
         {

@@ -3,7 +3,7 @@ using Netcd.Client.Watching;
 namespace Netcd.Client.Tests.Keeping;
 
 /// <summary>A simulated process that repeatedly acquires the lock or leadership.</summary>
-internal sealed class Contender : IDisposable
+internal sealed class LockContender : IDisposable
 {
     private readonly ClientSimulation _simulation;
     private readonly SimulatedProcessClock _clock;
@@ -14,7 +14,7 @@ internal sealed class Contender : IDisposable
     private readonly bool _suspends; // Otherwise its wall clock jumps. No client could detect both at once.
     private Task _running = Task.CompletedTask;
 
-    public Contender(string name, ClientSimulation simulation, FakeStore store, Random random)
+    public LockContender(string name, ClientSimulation simulation, FakeStore store, Random random)
     {
         _simulation = simulation;
         _clock = new SimulatedProcessClock(simulation, name);

@@ -4,7 +4,7 @@ using Netcd.Api.V3.Messages;
 namespace Netcd.Api.V3.Concurrency;
 
 /// <summary>The unsent responses of an Observe call. A client that lags by more than the limit loses the oldest. Thread-safe.</summary>
-internal sealed class LeaderObserver(long bytesMax) : QueueSubscriber
+internal sealed class ElectionObserver(long bytesMax) : QueueSubscriber
 {
     private const int ResponseOverheadBytes = 256;
 

@@ -63,6 +63,7 @@ public sealed class PeerApiTests
     public async Task Lease_requests_fail_when_no_lease_exists(string method, string path, string body, int status, string expected)
     {
         await using var server = await ApiServer.StartAsync();
+        await server.SendAsync("PUT", "/v2/keys/a"); // A new leader starts the lease clocks in its next iteration.
 
         var response = await server.ConnectToPeerPort().SendAsync(method, path, body);
 

@@ -20,7 +20,7 @@ public sealed class MutualExclusionTests
     {
         var store = new FakeStore(simulation, random);
         using var cancellation = new CancellationTokenSource();
-        using var observer = new ElectionObserver(simulation, store, random);
+        using var observer = new ElectionRecorder(simulation, store, random);
         observer.Start(cancellation.Token);
 
         var losses = Simulate(random, simulation, store, Ownership.CampaignAsync);
@@ -62,7 +62,8 @@ public sealed class MutualExclusionTests
         Func<NetcdClient, TimeSpan, CancellationToken, Task<Ownership>> acquire)
     {
         using var cancellation = new CancellationTokenSource();
-        LockContender[] contenders = [.. Enumerable.Range(0, 3).Select(number => new LockContender($"{number}", simulation, store, random))];
+        LockContender[] contenders =
+            [.. Enumerable.Range(0, 3).Select(number => new LockContender($"{number}", simulation, store, random))];
         var highest = 0UL;
         simulation.Check = () =>
         {

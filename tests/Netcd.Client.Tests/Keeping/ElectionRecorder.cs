@@ -3,13 +3,13 @@ using Netcd.Client.Elections;
 namespace Netcd.Client.Tests.Keeping;
 
 /// <summary>A process that only watches the election. Its network drops and delays messages, but is never partitioned.</summary>
-internal sealed class ElectionObserver : IDisposable
+internal sealed class ElectionRecorder : IDisposable
 {
     private readonly LossyNetwork _network;
     private readonly NetcdClient _client;
     private Task _watching = Task.CompletedTask;
 
-    public ElectionObserver(ClientSimulation simulation, FakeStore store, Random random)
+    public ElectionRecorder(ClientSimulation simulation, FakeStore store, Random random)
     {
         var clock = new SimulatedProcessClock(simulation, "witness");
         _network = new LossyNetwork(simulation, clock, store, random);

@@ -116,7 +116,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
             Skip(depth);
         }
 
-        throw new WireFormatException($"group {group} passes the end at byte {_input.Length}");
+        throw new WireFormatException($"group {group} extends past the end at byte {_input.Length}");
     }
 
     private void SkipFixed(int count)

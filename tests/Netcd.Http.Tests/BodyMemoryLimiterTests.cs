@@ -32,7 +32,7 @@ public sealed class BodyMemoryLimiterTests
         client.EndSending();
         await client.Served.WaitAsync(Deadline);
         Assert.Equal(
-            "HTTP/1.1 503 Service Unavailable\r\nDate: D\r\nContent-Length: 63\r\nConnection: close\r\n\r\n" +
+            "HTTP/1.1 503 Service Unavailable\r\nDate: D\r\nContent-Length: 57\r\nConnection: close\r\n\r\n" +
             "not enough memory for this request body, try again later\n",
             client.Receive());
     }

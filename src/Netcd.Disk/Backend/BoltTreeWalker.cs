@@ -89,7 +89,7 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
 
         if (nodeBytes > Math.Min(file.Length - offset, Array.MaxLength))
         {
-            throw reader.Malformed($"the page at byte {offset} passes the end of the file");
+            throw reader.Malformed($"the page at byte {offset} extends past the end of the file");
         }
 
         if (_node.Length < nodeBytes)

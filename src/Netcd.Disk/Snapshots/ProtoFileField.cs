@@ -38,7 +38,7 @@ internal readonly record struct ProtoFileField(int Number, ulong Value, long Sta
         if (wireType == BytesWireType && value > (ulong)(end - start))
         {
             throw new SnapshotCorruptException(file.Path, offset,
-                $"a field of {value} bytes passes the end at byte {end}");
+                $"a field of {value} bytes extends past the end at byte {end}");
         }
 
         return new ProtoFileField((int)(tag >> 3), value, start, wireType == BytesWireType ? (long)value : 0);

@@ -14,7 +14,7 @@ public sealed class SnapshotMessageHead
     {
         if (data.End > snapshot.End || snapshot.End > messageBytes)
         {
-            throw new WireFormatException("the data of a snapshot passes the end of its message");
+            throw new WireFormatException("the data of a snapshot extends past the end of its message");
         }
 
         _messageStart = start[..snapshot.Start].ToArray();

@@ -37,8 +37,8 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
         foreach (var (path, message, reason) in ((string, string, string)[])
         [
             (Put, "0a01611001", "proto: wrong wireType = 0 for field value"),
-            (Put, "0a01617b", "group 15 passes the end at byte 4"),
-            (Put, "0a0561", "field 1 of 5 bytes passes the end at byte 3"),
+            (Put, "0a01617b", "group 15 extends past the end at byte 4"),
+            (Put, "0a0561", "field 1 of 5 bytes extends past the end at byte 3"),
             ("/etcdserverpb.KV/DeleteRange", "0a01611a00", "proto: wrong wireType = 2 for field prev_kv"),
             ("/etcdserverpb.KV/Txn", "12070a050a01613a00", "proto: wrong wireType = 2 for field serializable"),
             ("/etcdserverpb.KV/Compact", "1200", "proto: wrong wireType = 2 for field physical"),

@@ -39,7 +39,5 @@ internal static class AccessFlags
     private static bool IsCoveredBy(FlagValues file, Flag flag) => new[] { TlsFlags.Client, TlsFlags.Peer }.Any(
         side => flag == side.ClientCertAuth && (IsChanged(side.TrustedCaFile, file) || IsChanged(side.CaFile, file)));
 
-    private static bool IsChanged(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
-        ? flags.Get(isOn) != isOn.Read(isOn.DefaultText)
-        : UnsupportedEtcdFlags.IsNonDefault(flag, flags);
+    private static bool IsChanged(Flag flag, FlagValues flags) => UnsupportedEtcdFlags.IsNonDefault(flag, flags);
 }

@@ -159,7 +159,7 @@ internal static class EtcdFlags
         new("Member", [
             Name, DataDir, WalDir, SnapshotCount, MaxSnapshots, MaxWals, HeartbeatInterval, ElectionTimeout,
             InitialElectionTickAdvance, ListenClientUrls, ListenClientHttpUrls, ListenPeerUrls, ListenMetricsUrls, ConsoleUrls,
-            EnableConsole, Cors, HostWhitelist, EnableV2]),
+            EnableConsole, Cors, HostWhitelist, EnableV2, FeatureGates.List]),
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,

@@ -24,13 +24,26 @@ internal sealed record ResolvedFlags(
         var flags = new FlagValues(arguments, environment);
         if (flags.Get(EtcdFlags.ConfigFile) is not { Length: > 0 } path)
         {
-            return new(flags, environment.Problems, Warnings: [], environment.Notes, IsComplete: true);
+            return new ResolvedFlags(flags, environment.Problems, Warnings: [], environment.Notes, IsComplete: true)
+                .WithFeatureGates(arguments, environment);
         }
 
         var file = ConfigFileReader.Read(path, flags.NameOf(EtcdFlags.ConfigFile));
         var fileFlags = new FlagValues(file);
         string[] problems = [.. file.Problems, .. file.Problems.Count == 0 ? AccessFlags.DroppedBy(fileFlags, path, flags) : []];
-        return new(fileFlags, problems, file.Warnings, [.. ConfigFileNotes(path, arguments, environment)], file.IsComplete);
+        return new ResolvedFlags(fileFlags, problems, file.Warnings, [.. ConfigFileNotes(path, arguments, environment)], file.IsComplete)
+            .WithFeatureGates(file);
+    }
+
+    private ResolvedFlags WithFeatureGates(params FlagSource[] sources)
+    {
+        var gates = new FeatureGateValues(Flags);
+        return this with
+        {
+            Flags = new FlagValues([.. sources, gates]),
+            Problems = [.. Problems, .. gates.Problems],
+            Warnings = [.. Warnings, .. gates.Warnings],
+        };
     }
 
     /// <summary>Lists the ignored flags and variables. As in etcd 3.4, a configuration file replaces all of them.</summary>

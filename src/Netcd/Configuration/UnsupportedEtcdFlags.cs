@@ -51,12 +51,11 @@ internal static class UnsupportedEtcdFlags
         [Text("experimental-backend-bbolt-freelist-type", "array")] = BackendReason,
         [Text("experimental-compaction-batch-limit", "1000")] = BackendReason,
         [Text("experimental-warning-apply-duration", "100ms")] = V3Reason,
-        [Switch("experimental-initial-corrupt-check")] = BackendReason,
-        [Switch("experimental-enable-lease-checkpoint")] = V3Reason,
-        [Switch("experimental-enable-lease-checkpoint-persist")] = V3Reason,
+        [FeatureGates.InitialCorruptCheck] = BackendReason,
+        [FeatureGates.LeaseCheckpoint] = V3Reason,
+        [FeatureGates.LeaseCheckpointPersist] = V3Reason,
         [Text("corrupt-check-time", "0s")] = BackendReason,
         [Text("compaction-batch-limit", "1000")] = BackendReason,
-        [Text("feature-gates", "")] = "it controls etcd features that netcd does not have",
         [Text("backend-bbolt-freelist-type", "map")] = BackendReason,
         [Text("raft-read-timeout", "5s")] = LimitsReason,
         [Text("raft-write-timeout", "5s")] = LimitsReason,
@@ -70,10 +69,11 @@ internal static class UnsupportedEtcdFlags
         [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = BackendReason,
         [Text("experimental-warning-unary-request-duration", "300ms")] = V3Reason,
         [Text("warning-unary-request-duration", "300ms")] = V3Reason,
-        [Switch("experimental-compact-hash-check-enabled")] = BackendReason,
+        [FeatureGates.CompactHashCheck] = BackendReason,
         [Switch("experimental-memory-mlock")] = "netcd does not lock its memory",
-        [Switch("experimental-txn-mode-write-with-shared-buffer")] = BackendReason,
-        [Switch("experimental-stop-grpc-service-on-defrag")] = BackendReason,
+        [FeatureGates.TxnModeWriteWithSharedBuffer] = BackendReason,
+        [FeatureGates.StopGrpcServiceOnDefrag] = BackendReason,
+        [FeatureGates.SetMemberLocalAddr] = "the routing table chooses the source address of peer connections",
     };
 
     /// <summary>Flags of etcd 0.4 and its tests. Every later version accepts them as switches and ignores them with a warning.</summary>
@@ -101,7 +101,7 @@ internal static class UnsupportedEtcdFlags
 
     /// <summary>Whether the flag differs from its default. Generated command lines often repeat the defaults.</summary>
     public static bool IsNonDefault(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
-        ? flags.Get(isOn)
+        ? flags.Get(isOn) != isOn.Read(isOn.DefaultText)
         : flags.TextOf(flag) is { Length: > 0 } text && text != flag.DefaultText;
 
     private static Flag<string> Text(string name, string defaultText) =>

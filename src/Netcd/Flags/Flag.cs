@@ -16,6 +16,9 @@ internal abstract class Flag(string name, string defaultText, bool isBoolean, st
     /// <summary>The flag's name in earlier versions, used if this flag is not set. Usually null.</summary>
     public Flag? DeprecatedAlias { get; init; }
 
+    /// <summary>Whether a repeated flag adds to its comma-separated list instead of replacing it.</summary>
+    public bool Accumulates { get; init; }
+
     /// <summary>One sentence for the help text; empty for flags that the help does not list.</summary>
     public string Help => help;
 

@@ -76,7 +76,7 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
         }
         else
         {
-            parsed.Values[flag] = value;
+            parsed.Values[flag] = flag.Accumulates && parsed.Values.TryGetValue(flag, out var earlier) ? $"{earlier},{value}" : value;
         }
     }
 

@@ -1,0 +1,48 @@
+using Netcd.Flags;
+
+namespace Netcd.Configuration;
+
+/// <summary>The flag values that <c>--feature-gates</c> sets.</summary>
+internal sealed class FeatureGateValues : FlagSource
+{
+    private const string AllAlpha = "AllAlpha";
+    private const string AllBeta = "AllBeta";
+
+    private readonly FlagValues _given;
+
+    /// <param name="given">The flags from all other sources.</param>
+    public FeatureGateValues(FlagValues given)
+    {
+        _given = given;
+        var gates = given.Get(FeatureGates.List);
+        foreach (var (name, flag) in FeatureGates.ByName)
+        {
+            // A beta gate is on by default, and an alpha gate is off.
+            if (gates.TryGetValue(name, out var isOn) || gates.TryGetValue(flag.Read(flag.DefaultText) ? AllBeta : AllAlpha, out isOn))
+            {
+                Values[flag] = isOn ? "true" : "false";
+            }
+
+            if (gates.ContainsKey(name) && given.IsSet(flag) && given.IsValid(flag) && given.Get(flag) != isOn)
+            {
+                Problems.Add($"{given.NameOf(flag)}={given.TextOf(flag)} contradicts {NameOf(flag)}={Values[flag]} (remove one of them)");
+            }
+        }
+
+        foreach (var unknown in gates.Keys.Except([.. FeatureGates.ByName.Keys, AllAlpha, AllBeta]))
+        {
+            Warnings.Add($"{given.NameOf(FeatureGates.List)}: unrecognized feature gate {StrayText.Sanitize(unknown)} - ignoring "
+                + $"(the gates are {string.Join(", ", FeatureGates.ByName.Keys)})");
+        }
+    }
+
+    public List<string> Problems { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>For example "--feature-gates=InitialCorruptCheck".</summary>
+    public override string NameOf(Flag flag) =>
+        $"{_given.NameOf(FeatureGates.List)}={FeatureGates.ByName.First(gate => gate.Value == flag).Key}";
+
+    public override string OriginOf(Flag flag) => $"feature gate, {_given.OriginOf(FeatureGates.List)}";
+}

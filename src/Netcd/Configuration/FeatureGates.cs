@@ -1,0 +1,61 @@
+using System.Diagnostics.CodeAnalysis;
+using Netcd.Flags;
+
+namespace Netcd.Configuration;
+
+/// <summary>
+/// The feature gates of etcd 3.6. Each gate is another spelling of a boolean flag of etcd 3.5, so read the flag to get either.
+/// </summary>
+internal static class FeatureGates
+{
+    public static readonly Flag<IReadOnlyDictionary<string, bool>> List = new(
+        "feature-gates", "", Parse, "etcd 3.6's switches, as Name=true or Name=false, separated by commas.")
+    {
+        Accumulates = true,
+    };
+
+    public static readonly Flag<bool> InitialCorruptCheck = Switch("experimental-initial-corrupt-check");
+    public static readonly Flag<bool> CompactHashCheck = Switch("experimental-compact-hash-check-enabled");
+    public static readonly Flag<bool> LeaseCheckpoint = Switch("experimental-enable-lease-checkpoint");
+    public static readonly Flag<bool> LeaseCheckpointPersist = Switch("experimental-enable-lease-checkpoint-persist");
+    public static readonly Flag<bool> StopGrpcServiceOnDefrag = Switch("experimental-stop-grpc-service-on-defrag");
+    public static readonly Flag<bool> SetMemberLocalAddr = Switch("experimental-set-member-localaddr");
+
+    public static readonly Flag<bool> TxnModeWriteWithSharedBuffer =
+        new("experimental-txn-mode-write-with-shared-buffer", "true", FlagReaders.Boolean, help: "");
+
+    /// <summary>The flag of each gate, by the gate's name.</summary>
+    public static IReadOnlyDictionary<string, Flag<bool>> ByName { get; } = new Dictionary<string, Flag<bool>>(StringComparer.Ordinal)
+    {
+        ["InitialCorruptCheck"] = InitialCorruptCheck,
+        ["CompactHashCheck"] = CompactHashCheck,
+        ["LeaseCheckpoint"] = LeaseCheckpoint,
+        ["LeaseCheckpointPersist"] = LeaseCheckpointPersist,
+        ["StopGRPCServiceOnDefrag"] = StopGrpcServiceOnDefrag,
+        ["SetMemberLocalAddr"] = SetMemberLocalAddr,
+        ["TxnModeWriteWithSharedBuffer"] = TxnModeWriteWithSharedBuffer,
+    };
+
+    private static bool Parse(
+        string text, [NotNullWhen(true)] out IReadOnlyDictionary<string, bool>? value, [NotNullWhen(false)] out string? problem)
+    {
+        var gates = new Dictionary<string, bool>(StringComparer.Ordinal);
+        (value, problem) = (gates, null);
+        foreach (var pair in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            var parts = pair.Split('=', count: 2, StringSplitOptions.TrimEntries);
+            if (parts.Length < 2 || !FlagReaders.Boolean(parts[1], out var isOn, out _))
+            {
+                var name = StrayText.Sanitize(parts[0]);
+                problem = $"missing bool value for {name} (write {name}=true or {name}=false)";
+                return false;
+            }
+
+            gates[parts[0]] = isOn;
+        }
+
+        return true;
+    }
+
+    private static Flag<bool> Switch(string name, string help = "") => new(name, "false", FlagReaders.Boolean, help);
+}

@@ -1,0 +1,44 @@
+using Netcd.Configuration;
+using Netcd.Flags;
+
+namespace Netcd.Tests.Configuration;
+
+public sealed class FeatureGateTests
+{
+    [Theory]
+    [InlineData("", false, "--experimental-initial-corrupt-check")]
+    [InlineData("--experimental-initial-corrupt-check", true, "--experimental-initial-corrupt-check")]
+    [InlineData("--feature-gates=InitialCorruptCheck=true", true, "--feature-gates=InitialCorruptCheck")]
+    [InlineData("--feature-gates=InitialCorruptCheck=true --feature-gates=LeaseCheckpoint=1", true, "--feature-gates=InitialCorruptCheck")]
+    [InlineData("--feature-gates=AllAlpha=true", true, "--feature-gates=InitialCorruptCheck")]
+    [InlineData("--feature-gates=InitialCorruptCheck=false,AllAlpha=true", false, "--feature-gates=InitialCorruptCheck")]
+    [InlineData("--feature-gates=AllBeta=true", false, "--experimental-initial-corrupt-check")]
+    public void A_gate_and_its_flag_are_one_setting(string arguments, bool isOn, string name)
+    {
+        var given = Resolve(arguments);
+
+        Assert.Empty(given.Problems);
+        Assert.Empty(given.Warnings);
+        Assert.Equal(isOn, given.Flags.Get(FeatureGates.InitialCorruptCheck));
+        Assert.Equal(name, given.Flags.NameOf(FeatureGates.InitialCorruptCheck));
+    }
+
+    [Fact]
+    public void A_gate_that_contradicts_its_flag_is_refused() => Assert.Equal(
+        ["--experimental-enable-lease-checkpoint=true contradicts --feature-gates=LeaseCheckpoint=false (remove one of them)"],
+        Resolve("--experimental-enable-lease-checkpoint --feature-gates=LeaseCheckpoint=false").Problems);
+
+    [Fact]
+    public void An_unknown_gate_is_a_warning() => Assert.StartsWith(
+        "--feature-gates: unrecognized feature gate Bogus - ignoring (the gates are InitialCorruptCheck, ",
+        Assert.Single(Resolve("--feature-gates=Bogus=true").Warnings));
+
+    [Theory]
+    [InlineData("LeaseCheckpoint")]
+    [InlineData("LeaseCheckpoint=yes")]
+    public void A_gate_needs_a_boolean(string text) => Assert.Equal(
+        "missing bool value for LeaseCheckpoint (write LeaseCheckpoint=true or LeaseCheckpoint=false)", FeatureGates.List.Validate(text));
+
+    private static ResolvedFlags Resolve(string arguments) => ResolvedFlags.Resolve(
+        new FlagSet(EtcdFlags.All).Parse(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)), new ParsedEnvironment());
+}

@@ -13,6 +13,7 @@ public sealed class ReferenceTests
         ["Netcd.Raft"] = ["Netcd.Wire"],
         ["Netcd.GoText"] = [],
         ["Netcd.Client"] = [],
+        ["Netcd.Client.V3"] = [],
         ["Netcd.Aspire.Hosting"] = [],
 
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
@@ -34,7 +35,10 @@ public sealed class ReferenceTests
 
         // The tools for a cluster from outside, and for data directories, whose log they replay with the server's applier.
         ["Netcd.Ctl"] =
-            ["Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk", "Netcd.Server"],
+        [
+            "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk",
+            "Netcd.Server",
+        ],
 
         // The v3 API.
         ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],

@@ -1,11 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.TestKit.Processes;
 
-namespace Netcd.Ctl.Tests.Watching;
+namespace Netcd.TestKit.Processes;
 
 /// <summary>A TCP proxy that a test can cut and restore.</summary>
-internal sealed class TcpRelay : IDisposable
+public sealed class TcpRelay : IDisposable
 {
     private readonly int _port = FreePorts.Take();
     private readonly int _target;

@@ -1,0 +1,143 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace Netcd.Client.V3.Connections;
+
+/// <summary>The gRPC channel to one endpoint, created at its first use.</summary>
+internal sealed class EndpointChannel : IDisposable
+{
+    private const int StreamWindowBytes = 2 * 1024 * 1024;
+
+    private readonly Lazy<GrpcChannel> _channel;
+    private CallInvoker? _invoker;
+
+    public EndpointChannel(Uri endpoint, NetcdV3ClientOptions options)
+    {
+        if (endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" or "unix" or "unixs" })
+        {
+            throw new ArgumentException($"The endpoint {endpoint} must start with http://, https://, unix:// or unixs://.", nameof(options));
+        }
+
+        Endpoint = endpoint;
+        _channel = new Lazy<GrpcChannel>(() => CreateChannel(endpoint, options));
+    }
+
+    public Uri Endpoint { get; }
+
+    public CallInvoker Invoker => _invoker ??= _channel.Value.CreateCallInvoker();
+
+    public void Dispose()
+    {
+        if (_channel.IsValueCreated)
+        {
+            _channel.Value.Dispose();
+        }
+    }
+
+    private static GrpcChannel CreateChannel(Uri endpoint, NetcdV3ClientOptions options)
+    {
+        var path = SocketPathOf(endpoint);
+        var usesTls = endpoint.Scheme is "https" or "unixs";
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = options.Proxy is not null && path is null,
+            Proxy = options.Proxy,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = options.ConnectTimeout,
+            EnableMultipleHttp2Connections = true,
+            InitialHttp2StreamWindowSize = StreamWindowBytes,
+            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            KeepAlivePingDelay = options.KeepAliveTime,
+            KeepAlivePingTimeout = options.KeepAliveTimeout,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+            SslOptions = usesTls ? CreateTlsOptions(options) : new SslClientAuthenticationOptions(),
+            ConnectCallback = (context, cancellationToken) =>
+                ConnectAsync(path is null ? context.DnsEndPoint : new UnixDomainSocketEndPoint(path), cancellationToken),
+
+            // The tunnel to a proxy is HTTP/1.1.
+            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult(
+                context.NegotiatedHttpVersion.Major == 2 ? new HandshakeStream(context.PlaintextStream) : context.PlaintextStream),
+        };
+
+        // The TLS server name is that of the URL, unless the request has a Host header.
+        HttpMessageHandler named = usesTls && options.ServerName is { } name ? new HostHeaderHandler(name, handler) : handler;
+        return GrpcChannel.ForAddress(
+            $"{(usesTls ? "https" : "http")}://{(path is null ? endpoint.Authority : "localhost")}",
+            new GrpcChannelOptions
+            {
+                HttpHandler = options.Wrap?.Invoke(named) ?? named,
+                DisposeHttpClient = true,
+                MaxReceiveMessageSize = null,
+            });
+    }
+
+    /// <summary>Returns the socket path, or null for a network endpoint.</summary>
+    private static string? SocketPathOf(Uri endpoint)
+    {
+        var rest = endpoint.OriginalString[(endpoint.Scheme.Length + 1)..];
+        return endpoint.Scheme is not ("unix" or "unixs") ? null : rest.StartsWith("//", StringComparison.Ordinal) ? rest[2..] : rest;
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(System.Net.EndPoint address, CancellationToken cancellationToken)
+    {
+        var socket = address is UnixDomainSocketEndPoint
+            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (SocketException) when (address is UnixDomainSocketEndPoint && !File.Exists(address.ToString()))
+        {
+            socket.Dispose();
+            throw new SocketException((int)SocketError.AddressNotAvailable, $"there is no socket file {address}");
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdV3ClientOptions options)
+    {
+        var tls = new SslClientAuthenticationOptions();
+        if (options.InsecureSkipTlsVerify)
+        {
+#pragma warning disable CA5359 // The caller opted out of verification.
+            tls.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+#pragma warning restore CA5359
+        }
+
+        if (options.Authorities is { } authorities)
+        {
+            tls.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
+        }
+
+        if (options.Certificate is { } certificate)
+        {
+            tls.ClientCertificateContext = SslStreamCertificateContext.Create(certificate, options.Intermediates, offline: true);
+        }
+
+        return tls;
+    }
+
+    private sealed class HostHeaderHandler(string host, HttpMessageHandler next) : DelegatingHandler(next)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            request.Headers.Host = host;
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}

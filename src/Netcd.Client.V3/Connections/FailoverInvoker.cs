@@ -1,0 +1,222 @@
+using System.Globalization;
+using Google.Protobuf;
+using Grpc.Core;
+using Netcd.Client.V3.Messages;
+
+namespace Netcd.Client.V3.Connections;
+
+/// <summary>Sends requests to one endpoint until it fails, then to the next. Logs in, and again when the token is refused.</summary>
+/// <remarks>A write is repeated only if it was not sent, or if the member refused it before it could be applied.</remarks>
+internal sealed class FailoverInvoker : IDisposable
+{
+    private const int LoginsPerRequestMax = 5;
+    private const int BackoffMsMin = 25;
+    private const int BackoffMsMax = 1000;
+
+    private readonly EndpointChannel[] _channels;
+    private readonly CancellationTokenSource _disposed = new();
+    private readonly SemaphoreSlim _loginLock = new(initialCount: 1);
+    private int _current;
+
+    /// <summary>Null before the first login; empty if authentication was disabled at the last one.</summary>
+    private volatile string? _token;
+
+    public FailoverInvoker(NetcdV3ClientOptions options)
+    {
+        if (options.Endpoints.Count == 0)
+        {
+            throw new ArgumentException("Endpoints is empty; give the client URL of at least one member.", nameof(options));
+        }
+
+        if (options.Certificate is { HasPrivateKey: false })
+        {
+            throw new ArgumentException(
+                "Certificate has no private key; load both, for example with X509Certificate2.CreateFromPemFile.", nameof(options));
+        }
+
+        Options = options;
+        _channels = [.. options.Endpoints.Select(endpoint => new EndpointChannel(endpoint, options))];
+    }
+
+    public NetcdV3ClientOptions Options { get; }
+
+    /// <summary>Returns whether the failure came from the connection or from a member that cannot serve now.</summary>
+    public static bool IsTransient(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded
+        || failure.Status.DebugException is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException;
+
+    public Task<T> UnaryAsync<T>(string service, string name, IMessage request, RpcPolicy policy, CancellationToken cancellationToken)
+        where T : class, IMessage<T>, new() =>
+        InvokeAsync((attempt, token) => attempt.UnaryAsync<T>(service, name, request, token), policy, cancellationToken);
+
+    public Task LoginAsync(CancellationToken cancellationToken) =>
+        InvokeAsync(static (_, _) => Task.FromResult(true), RpcPolicy.Read, cancellationToken);
+
+    /// <summary>Makes attempts until one succeeds, a retry is unsafe or useless, or the timeout expires.</summary>
+    public async Task<T> InvokeAsync<T>(
+        Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, CancellationToken cancellationToken)
+    {
+        ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdV3Client));
+        var limit = policy.Timeout ?? Options.RequestTimeout;
+        using var timeout = new CancellationTokenSource(limit, Options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token, cancellationToken);
+        var history = new AttemptHistory();
+        try
+        {
+            return await RetryAsync(send, policy, history, linked.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (linked.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdV3Client));
+            Rotate(history.Channel);
+            var reason = history.LastFailure is { } last ? $"; last failure at {last.Endpoint?.OriginalString}: {last.Message}" : "";
+            throw new NetcdV3Exception(
+                StatusCode.DeadlineExceeded,
+                string.Create(CultureInfo.InvariantCulture, $"no response within {limit.TotalSeconds:0.###} s{reason}"),
+                history.LastFailure)
+            {
+                Endpoint = _channels[history.Channel].Endpoint,
+                MayHaveBeenApplied = history.MayHaveBeenApplied,
+            };
+        }
+    }
+
+    /// <summary>Waits before a retry: exponential backoff with jitter of up to 50%.</summary>
+    public Task BackOffAsync(int round, CancellationToken cancellationToken)
+    {
+        var ms = Math.Min(BackoffMsMin * Math.Pow(2, round), BackoffMsMax) * (1 - (Random.Shared.NextDouble() / 2));
+        return Task.Delay(TimeSpan.FromMilliseconds(ms), Options.Time, cancellationToken);
+    }
+
+    public void Dispose()
+    {
+        _disposed.Cancel(); // Not disposed: requests in progress still link to it.
+        foreach (var channel in _channels)
+        {
+            channel.Dispose();
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(
+        Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
+    {
+        var (logins, failures, learners) = (0, 0, 0);
+        var token = policy.IsLogin || Options.UserName is null
+            ? ""
+            : _token ?? await RenewTokenAsync(refused: null, history, cancellationToken).ConfigureAwait(false);
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var channel = _channels[history.Channel = Volatile.Read(ref _current)];
+            var attempt = new RpcAttempt(channel.Invoker, HeadersOf(token, policy));
+            RpcException failure;
+            try
+            {
+                return await send(attempt, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RpcException caught)
+            {
+                failure = caught;
+            }
+
+            var (wasSent, detail) = (attempt.Abandon(), failure.Status.Detail);
+            var isLearner = detail == V3Errors.Learner;
+            var isTransient = IsTransient(failure) || isLearner;
+            var isUnknown = failure.StatusCode is StatusCode.Unknown or StatusCode.Internal;
+            history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isLearner && (isTransient || isUnknown);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!policy.IsLogin && Options.UserName is not null && IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
+            {
+                token = await RenewTokenAsync(token, history, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            var cause = failure.Status.DebugException;
+            history.LastFailure = new NetcdV3Exception(
+                isTransient && cause is not null ? StatusCode.Unavailable : failure.StatusCode,
+                cause?.GetBaseException().Message ?? detail,
+                cause)
+            {
+                Endpoint = channel.Endpoint,
+                MayHaveBeenApplied = history.MayHaveBeenApplied,
+            };
+            if (isTransient)
+            {
+                Rotate(history.Channel);
+            }
+
+            if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= _channels.Length)
+                || (policy.FailsWithoutLeader && detail == V3Errors.NoLeader))
+            {
+                throw history.LastFailure;
+            }
+
+            if (++failures % _channels.Length == 0)
+            {
+                await BackOffAsync((failures / _channels.Length) - 1, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Logs in, unless a concurrent request has already replaced the refused token.</summary>
+    private async Task<string> RenewTokenAsync(string? refused, AttemptHistory history, CancellationToken cancellationToken)
+    {
+        await _loginLock.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (_token is { } current && current != refused)
+            {
+                return current;
+            }
+
+            var request = new AuthenticateRequest { Name = Options.UserName, Password = Options.Password ?? "" };
+            var response = await RetryAsync(
+                (attempt, token) => attempt.UnaryAsync<AuthenticateResponse>("etcdserverpb.Auth", "Authenticate", request, token),
+                RpcPolicy.Read with { IsLogin = true },
+                history,
+                cancellationToken).ConfigureAwait(false);
+            return _token = response.Token;
+        }
+        catch (NetcdV3Exception failure) when (failure.Message == V3Errors.AuthNotEnabled)
+        {
+            history.LastFailure = null;
+            return _token = "";
+        }
+        finally
+        {
+            _loginLock.Release();
+        }
+    }
+
+    private static bool IsTokenRefused(string detail, string token) =>
+        detail is V3Errors.InvalidToken or V3Errors.OldAuthRevision || (detail == V3Errors.UserEmpty && token.Length == 0);
+
+    private static Metadata HeadersOf(string token, RpcPolicy policy)
+    {
+        var headers = new Metadata { { "client-api-version", "3.5" } };
+        if (token.Length > 0)
+        {
+            headers.Add("token", token);
+        }
+
+        if (policy.RequiresLeader)
+        {
+            headers.Add("hasleader", "true");
+        }
+
+        return headers;
+    }
+
+    /// <summary>Moves on from a failed endpoint, unless a concurrent request already has.</summary>
+    private void Rotate(int failed) => Interlocked.CompareExchange(ref _current, (failed + 1) % _channels.Length, failed);
+
+    private sealed class AttemptHistory
+    {
+        public int Channel { get; set; }
+
+        public NetcdV3Exception? LastFailure { get; set; }
+
+        public bool MayHaveBeenApplied { get; set; }
+    }
+}

@@ -1,0 +1,88 @@
+namespace Netcd.Client.V3.Connections;
+
+/// <summary>Delays the completion of an HTTP/2 connection until the member has sent its first bytes.</summary>
+/// <remarks>
+/// The kernel accepts connections for a frozen process, and TLS 1.3 refuses a client certificate after the handshake. Without this
+/// delay a write would be sent on such a connection, and could not fail over.
+/// </remarks>
+internal sealed class HandshakeStream(Stream inner) : Stream
+{
+    private readonly TaskCompletionSource<IOException?> _firstRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _firstRead.Task.IsCompleted ? inner.ReadAsync(buffer, cancellationToken) : ReadFirstAsync(buffer, cancellationToken);
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _firstRead.Task is { IsCompleted: true, Result: null }
+            ? inner.WriteAsync(buffer, cancellationToken)
+            : WritePrefaceAsync(buffer, cancellationToken);
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
+
+    public override void Flush() => inner.Flush();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _firstRead.TrySetResult(new IOException("The connection was closed during the HTTP/2 handshake."));
+            inner.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private async ValueTask<int> ReadFirstAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var count = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            if (!buffer.IsEmpty)
+            {
+                // The first frame is SETTINGS, whose length is small: its first byte is zero.
+                _firstRead.TrySetResult(
+                    count == 0 ? new IOException("The member closed the connection during the HTTP/2 handshake. It may require TLS.")
+                    : buffer.Span[0] != 0 ? new IOException("The member does not speak HTTP/2 on this port.")
+                    : null);
+            }
+
+            return count;
+        }
+        catch (IOException failure)
+        {
+            _firstRead.TrySetResult(failure);
+            throw;
+        }
+    }
+
+    private async ValueTask WritePrefaceAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
+    {
+        if (_firstRead.Task is not { IsCompleted: true, Result: not null })
+        {
+            await inner.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (await _firstRead.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } failure)
+        {
+            throw failure;
+        }
+    }
+}

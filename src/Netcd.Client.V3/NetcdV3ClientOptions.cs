@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Netcd.Client.V3;
+
+/// <summary>The endpoints, credentials and timeouts of a v3 client.</summary>
+public sealed record NetcdV3ClientOptions
+{
+    /// <summary>
+    /// Client URLs of members: <c>http://</c> or <c>https://</c>, and <c>unix://</c> or <c>unixs://</c> with the path of a socket.
+    /// Default: a member on this machine.
+    /// </summary>
+    public IReadOnlyList<Uri> Endpoints { get; init; } = [new("http://127.0.0.1:2379")];
+
+    /// <summary>The user to log in as; null for none. The client logs in again whenever its token is refused.</summary>
+    public string? UserName { get; init; }
+
+    /// <summary>The password of <see cref="UserName"/>.</summary>
+    public string? Password { get; init; }
+
+    /// <summary>The CAs that are trusted to sign member certificates; null to use the system trust store.</summary>
+    public X509Certificate2Collection? Authorities { get; init; }
+
+    /// <summary>The client certificate, with its private key; null for none.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>The intermediate CAs between <see cref="Certificate"/> and the CA that members trust; null if there are none.</summary>
+    public X509Certificate2Collection? Intermediates { get; init; }
+
+    /// <summary>The name that member certificates must hold; null for the host of each endpoint.</summary>
+    public string? ServerName { get; init; }
+
+    /// <summary>Whether to accept any member certificate. Anyone on the network path can then read and change the traffic.</summary>
+    public bool InsecureSkipTlsVerify { get; init; }
+
+    /// <summary>How long one member may take to complete the TCP, TLS and HTTP/2 handshakes. Default 2 s.</summary>
+    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// The timeout of a request, including its login and all failover attempts; may be infinite. Default 10 s, because a member without
+    /// a quorum reports that after 7 s. Watches have no timeout.
+    /// </summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The silence after which a connection in use is pinged. Default 10 s; members refuse less than 5 s by default.</summary>
+    public TimeSpan KeepAliveTime { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long to wait for the response to a ping before the connection is closed. At least 1 s; default 6 s.</summary>
+    public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>The HTTP proxy to tunnel through; null for none. Proxy environment variables are ignored.</summary>
+    public IWebProxy? Proxy { get; init; }
+
+    /// <summary>The clock for request timeouts, backoff and lease renewals. Default: the system clock.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Wraps the HTTP handler of each endpoint, for example to count or trace requests. Null for none.</summary>
+    public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }
+
+    /// <summary>Writes the members for <see cref="ToString"/>, without the password.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        var endpoints = Endpoints.Select(url => url.UserInfo.Length > 0 ? $"{url.Scheme}://{url.Authority}" : url.OriginalString);
+        builder.Append(CultureInfo.InvariantCulture, $"Endpoints = [{string.Join(", ", endpoints)}], UserName = {UserName}");
+        return true;
+    }
+}

@@ -1,0 +1,36 @@
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>Creates v3 clients from the global flags of either command table.</summary>
+internal static class V3Clients
+{
+    /// <summary>Creates a client for the cluster that the flags name. It connects at its first request.</summary>
+    /// <remarks>This may prompt for a password. Beside a v2 client, use <see cref="Open(NetcdClientOptions)"/>.</remarks>
+    public static NetcdV3Client Open(Invocation call) => new(OptionsOf(call));
+
+    /// <summary>Creates a client with the endpoints, credentials and certificates of a v2 client.</summary>
+    public static NetcdV3Client Open(NetcdClientOptions v2) => new(OptionsOf(v2));
+
+    public static NetcdV3ClientOptions OptionsOf(Invocation call) => OptionsOf(ClusterSession.OptionsOf(call));
+
+    /// <summary>Converts v2 options. The request timeout keeps its default, because in v3 it covers all failover attempts.</summary>
+    public static NetcdV3ClientOptions OptionsOf(NetcdClientOptions v2)
+    {
+        var options = new NetcdV3ClientOptions
+        {
+            Endpoints = v2.Endpoints,
+            UserName = v2.UserName,
+            Password = v2.Password,
+            Authorities = v2.Authorities,
+            Certificate = v2.Certificate,
+            Intermediates = v2.Intermediates,
+            ConnectTimeout = v2.ConnectTimeout,
+            Proxy = v2.Proxy,
+            Time = v2.Time,
+        };
+        return v2.RequestTimeout > options.RequestTimeout ? options with { RequestTimeout = v2.RequestTimeout } : options;
+    }
+}

@@ -21,6 +21,8 @@ public sealed class PeerApi : IHttpHandler
     private readonly PromotionEndpoint _promotion;
     private readonly PeerLeasesEndpoint _leases;
     private readonly ClusterStatusEndpoint _status;
+    private readonly PeerHashEndpoint _hashes;
+    private readonly DowngradeStatusEndpoint _downgrade;
 
     public PeerApi(Member member, PeerEndpoints raft)
     {
@@ -33,6 +35,8 @@ public sealed class PeerApi : IHttpHandler
         _promotion = new PromotionEndpoint(member, _clusterId);
         _leases = new PeerLeasesEndpoint(member);
         _status = new ClusterStatusEndpoint(member);
+        _hashes = new PeerHashEndpoint(member, _clusterId);
+        _downgrade = new DowngradeStatusEndpoint(member, _clusterId);
     }
 
     public async ValueTask HandleAsync(HttpExchange exchange)
@@ -82,6 +86,16 @@ public sealed class PeerApi : IHttpHandler
         if (exchange.Path.SequenceEqual("/leases/internal"u8))
         {
             return _leases.HandleTimeToLiveAsync(exchange);
+        }
+
+        if (exchange.Path.SequenceEqual(PeerHashEndpoint.Path))
+        {
+            return _hashes.HandleAsync(exchange);
+        }
+
+        if (exchange.Path.SequenceEqual(DowngradeStatusEndpoint.Path))
+        {
+            return _downgrade.HandleAsync(exchange);
         }
 
         if (exchange.Path.StartsWith(PromotionEndpoint.Prefix))

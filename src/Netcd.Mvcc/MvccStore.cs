@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.History;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Persistence;
@@ -16,6 +18,7 @@ namespace Netcd.Mvcc;
 public sealed class MvccStore : MvccReader
 {
     private const long LeaseTtlSecondsMax = 9_000_000_000;
+    private const int CompactionHashesMax = 10; // As in etcd.
 
     private int _pendingChanges; // Made by the request being applied.
 
@@ -29,12 +32,23 @@ public sealed class MvccStore : MvccReader
     {
     }
 
+    /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
+    public bool PersistsLeaseCheckpoints { get; set; }
+
+    /// <summary>The hashes of the last compactions since the store was loaded, oldest first. Readable from any thread.</summary>
+    public ImmutableList<CompactionHash> CompactionHashes
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = [];
+
     /// <summary>The view of the request being applied, including its own uncommitted changes.</summary>
     private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
     public MvccSnapshot Freeze() => new(
-        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(), Alarms.List(AlarmKind.None), Auth, Tokens);
+        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(PersistsLeaseCheckpoints), Alarms.List(AlarmKind.None), Auth,
+        Tokens);
 
     /// <summary>
     /// Takes over the state of <paramref name="loaded"/>, which must not be used afterwards. Reads in progress finish on the old state.
@@ -45,6 +59,7 @@ public sealed class MvccStore : MvccReader
         {
             var next = CurrentRevision + 1;
             Data = loaded.Data;
+            CompactionHashes = [];
             Feeds.MarkMissedFrom(next);
         }
     }
@@ -136,6 +151,15 @@ public sealed class MvccStore : MvccReader
         Data.Log.MarkCompacted(revision);
         Data.Compact(revision);
         return new V3Result.Compacted(CurrentRevision, Data.CompactedChanges - before);
+    }
+
+    /// <summary>Freezes the records of a compaction for hashing. Call it right after <see cref="Compact"/>.</summary>
+    /// <param name="previous">The compacted revision before it.</param>
+    public CompactionHash RecordCompactionHash(long previous)
+    {
+        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous);
+        CompactionHashes = [.. CompactionHashes.TakeLast(CompactionHashesMax - 1), hash];
+        return hash;
     }
 
     /// <summary>Whether compacted records remain to be freed.</summary>

@@ -52,6 +52,7 @@ public sealed class Member : IAsyncDisposable
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
         driver.Recover();
+        V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start(logsLoweredDefault: V3.IsServed);
         if (V3.IsServed)
         {
@@ -152,6 +153,7 @@ public sealed class Member : IAsyncDisposable
                 MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
             }
 
+            var isRestart = directory.IsInitialized;
             var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);
             if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).HasV3Api)
             {
@@ -160,6 +162,11 @@ public sealed class Member : IAsyncDisposable
 
             var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, MeasureData);
+            if (options.CorruptionChecks.ChecksAtStart && isRestart && member.V3.IsKept)
+            {
+                await member.V3.Corruption.Checks.CheckAtStartAsync(cancellationToken);
+            }
+
             instruments?.Observe(member);
             member.Run();
             return member;

@@ -300,6 +300,40 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
     public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
 
+    [LoggerMessage(EventId = 3440, Level = LogLevel.Information, Message = "starting initial corruption check")]
+    public static partial void InitialCheckStarts(ILogger logger);
+
+    [LoggerMessage(EventId = 3441, Level = LogLevel.Information, Message = "initial corruption checking passed; no corruption")]
+    public static partial void InitialCheckPassed(ILogger logger);
+
+    [LoggerMessage(EventId = 3442, Level = LogLevel.Error,
+        Message = "found different hash values at revision {Revision}: {Description}. This member starts, since the majority agrees "
+            + "with it. Remove the members that differ, and add them again with empty data directories")]
+    public static partial void OthersDifferAtStart(ILogger logger, long revision, string description);
+
+    [LoggerMessage(EventId = 3443, Level = LogLevel.Information, Message = "enabled corruption checking")]
+    public static partial void PeriodicCheckEnabled(ILogger logger);
+
+    [LoggerMessage(EventId = 3444, Level = LogLevel.Information, Message = "finished peer corruption check of {Count} peers")]
+    public static partial void PeriodicCheckFinished(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 3445, Level = LogLevel.Information, Message = "finished compaction hash check of {Count} hashes")]
+    public static partial void CompactionCheckFinished(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 3446, Level = LogLevel.Error,
+        Message = "raising the CORRUPT alarm for {Members}: the v3 keys differ at revision {Revision}: {Description}. Replace the "
+            + "blamed members, or restore a backup if it is 0, which means no majority. Then run etcdctl alarm disarm")]
+    public static partial void RaisesCorruptAlarm(ILogger logger, string members, long revision, string description);
+
+    [LoggerMessage(EventId = 3447, Level = LogLevel.Error,
+        Message = "DATA INCONSISTENCY: the v3 keys of member {Member} ({Name}) differ from this member's at revision {Revision}: "
+            + "{Difference}. Swap no further member. Find the minority with etcdctl endpoint hashkv --cluster, and replace it")]
+    public static partial void DiffersFromEtcd(ILogger logger, MemberId member, string name, long revision, string difference);
+
+    [LoggerMessage(EventId = 3448, Level = LogLevel.Information,
+        Message = "member {Member} ({Name}) has the same v3 keys as this member at revision {Revision}")]
+    public static partial void AgreesWithEtcd(ILogger logger, MemberId member, string name, long revision);
+
     [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
         Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
             + "(--quota-backend-bytes). " + NoSpaceRemedy)]

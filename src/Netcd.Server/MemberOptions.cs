@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Netcd.Raft;
 using Netcd.Server.Compaction;
+using Netcd.Server.Corruption;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.Storage;
@@ -97,6 +98,15 @@ public sealed record MemberOptions
 
     /// <summary>The rule for automatic compaction of v3 revisions. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
+
+    /// <summary>The checks that compare the v3 keys of the members. Default: none.</summary>
+    public CorruptionCheckOptions CorruptionChecks { get; init; } = new();
+
+    /// <summary>Whether the leader logs the remaining TTLs of long leases (<c>LeaseCheckpoint</c>).</summary>
+    public bool CheckpointsLeases { get; init; }
+
+    /// <summary>Whether those TTLs are stored, so that they survive a restart (<c>LeaseCheckpointPersist</c>).</summary>
+    public bool PersistsLeaseCheckpoints { get; init; }
 
     /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or what fits into memory, negative for none.</summary>
     public long QuotaBytes { get; init; }

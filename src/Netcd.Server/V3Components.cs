@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Compaction;
+using Netcd.Server.Corruption;
 using Netcd.Server.Driver;
 using Netcd.Server.Leases;
 using Netcd.Server.Reads;
@@ -28,7 +29,11 @@ public sealed class V3Components
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
         IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
+        IsKept = shared.Directory.KeepsV3Data;
         Revisions = shared.State.Revisions;
+        shared.State.Revisions.PersistsLeaseCheckpoints = options.PersistsLeaseCheckpoints;
+        Hashes = new KeyHashes(shared.State.Revisions, shared.Membership, MvccCounters, clock);
+        Corruption = new CorruptionMonitor(shared, Hashes);
         Users = new V3UserDirectory(Revisions);
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(id, options, Revisions, MvccCounters, shared.Proposals, shared.Logger);
@@ -37,13 +42,20 @@ public sealed class V3Components
         LeaseTimes = new LeaseTtlService(
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
             options.RequestTimeout);
-        Applier = new V3Applier(shared.State, LeaseClocks, MvccCounters, Quota, clock, options.ElectionTimeout);
-        LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, shared.RequestIds, clock);
+        Applier = new V3Applier(shared.State, LeaseClocks, Hashes, MvccCounters, Quota, clock, options.ElectionTimeout);
+        var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
+        LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
     }
 
     /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
     public bool IsServed { get; }
+
+    /// <summary>Whether this member keeps v3 data at all.</summary>
+    public bool IsKept { get; }
+
+    /// <summary>Hashes the v3 keys for other members.</summary>
+    public KeyHashes Hashes { get; }
 
     /// <summary>Limits the size of keys and leases.</summary>
     public StorageQuota Quota { get; }
@@ -80,6 +92,9 @@ public sealed class V3Components
 
     /// <summary>Applies the v3 entries of the log.</summary>
     internal V3Applier Applier { get; }
+
+    /// <summary>Compares the v3 keys with those of other members.</summary>
+    internal CorruptionMonitor Corruption { get; }
 
     /// <summary>Expires leases while this member is the leader.</summary>
     internal LeaseExpiry LeaseExpiry { get; }

@@ -30,6 +30,33 @@ public static class V3CommandCodec
     public static ReadOnlyMemory<byte> EncodeCompaction(ulong requestId, long revision) =>
         EncodeNumber(requestId, EntryKind.Compaction, revision, caller: default);
 
+    /// <summary>Encodes an <c>AlarmRequest</c> that activates an alarm.</summary>
+    public static ReadOnlyMemory<byte> EncodeActivation(Alarm alarm)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(request);
+        writer.Varint(field: 1, (ulong)AlarmAction.Activate);
+        writer.Varint(field: 2, alarm.Member);
+        writer.Varint(field: 3, (ulong)alarm.Kind);
+        return request.WrittenMemory;
+    }
+
+    /// <summary>Encodes a <c>LeaseCheckpointRequest</c>. A remaining TTL of 0 clears a checkpoint.</summary>
+    public static ReadOnlyMemory<byte> EncodeCheckpoints(IEnumerable<(long Lease, long RemainingTtlSeconds)> leases)
+    {
+        var (request, checkpoint) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        foreach (var (lease, remainingTtlSeconds) in leases)
+        {
+            checkpoint.ResetWrittenCount();
+            var writer = new ProtoWriter(checkpoint);
+            writer.Varint(field: 1, (ulong)lease);
+            writer.Varint(field: 2, (ulong)remainingTtlSeconds);
+            new ProtoWriter(request).Bytes(field: 1, checkpoint.WrittenSpan);
+        }
+
+        return request.WrittenMemory;
+    }
+
     /// <summary>Decodes an entry. Returns null for v2 keys, the cluster, a read of users, or an unknown kind.</summary>
     /// <exception cref="WireFormatException">
     /// The envelope is malformed. A malformed body is a <see cref="V3Command.Malformed"/>.

@@ -17,6 +17,25 @@ internal struct MvccHasher
         Add("key"u8);
     }
 
+    /// <param name="blocks">The records.</param>
+    /// <param name="revision">The last revision to include.</param>
+    /// <param name="compacted">The compacted revision.</param>
+    /// <param name="hasKeys">Whether any key exists at <paramref name="revision"/>.</param>
+    public static uint Hash(BlockList blocks, long revision, long compacted, bool hasKeys)
+    {
+        var hasher = new MvccHasher();
+        foreach (var record in new RecordCursor(blocks, from: 0, revision))
+        {
+            // etcd omits the records that a compaction at this revision would remove, unless it would remove all of them.
+            if (record.Main > compacted || (record.IsNewestAt(compacted) && (!hasKeys || record.IsNewestAt(revision))))
+            {
+                hasher.Add(record);
+            }
+        }
+
+        return ~hasher._crc;
+    }
+
     public readonly uint Result => ~_crc;
 
     public void Add(KeyRecord record)

@@ -43,7 +43,7 @@ public sealed class LeaseTable
     }
 
     /// <summary>Lists all leases, sorted by ID.</summary>
-    public IReadOnlyList<Lease> List() => [.. Copy().OrderBy(static lease => lease.Id)];
+    public IReadOnlyList<Lease> List() => [.. Copy(withCheckpoints: true).OrderBy(static lease => lease.Id)];
 
     public int CountKeysOf(long id)
     {
@@ -132,11 +132,12 @@ public sealed class LeaseTable
     }
 
     /// <summary>Returns a snapshot of all leases, in no particular order.</summary>
-    internal Lease[] Copy()
+    internal Lease[] Copy(bool withCheckpoints)
     {
         lock (_gate)
         {
-            return [.. _leases.Values.Select(static entry => entry.Lease)];
+            return [.. _leases.Values.Select(static entry => entry.Lease).Select(
+                lease => withCheckpoints || lease.RemainingTtlSeconds == 0 ? lease : lease with { RemainingTtlSeconds = 0 })];
         }
     }
 

@@ -1,6 +1,7 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Auth;
+using Netcd.Server.Corruption;
 using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
@@ -11,7 +12,8 @@ namespace Netcd.Server.Apply;
 
 /// <summary>Applies v3 commands to the MVCC store. Driver thread only.</summary>
 internal sealed class V3Applier(
-    AppliedState state, LeaseClocks leases, MvccCounters counts, StorageQuota quota, TimeProvider time, TimeSpan electionTimeout)
+    AppliedState state, LeaseClocks leases, KeyHashes hashes, MvccCounters counts, StorageQuota quota, TimeProvider time,
+    TimeSpan electionTimeout)
 {
     private readonly MvccCommandApplier _commands = new(
         state.Revisions,
@@ -34,6 +36,7 @@ internal sealed class V3Applier(
         }
 
         var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.KeysOf(revoked.Lease).Count : 0;
+        var compactedBefore = state.Revisions.CompactedRevision;
         var startedAt = time.GetTimestamp();
         var result = _commands.Apply(command, hasWaiter);
         if (command is V3Command.Keys keys)
@@ -56,6 +59,14 @@ internal sealed class V3Applier(
         {
             _compactingSince = time.GetTimestamp();
             counts.Times.RecordCompactionStart(time.GetElapsedTime(startedAt));
+            if (!quota.IsMemoryShort)
+            {
+                hashes.RecordCompaction(compactedBefore);
+            }
+        }
+        else if (command is V3Command.Checkpoint checkpoint)
+        {
+            leases.OnCheckpointsApplied(checkpoint.Leases);
         }
 
         return new ProposalResult.V3Applied(result);

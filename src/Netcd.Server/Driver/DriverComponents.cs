@@ -84,6 +84,7 @@ internal sealed class DriverComponents
         v3.AutoCompaction,
         v3.Quota,
         shared.PeerCapabilities,
+        v3.Corruption,
         new LearnerPromoter(
             shared.Id, shared.Options.ElectionTicks, shared.Membership, changes, shared.Peers, shared.Inquiry, shared.Logger,
             shared.Lifetime.Stopping),

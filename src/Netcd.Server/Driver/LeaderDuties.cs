@@ -2,6 +2,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Compaction;
+using Netcd.Server.Corruption;
 using Netcd.Server.Leases;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
@@ -19,6 +20,7 @@ namespace Netcd.Server.Driver;
 /// <param name="compaction">Compacts old v3 revisions.</param>
 /// <param name="quota">Raises the alarm when memory runs low, on followers too.</param>
 /// <param name="capabilities">Probes the other members, on followers too.</param>
+/// <param name="corruption">Compares hashes with the other members, on followers too.</param>
 /// <param name="learners">Detects when learners have caught up.</param>
 /// <param name="time">Distributes the leader's time, which followers adopt.</param>
 /// <param name="clock">The clock for key expiry.</param>
@@ -29,6 +31,7 @@ internal sealed class LeaderDuties(
     AutoCompaction compaction,
     StorageQuota quota,
     PeerCapabilities capabilities,
+    CorruptionMonitor corruption,
     LearnerPromoter learners,
     LeaderClockSync time,
     TimeProvider clock)
@@ -55,6 +58,7 @@ internal sealed class LeaderDuties(
         time.Tick();
         quota.Tick();
         capabilities.ProbeInBackground();
+        corruption.Tick();
         learners.Observe(node);
     }
 

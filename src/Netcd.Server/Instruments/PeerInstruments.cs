@@ -33,6 +33,14 @@ public sealed class PeerInstruments
             peer => new(peer.SentBytes, To(peer.Member)));
         AddCounter("etcd_network_peer_sent_failures_total", unit: null, "The total number of send failures from peers.",
             peer => new(peer.Failures, To(peer.Member)));
+        meter.CreateObservableGauge(
+            "netcd_hash_mismatch",
+            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Differs ? 1 : 0, To(result.Member))),
+            unit: null, "Whether the v3 keys of an etcd member differed from this member's at the last comparison.");
+        meter.CreateObservableGauge(
+            "netcd_hash_compared_revision",
+            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
+            unit: null, "The revision of the last comparison with an etcd member.");
 
         void AddCounter(string name, string? unit, string help, Func<PeerTraffic, Measurement<long>> read) =>
             meter.CreateObservableCounter(name, () => member.Statistics.Peers.Select(read), unit, help);

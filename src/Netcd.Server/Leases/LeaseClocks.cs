@@ -17,6 +17,7 @@ public sealed class LeaseClocks
     private readonly Dictionary<long, long> _expiries = [];
     private readonly PriorityQueue<long, long> _checkQueue = new(); // When to check each lease. It may have been renewed by then.
     private readonly Dictionary<long, int> _renewalsInFlight = [];
+    private readonly HashSet<long> _checkpointsInFlight = []; // Or applied by other members, and not stored here.
     private long _renewed;
     private long _expired;
     private long _leaseTimeNs;
@@ -179,6 +180,7 @@ public sealed class LeaseClocks
     {
         lock (_gate)
         {
+            _checkpointsInFlight.Remove(id);
             if (_expiries.Remove(id, out var endNs) && endNs <= NowNs())
             {
                 _expired++;
@@ -227,6 +229,63 @@ public sealed class LeaseClocks
         return expired;
     }
 
+    /// <summary>Makes the next renewal of each long lease clear its checkpoint, which a restart may have lost only here.</summary>
+    internal void AssumeCheckpoints(TimeSpan interval)
+    {
+        lock (_gate)
+        {
+            _checkpointsInFlight.UnionWith(
+                _expiries.Keys.Where(id => _revisions.Leases.TryFind(id, out var lease) && lease.TtlSeconds > interval.TotalSeconds));
+        }
+    }
+
+    internal long[] ListUnordered()
+    {
+        lock (_gate)
+        {
+            return [.. _expiries.Keys];
+        }
+    }
+
+    /// <summary>Dequeues leases, and returns the remaining TTLs of those that a new leader would give more than an interval.</summary>
+    internal List<(long Lease, long RemainingTtlSeconds)> TakeCheckpoints(Queue<long> leases, int countMax, TimeSpan interval)
+    {
+        var checkpoints = new List<(long, long)>();
+        lock (_gate)
+        {
+            var nowNs = NowNs();
+            for (var count = 0; count < countMax && leases.TryDequeue(out var id); count++)
+            {
+                if (_expiries.TryGetValue(id, out var endNs) && endNs > nowNs && _revisions.Leases.TryFind(id, out var lease)
+                    && (lease.RemainingTtlSeconds > 0 ? lease.RemainingTtlSeconds : lease.TtlSeconds) > interval.TotalSeconds
+                    && ((endNs - nowNs - 1) / NsPerSecond) + 1 is var left && left < lease.TtlSeconds)
+                {
+                    checkpoints.Add((id, left));
+                    _checkpointsInFlight.Add(id);
+                }
+            }
+        }
+
+        return checkpoints;
+    }
+
+    internal void OnCheckpointsApplied(IEnumerable<(long Lease, long RemainingTtlSeconds)> checkpoints)
+    {
+        lock (_gate)
+        {
+            _checkpointsInFlight.ExceptWith(checkpoints.Select(static checkpoint => checkpoint.Lease));
+        }
+    }
+
+    /// <summary>Whether a new leader might start the lease from less than its full TTL. Thread-safe.</summary>
+    internal bool HasCheckpoint(long id)
+    {
+        lock (_gate)
+        {
+            return _checkpointsInFlight.Contains(id) || (_revisions.Leases.TryFind(id, out var lease) && lease.RemainingTtlSeconds > 0);
+        }
+    }
+
     /// <summary>Advances lease time and returns it. Call it under the lock.</summary>
     private long NowNs()
     {
@@ -264,6 +323,7 @@ public sealed class LeaseClocks
     {
         _expiries.Clear();
         _checkQueue.Clear();
+        _checkpointsInFlight.Clear();
     }
 
     private void StartClock(long id, long seconds, long graceNs)

@@ -9,7 +9,8 @@ namespace Netcd.Server.Leases;
 /// <summary>
 /// Makes the leader revoke expired leases through the log, so that they end at the same index on every member. Driver thread only.
 /// </summary>
-internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSequence requestIds, TimeProvider time)
+internal sealed class LeaseExpiry(
+    RaftNode node, LeaseClocks clocks, LeaseCheckpoints? checkpoints, RequestIdSequence requestIds, TimeProvider time)
 {
     private const int RevocationsPerCheckMax = 500; // This and the interval are the same as in etcd.
 
@@ -38,6 +39,12 @@ internal sealed class LeaseExpiry(RaftNode node, LeaseClocks clocks, RequestIdSe
         {
             _term = node.Term;
             clocks.Start();
+            checkpoints?.Restart();
+        }
+
+        if (acceptsProposals)
+        {
+            checkpoints?.ProposeDue();
         }
 
         if (acceptsProposals && time.GetElapsedTime(_checkedAt) >= Interval)

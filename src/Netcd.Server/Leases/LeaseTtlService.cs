@@ -1,10 +1,12 @@
 using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
+using Netcd.Wire;
 
 namespace Netcd.Server.Leases;
 
@@ -89,6 +91,7 @@ public sealed class LeaseTtlService
             {
                 null => null,
                 0 => LeaseTtl.NotFound,
+                _ when _clocks.HasCheckpoint(lease) && !await ClearCheckpointAsync(lease) => null,
                 { } seconds => new LeaseTtl(seconds, seconds, Keys: []),
             };
         }
@@ -100,6 +103,11 @@ public sealed class LeaseTtlService
             }
         }
     }
+
+    /// <summary>Logs that a lease has its full TTL again. Otherwise the next leader would expire it early.</summary>
+    private async ValueTask<bool> ClearCheckpointAsync(long lease) => await _proposals.ProposeRequestAsync(
+        EntryKind.LeaseCheckpoint, V3CommandCodec.EncodeCheckpoints([(lease, 0)]), int.MaxValue, CancellationToken.None)
+        is ProposalResult.V3Applied;
 
     /// <summary>
     /// Reads a lease's TTL for another member. As in etcd, a follower can still report that a lease does not exist. Otherwise it

@@ -134,6 +134,15 @@ internal sealed class PeerCapabilities(
         }
     }
 
+    /// <summary>Whether a peer was an etcd when it was last probed.</summary>
+    public bool IsEtcd(MemberId id)
+    {
+        lock (_gate)
+        {
+            return _peers.GetValueOrDefault(id)?.Support == Support.Etcd;
+        }
+    }
+
     private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers;
 
     private static ProposalResult.Failed NotCapable(Peer peer, EntryKind kind)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
@@ -125,17 +124,7 @@ public sealed class StorageQuota
             MemberLog.MemoryShareReached(_logger, MemoryBudget.ToMiB(size.MemoryBytes), MemoryBudget.ToMiB(_memory.LimitBytes));
         }
 
-        await _proposals.ProposeRequestAsync(EntryKind.Alarm, EncodeAlarm(), int.MaxValue, CancellationToken.None);
-    }
-
-    /// <summary>Encodes an <c>AlarmRequest</c>.</summary>
-    private ReadOnlyMemory<byte> EncodeAlarm()
-    {
-        var request = new ArrayBufferWriter<byte>();
-        var writer = new ProtoWriter(request);
-        writer.Varint(field: 1, (ulong)AlarmAction.Activate);
-        writer.Varint(field: 2, _self.Value);
-        writer.Varint(field: 3, (ulong)AlarmKind.NoSpace);
-        return request.WrittenMemory;
+        var request = V3CommandCodec.EncodeActivation(new Alarm(_self.Value, AlarmKind.NoSpace));
+        await _proposals.ProposeRequestAsync(EntryKind.Alarm, request, int.MaxValue, CancellationToken.None);
     }
 }

@@ -40,6 +40,22 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         QueryAsync(
             peerUrl, HttpMethod.Get, "/members/hashkv", new StringContent("""{"revision":0}"""), ReadV3State, timeout, cancellationToken);
 
+    public Task<RemoteHash?> GetHashAsync(
+        string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(
+            peerUrl,
+            HttpMethod.Get,
+            "/members/hashkv",
+            new StringContent(
+                string.Create(CultureInfo.InvariantCulture, $$"""{"revision":{{revision}}}"""),
+                new MediaTypeHeaderValue("application/json"))
+            {
+                Headers = { { PeerHeaders.ClusterId, cluster.ToString() } },
+            },
+            (response, body) => ReadHash(response, body, cluster),
+            timeout,
+            cancellationToken);
+
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(
             peerUrl,
@@ -174,6 +190,26 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
 
         using var json = JsonDocument.Parse(body);
         return new RemoteV3State(json.RootElement.GetProperty("header").GetProperty("revision").GetInt64());
+    }
+
+    /// <summary>etcd 3.4 ignores the cluster ID of the request, so check that of the response. Go omits fields that are zero.</summary>
+    private static RemoteHash? ReadHash(HttpResponseMessage response, byte[] body, ClusterId cluster)
+    {
+        if (response.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.PreconditionFailed))
+        {
+            return null;
+        }
+
+        if (PeerHeaders.Value(response, PeerHeaders.ClusterId) != cluster.ToString())
+        {
+            throw new FormatException("cluster ID mismatch");
+        }
+
+        using var json = JsonDocument.Parse(body);
+        return new RemoteHash(
+            json.RootElement.TryGetProperty("hash", out var hash) ? hash.GetUInt32() : 0,
+            json.RootElement.TryGetProperty("compact_revision", out var compacted) ? compacted.GetInt64() : 0,
+            json.RootElement.GetProperty("header").GetProperty("revision").GetInt64());
     }
 
     private static RemoteMember ReadMember(JsonElement json) => new()

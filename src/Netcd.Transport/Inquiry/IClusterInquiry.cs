@@ -17,6 +17,15 @@ public interface IClusterInquiry
     /// </summary>
     Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>Gets a member's hash of its v3 keys (<c>GET /members/hashkv</c>).</summary>
+    /// <param name="peerUrl">The member's peer URL.</param>
+    /// <param name="cluster">This member's cluster. A member of another one gives no hash.</param>
+    /// <param name="revision">The last revision to hash, or 0 for the member's current one.</param>
+    /// <param name="timeout">The request timeout.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <returns>Null also if the member has not reached the revision, or has compacted it.</returns>
+    Task<RemoteHash?> GetHashAsync(string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken);
+
     /// <summary>
     /// Gets the members' status as JSON from the netcd at <paramref name="peerUrl"/> (<c>GET /netcd/members</c>). etcd does not serve
     /// this.

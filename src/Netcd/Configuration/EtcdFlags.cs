@@ -164,6 +164,7 @@ internal static class EtcdFlags
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
             StrictReconfigCheck, PreVote]),
+        new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service]),
         new("Proxy", ProxyFlags.All),
         new("Security", [

@@ -14,10 +14,18 @@ internal static class FeatureGates
         Accumulates = true,
     };
 
-    public static readonly Flag<bool> InitialCorruptCheck = Switch("experimental-initial-corrupt-check");
-    public static readonly Flag<bool> CompactHashCheck = Switch("experimental-compact-hash-check-enabled");
-    public static readonly Flag<bool> LeaseCheckpoint = Switch("experimental-enable-lease-checkpoint");
-    public static readonly Flag<bool> LeaseCheckpointPersist = Switch("experimental-enable-lease-checkpoint-persist");
+    public static readonly Flag<bool> InitialCorruptCheck = Switch(
+        "experimental-initial-corrupt-check", "Gate InitialCorruptCheck: refuse to restart if the v3 keys differ from the other members'.");
+
+    public static readonly Flag<bool> CompactHashCheck = Switch(
+        "experimental-compact-hash-check-enabled", "Gate CompactHashCheck: compare each compaction's hash and raise the CORRUPT alarm.");
+
+    public static readonly Flag<bool> LeaseCheckpoint = Switch(
+        "experimental-enable-lease-checkpoint", "Gate LeaseCheckpoint: log the remaining TTLs of long leases, for the next leader.");
+
+    public static readonly Flag<bool> LeaseCheckpointPersist = Switch(
+        "experimental-enable-lease-checkpoint-persist", "Gate LeaseCheckpointPersist: keep those TTLs across restarts.");
+
     public static readonly Flag<bool> StopGrpcServiceOnDefrag = Switch("experimental-stop-grpc-service-on-defrag");
     public static readonly Flag<bool> SetMemberLocalAddr = Switch("experimental-set-member-localaddr");
 

@@ -55,6 +55,9 @@ internal static class MemberOptionsFactory
         ServesV3 = settings.V3 is not null,
         QuotaBytes = settings.V3?.QuotaBytes ?? 0,
         CompactionRule = settings.V3?.CompactionRule ?? CompactionRule.KeepAll,
+        CorruptionChecks = settings.CorruptionChecks,
+        CheckpointsLeases = settings.CheckpointsLeases,
+        PersistsLeaseCheckpoints = settings.PersistsLeaseCheckpoints,
         WatchHistory = settings.WatchHistory,
         Seed = (ulong)Random.Shared.NextInt64(),
     };

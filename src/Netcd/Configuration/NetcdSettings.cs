@@ -2,6 +2,7 @@ using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Logging;
+using Netcd.Server.Corruption;
 
 namespace Netcd.Configuration;
 
@@ -106,6 +107,12 @@ internal sealed record NetcdSettings
     /// <summary>The v3 API's settings; null if it is disabled.</summary>
     public required V3Settings? V3 { get; init; }
 
+    public required CorruptionCheckOptions CorruptionChecks { get; init; }
+
+    public required bool CheckpointsLeases { get; init; }
+
+    public required bool PersistsLeaseCheckpoints { get; init; }
+
     public required DiscoverySettings Discovery { get; init; }
 
     /// <summary>Whether this server is a discovery service, where <c>/new</c> creates a directory for a new cluster.</summary>
@@ -185,6 +192,9 @@ internal sealed record NetcdSettings
             IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
             AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
             V3 = V3Settings.From(flags),
+            CorruptionChecks = ConsistencyFlags.ReadChecks(flags),
+            CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
+            PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
             Discovery = DiscoverySettings.From(flags),
             IsDiscoveryService = flags.Get(DiscoveryFlags.Service),
             WatchHistory = flags.Get(EtcdFlags.WatchHistory),

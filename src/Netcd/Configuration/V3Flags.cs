@@ -222,7 +222,7 @@ internal static class V3Flags
             : null;
 
     /// <summary>Parses a Go duration. As in etcd's configuration files, a bare number is in nanoseconds.</summary>
-    private static bool TryParseDuration(string text, out TimeSpan time)
+    public static bool TryParseDuration(string text, out TimeSpan time)
     {
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ns))
         {

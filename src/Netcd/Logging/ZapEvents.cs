@@ -73,6 +73,8 @@ internal static class ZapEvents
             "recovered/added member from store", (Cluster, "Cluster"), Self, ("recovered-remote-peer-id", "Member"),
             ("recovered-remote-peer-urls", "PeerUrls")),
         [3081] = new("set cluster version from store", ("cluster-version", "Version")),
+        [3444] = new("finished peer corruption check", ("number-of-peers-checked", "Count")),
+        [3445] = new("finished compaction hash check", ("number-of-hashes-checked", "Count")),
         [5003] = new("server has been already initialized"),
         [5008] = new("received signal; shutting down", ("signal", "Signal")),
         [5041] = new("serving client traffic insecurely; this is strongly discouraged!", ("address", "Address")),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Roles;
 using Netcd.Server.Membership;
@@ -9,6 +10,7 @@ using Netcd.Store.Events;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -25,12 +27,15 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         _adapt = adapt;
         _skewOf = skewOf;
-        Network = new MemoryNetwork(Clock);
+        Network = new MemoryNetwork(Clock) { ServeHashRequest = HashAsync };
     }
 
     public TestClock Clock { get; } = new(new DateTimeOffset(2026, 11, 20, 12, 0, 0, TimeSpan.Zero));
 
     public MemoryNetwork Network { get; }
+
+    /// <summary>Receives the log of each member started from now on.</summary>
+    public ILoggerFactory Loggers { get; set; } = NullLoggerFactory.Instance;
 
     public IEnumerable<Member> Members => _nodes.Values.Where(node => node.Member is not null).Select(node => node.Member!);
 
@@ -81,7 +86,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             Seed = node.Seed,
         }));
         var member = await Member.StartAsync(
-            options, node.Disk, new OffsetClock(Clock, _skewOf(name)), NullLoggerFactory.Instance, Network.Connect,
+            options, node.Disk, new OffsetClock(Clock, _skewOf(name)), Loggers, Network.Connect,
             Network, CancellationToken.None);
         (node.Member, node.Options) = (member, options);
         Network.SetResponses(UrlOf(name), () => InquiryResponses.MembersOf(member), () => InquiryResponses.VersionOf(member));
@@ -201,6 +206,11 @@ internal sealed class RunningCluster : IAsyncDisposable
             }
         }
     }
+
+    private async Task<RemoteHash?> HashAsync(string peerUrl, long revision) =>
+        _nodes.GetValueOrDefault(new Uri(peerUrl).Host)?.Member is { } member
+            ? (await member.V3.Hashes.ComputeForPeerAsync(revision, CancellationToken.None)).Hash
+            : null;
 
     private sealed class Node
     {

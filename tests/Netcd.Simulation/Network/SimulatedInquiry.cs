@@ -23,6 +23,10 @@ internal sealed class SimulatedInquiry(
     public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult<RemoteV3State?>(null); // All members are netcd.
 
+    public Task<RemoteHash?> GetHashAsync(
+        string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult<RemoteHash?>(null); // The simulator compares the stores itself.
+
     /// <summary>Returns the fields of the API's status response that other members read.</summary>
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,

@@ -99,6 +99,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     public Func<string, ReadOnlyMemory<byte>, Task<byte[]?>> ServeLeaseRequest { get; set; } =
         static (_, _) => Task.FromResult<byte[]?>(null);
 
+    /// <summary>Serves the hash of a revision at a peer URL. By default nobody responds.</summary>
+    public Func<string, long, Task<RemoteHash?>> ServeHashRequest { get; set; } = static (_, _) => Task.FromResult<RemoteHash?>(null);
+
     /// <summary>Cuts all links of a member.</summary>
     public void Isolate(MemberId member)
     {
@@ -125,6 +128,10 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(V3State);
+
+    public Task<RemoteHash?> GetHashAsync(
+        string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
+        ServeHashRequest(peerUrl, revision);
 
     public Task<byte[]?> GetStatusAsync(
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)

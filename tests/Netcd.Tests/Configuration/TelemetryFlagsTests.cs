@@ -35,7 +35,7 @@ public sealed class TelemetryFlagsTests
 
         Assert.Contains("\nenable-distributed-tracing: true ", shown.Text);
         Assert.Contains("# variable ETCD_EXPERIMENTAL_ENABLE_DISTRIBUTED_TRACING\n", shown.Text);
-        Assert.DoesNotContain("\nexperimental-enable", shown.Text);
+        Assert.DoesNotContain("\nexperimental-enable-distributed", shown.Text);
     }
 
     [Fact]

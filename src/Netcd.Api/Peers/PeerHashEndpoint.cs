@@ -1,0 +1,92 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Netcd.Http;
+using Netcd.Http.Responses;
+using Netcd.Server;
+
+namespace Netcd.Api.Peers;
+
+/// <summary>Serves <c>/members/hashkv</c>, where members compare their v3 keys, as in etcd 3.5.</summary>
+internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
+{
+    private const int BodyBytesMax = 64 * 1024;
+
+    public static ReadOnlySpan<byte> Path => "/members/hashkv"u8;
+
+    public async ValueTask HandleAsync(HttpExchange exchange)
+    {
+        if (exchange.Method != RequestMethod.Get)
+        {
+            TextPage.MethodNotAllowed(exchange, "GET"u8);
+            return;
+        }
+
+        if (clusterId.IsForeign(exchange))
+        {
+            TextPage.Write(exchange, statusCode: 412, "cluster ID mismatch"u8);
+            return;
+        }
+
+        var body = await exchange.ReadBodyAsync(BodyBytesMax);
+        if (body.Status != BodyStatus.Complete)
+        {
+            TextPage.Write(exchange, statusCode: 400, "error reading body"u8);
+        }
+        else if (!member.V3.IsKept || IsJoinProbeOfOlderNetcd(exchange, body.Bytes.Span))
+        {
+            TextPage.NotFound(exchange);
+        }
+        else if (ParseRevision(body.Bytes) is not { } revision)
+        {
+            TextPage.Write(exchange, statusCode: 400, "error unmarshalling request"u8);
+        }
+        else
+        {
+            await RespondAsync(exchange, revision);
+        }
+    }
+
+    /// <summary>An older netcd takes a member that responds for an etcd, and refuses to join if it has v3 keys.</summary>
+    private static bool IsJoinProbeOfOlderNetcd(HttpExchange exchange, ReadOnlySpan<byte> body) =>
+        exchange.ContentType.SequenceEqual("text/plain; charset=utf-8"u8) && body.SequenceEqual("""{"revision":0}"""u8);
+
+    /// <summary>Parses as Go does: names ignore case, the last one wins, and null changes nothing.</summary>
+    private static long? ParseRevision(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(body);
+            return json.RootElement.ValueKind == JsonValueKind.Null ? 0 : json.RootElement.EnumerateObject()
+                .Where(static field => field.Name.Equals("revision", StringComparison.OrdinalIgnoreCase))
+                .Where(static field => field.Value.ValueKind != JsonValueKind.Null)
+                .Aggregate(0L, static (_, field) => field.Value.GetInt64());
+        }
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Omits a zero, as Go does.</summary>
+    private static string Field(string name, long value) =>
+        value == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $",\"{name}\":{value}");
+
+    private async ValueTask RespondAsync(HttpExchange exchange, long revision)
+    {
+        var (hash, isFuture) = await member.V3.Hashes.ComputeForPeerAsync(revision, exchange.Aborted);
+        if (hash is null)
+        {
+            TextPage.Write(
+                exchange,
+                statusCode: 400,
+                isFuture ? "mvcc: required revision is a future revision"u8 : "mvcc: required revision has been compacted"u8);
+            return;
+        }
+
+        clusterId.AddTo(exchange);
+        exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        exchange.Write(Encoding.ASCII.GetBytes(
+            $"{{\"header\":{{\"revision\":{hash.Revision}}}{Field("hash", hash.Hash)}{Field("compact_revision", hash.Compacted)}}}"));
+    }
+}

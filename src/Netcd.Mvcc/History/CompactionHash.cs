@@ -1,0 +1,42 @@
+using Netcd.Mvcc.Records;
+
+namespace Netcd.Mvcc.History;
+
+/// <summary>The hash of the history that a compaction has discarded, as etcd 3.5 records it. Thread-safe.</summary>
+/// <remarks>It pins the compacted records until <see cref="Compute"/> has run.</remarks>
+public sealed class CompactionHash
+{
+    private readonly Lazy<uint?> _hash;
+
+    internal CompactionHash(BlockList blocks, long revision, long previous)
+    {
+        (Revision, Previous) = (revision, previous);
+
+        // If no key is left, etcd releases disagree on whether the survivors of the previous compaction count.
+        _hash = new(() => previous <= 0 || HasKeys(blocks, revision) ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true) : null);
+    }
+
+    /// <summary>The revision of the compaction.</summary>
+    public long Revision { get; }
+
+    /// <summary>The revision of the compaction before it, or -1.</summary>
+    public long Previous { get; }
+
+    public bool IsComputed => _hash.IsValueCreated;
+
+    /// <summary>Returns the hash, or null if it is not comparable. The first call scans all records.</summary>
+    public uint? Compute() => _hash.Value;
+
+    private static bool HasKeys(BlockList blocks, long revision)
+    {
+        foreach (var record in new RecordCursor(blocks, from: 0, revision))
+        {
+            if (record.IsNewestAt(revision))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

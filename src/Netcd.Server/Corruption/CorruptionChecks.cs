@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
+using Netcd.Server.Startup;
+using Netcd.Transport.Inquiry;
+using Netcd.Wire;
+
+namespace Netcd.Server.Corruption;
+
+/// <summary>etcd's three corruption checks, which compare this member's v3 keys with those of all others.</summary>
+/// <remarks>Different checks may run at once, but each only once at a time.</remarks>
+internal sealed class CorruptionChecks(
+    ClusterMembership membership,
+    MvccStore store,
+    KeyHashes own,
+    PeerHashes peers,
+    Proposer proposals,
+    TimeSpan timeout,
+    ILogger logger)
+{
+    private long _checkedCompaction;
+
+    private int MemberCount => membership.Current.Members.Count;
+
+    /// <summary>Compares the recovered store with the peers that run. Call it before the member takes part in Raft.</summary>
+    /// <exception cref="MemberStartException">A peer differs, and no majority agrees with this member.</exception>
+    public async Task CheckAtStartAsync(CancellationToken cancellationToken)
+    {
+        MemberLog.InitialCheckStarts(logger);
+        var hash = (await own.ComputeAsync(revision: 0, cancellationToken)).Hash!.Value;
+        var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
+        if (Compare(hash.Hash, hash.Compacted, others) is not { } dispute)
+        {
+            MemberLog.InitialCheckPassed(logger);
+        }
+        else if (dispute.Blamed.Contains(membership.Id) || dispute.Blamed.Contains(MemberId.None))
+        {
+            throw new MemberStartException(
+                $"{membership.Id} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}. "
+                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup");
+        }
+        else
+        {
+            MemberLog.OthersDifferAtStart(logger, hash.Revision, dispute.Description);
+        }
+    }
+
+    /// <summary>Compares the newest revision, and raises the CORRUPT alarm at a difference.</summary>
+    public async Task CheckNewestAsync(CancellationToken cancellationToken)
+    {
+        var hash = (await own.ComputeAsync(revision: 0, cancellationToken)).Hash!.Value;
+        var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
+        if (await proposals.ConfirmLeadershipAsync(cancellationToken) is not null)
+        {
+            return;
+        }
+
+        if ((Compare(hash.Hash, hash.Compacted, others) ?? FindMembersAhead(others)) is { } dispute)
+        {
+            await RaiseAlarmAsync(hash.Revision, dispute, cancellationToken);
+        }
+
+        MemberLog.PeriodicCheckFinished(logger, others.Count);
+    }
+
+    /// <summary>Compares the hashes of new compactions, newest first, until all members have the same one or a difference shows.</summary>
+    public async Task CheckCompactionsAsync(CancellationToken cancellationToken)
+    {
+        var count = 0;
+        foreach (var compaction in store.CompactionHashes.Reverse().TakeWhile(recorded => recorded.Revision > _checkedCompaction))
+        {
+            if (await own.ComputeAsync(compaction) is not { } hash)
+            {
+                continue;
+            }
+
+            count++;
+            var others = await peers.FetchAllAsync(compaction.Revision, timeout, cancellationToken);
+            var dispute = Compare(hash, compaction.Previous, others);
+            if (dispute is null
+                ? others.Values.Count(other => other.Compacted == compaction.Previous) == MemberCount - 1
+                : await RaiseAlarmAsync(compaction.Revision, dispute, cancellationToken))
+            {
+                _checkedCompaction = compaction.Revision; // Ends the loop.
+            }
+        }
+
+        MemberLog.CompactionCheckFinished(logger, count);
+    }
+
+    private HashDispute? Compare(uint hash, long compacted, Dictionary<MemberId, RemoteHash> others) => HashDispute.Find(
+        others.Where(other => other.Value.Compacted == compacted).Select(static other => (other.Key, $"hash {other.Value.Hash}"))
+            .Prepend((membership.Id, $"hash {hash}")),
+        MemberCount);
+
+    /// <summary>After a read index, this member has applied all that the others had when they responded.</summary>
+    private HashDispute? FindMembersAhead(Dictionary<MemberId, RemoteHash> others)
+    {
+        var (revision, compacted) = (store.CurrentRevision, store.CompactedRevision);
+        var expected = $"at most revision {revision} and compaction {compacted}";
+        return HashDispute.Find(others.Select(other => (other.Key, Describe(other.Value))).Prepend((membership.Id, expected)), MemberCount);
+
+        string Describe(RemoteHash other) => other.Revision > revision || other.Compacted > compacted ? "a later one" : expected;
+    }
+
+    /// <returns>Whether all alarms are active.</returns>
+    private async Task<bool> RaiseAlarmAsync(long revision, HashDispute dispute, CancellationToken cancellationToken)
+    {
+        MemberLog.RaisesCorruptAlarm(logger, string.Join(", ", dispute.Blamed), revision, dispute.Description);
+        var alarms = dispute.Blamed.Select(static member => new Alarm(member.Value, AlarmKind.Corrupt)).ToArray();
+        foreach (var alarm in alarms.Except(store.Alarms.List(AlarmKind.Corrupt)))
+        {
+            await proposals.ProposeRequestAsync(EntryKind.Alarm, V3CommandCodec.EncodeActivation(alarm), int.MaxValue, cancellationToken);
+        }
+
+        return !alarms.Except(store.Alarms.List(AlarmKind.Corrupt)).Any();
+    }
+}

@@ -1,0 +1,32 @@
+using Netcd.Raft;
+using Netcd.Server.Membership;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Corruption;
+
+/// <summary>Fetches the hashes of other members. Thread-safe.</summary>
+internal sealed class PeerHashes(ClusterMembership membership, IClusterInquiry inquiry)
+{
+    /// <summary>Queries all other members at once. Leaves out those that have no hash for the revision.</summary>
+    public async Task<Dictionary<MemberId, RemoteHash>> FetchAllAsync(long revision, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var others = membership.Current.Members.Values.Where(other => other.Id != membership.Id).ToArray();
+        var hashes = await Task.WhenAll(others.Select(other => FetchAsync(other, revision, timeout, cancellationToken)));
+        return others.Zip(hashes).Where(static pair => pair.Second is not null)
+            .ToDictionary(static pair => pair.First.Id, static pair => pair.Second!);
+    }
+
+    /// <summary>Queries one member. Returns null if it is unreachable, or has not reached the revision, or has compacted it.</summary>
+    public async Task<RemoteHash?> FetchAsync(MemberRecord other, long revision, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        foreach (var url in other.PeerUrls)
+        {
+            if (await inquiry.GetHashAsync(url, membership.ClusterId, revision, timeout, cancellationToken) is { } hash)
+            {
+                return hash;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,77 @@
+using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
+
+/// <summary>netcd responds to <c>/members/hashkv</c> and <c>/downgrade/enabled</c> as etcd does, and compares hashes with it.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class PeerHashTests
+{
+    private static readonly string[] Bodies =
+    [
+        "{}", "null", "", "x", "[]", """{"revision":"2"}""", """{"revision":2.0}""", """{"Revision":3,"other":1,"revision":null}""",
+        .. Enumerable.Range(-1, 12).Select(static revision => $$"""{"revision":{{revision}}}"""),
+    ];
+
+    [Fact]
+    [Trait("Takes", "Long")]
+    public async Task The_peer_port_responds_as_that_of_etcd_3_5_before_and_after_compactions()
+    {
+        await using var etcd = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(ServerProgram.Etcd35, members: 1));
+        await using var netcd = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 2));
+        ProcessMember[] both = [etcd.Members[0], netcd.Members[0]];
+        (string Method, string Json)[] steps =
+        [
+            ("kv/put", """{"key":"YQ==","value":"MQ=="}"""), ("kv/put", """{"key":"Yg==","value":"MQ=="}"""),
+            ("kv/deleterange", """{"key":"YQ=="}"""), ("kv/put", """{"key":"Yw==","value":"MQ=="}"""),
+            ("kv/compaction", """{"revision":4,"physical":true}"""), ("kv/put", """{"key":"Yg==","value":"Mg=="}"""),
+            ("kv/put", """{"key":"Yg==","value":"Mw=="}"""), ("kv/compaction", """{"revision":7,"physical":true}"""),
+            ("kv/deleterange", """{"key":"AA==","range_end":"AA=="}"""),
+        ];
+
+        foreach (var (method, json) in steps)
+        {
+            await Task.WhenAll(both.Select(member => member.CallAsync(method, json)));
+            foreach (var body in Bodies)
+            {
+                await AssertSameAsync(both, "GET", "/members/hashkv", body);
+            }
+        }
+
+        await AssertSameAsync(both, "POST", "/members/hashkv", "{}");
+        await AssertSameAsync(both, "GET", "/members/hashkv", "{}", ("X-Etcd-Cluster-ID", "1"));
+        await AssertSameAsync(both, "GET", "/downgrade/enabled", "");
+        await AssertSameAsync(both, "POST", "/downgrade/enabled", "");
+    }
+
+    [Fact]
+    public async Task The_join_probe_of_an_older_netcd_finds_no_etcd()
+    {
+        await using var netcd = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 1));
+
+        var probe = await QueryAsync(
+            netcd.Members[0], "GET", "/members/hashkv", """{"revision":0}""", ("Content-Type", "text/plain; charset=utf-8"));
+
+        Assert.Equal(404, probe.Status);
+    }
+
+    private static async Task AssertSameAsync(
+        ProcessMember[] both, string method, string path, string body, params (string, string)[] headers)
+    {
+        var responses = await Task.WhenAll(both.Select(async member =>
+        {
+            var response = await QueryAsync(member, method, path, body, headers);
+            return $"{method} {path} {body}: {response.Status} {response.Body} {response.Header("Content-Type")} "
+                + $"{response.Header("Allow")} {response.Header("X-Etcd-Cluster-Id") == member.ClusterId}";
+        }));
+        Assert.Equal(responses[0], responses[1]);
+    }
+
+    private static async Task<RawResponse> QueryAsync(
+        ProcessMember member, string method, string path, string body, params (string, string)[] headers)
+    {
+        using var connection = await RawConnection.OpenAsync(member.Options.Address, member.Options.PeerPort);
+        return await connection.ExchangeAsync(RawRequest.Create(method, path, headers, body));
+    }
+}

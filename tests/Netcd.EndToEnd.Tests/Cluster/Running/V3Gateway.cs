@@ -1,0 +1,28 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.EndToEnd.Tests.Cluster.Running;
+
+/// <summary>Calls a member's v3 API as JSON.</summary>
+internal static class V3Gateway
+{
+    public static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Returns the response, or null if the call fails.</summary>
+    public static async Task<JsonNode?> TryCallAsync(this ProcessMember member, string method, string json, string? token = null) =>
+        await SendAsync(member, method, json, token) is { Status: 200 } response ? JsonNode.Parse(response.Body) : null;
+
+    public static async Task<JsonNode> CallAsync(this ProcessMember member, string method, string json, string? token = null)
+    {
+        var response = await SendAsync(member, method, json, token);
+        Assert.True(response.Status == 200, $"{method} at {member.Name}: {response.Body}\n{member.LogTail()}");
+        return JsonNode.Parse(response.Body)!;
+    }
+
+    public static Task<JsonNode> PutV3Async(this ProcessMember member, string key, string value) =>
+        member.CallAsync("kv/put", $$"""{"key":"{{Base64(key)}}","value":"{{Base64(value)}}"}""");
+
+    private static Task<RawResponse> SendAsync(ProcessMember member, string method, string json, string? token) =>
+        member.SendAsync(RawRequest.Create("POST", $"/v3/{method}", token is null ? [] : [("Authorization", token)], json));
+}

@@ -100,9 +100,10 @@ public sealed class PeerApi : IHttpHandler
 
         if (exchange.Path.StartsWith(PromotionEndpoint.Prefix))
         {
-            _promotion.Handle(exchange);
+            return _promotion.HandleAsync(exchange);
         }
-        else if (!GoMux.TryAddSlash(exchange, PromotionEndpoint.Prefix))
+
+        if (!GoMux.TryAddSlash(exchange, PromotionEndpoint.Prefix))
         {
             TextPage.NotFound(exchange);
         }

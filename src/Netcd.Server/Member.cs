@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Auth;
+using Netcd.Server.Corruption;
 using Netcd.Server.Driver;
 using Netcd.Server.Instruments;
 using Netcd.Server.Membership;
@@ -44,11 +45,14 @@ public sealed class Member : IAsyncDisposable
             Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3 : null, parts.Inbox,
             parts.Inquiry, Completion);
         var changes = new MembershipChanges(
-            Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry), parts.Inbox, parts.Pending,
-            parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Time, parts.Logger);
+            Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
+            new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry)), parts.Inbox,
+            parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
+            parts.Logger);
         Changes = changes;
+        Learners = new LearnerPromotion(parts, changes);
 
-        var driver = new DriverComponents(parts, start, changes, V3);
+        var driver = new DriverComponents(parts, start, changes, Learners, V3);
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
         driver.Recover();
@@ -85,6 +89,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Adds, removes and updates members.</summary>
     public IMembershipChanges Changes { get; }
+
+    /// <summary>Promotes learners on request.</summary>
+    public LearnerPromotion Learners { get; }
 
     /// <summary>The membership as of the last applied change.</summary>
     public ClusterView Cluster => _parts.Membership.Current;

@@ -300,6 +300,10 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
     public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
 
+    [LoggerMessage(EventId = 3449, Level = LogLevel.Information,
+        Message = "added member {Member} [{PeerUrls}] to cluster {Cluster} as a learner: it has no vote until etcdctl member promote")]
+    public static partial void StandbyAdded(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
     [LoggerMessage(EventId = 3440, Level = LogLevel.Information, Message = "starting initial corruption check")]
     public static partial void InitialCheckStarts(ILogger logger);
 

@@ -63,6 +63,12 @@ public sealed record MemberOptions
     /// <summary>Whether to reject membership changes that endanger the quorum (<c>--strict-reconfig-check</c>).</summary>
     public bool StrictReconfigCheck { get; init; } = true;
 
+    /// <summary>The number of learners beyond which this member adds none (<c>--max-learners</c>).</summary>
+    public int LearnersMax { get; init; } = 1;
+
+    /// <summary>Whether a member that is added as a learner stays one until it is promoted (<c>--standby-learners</c>).</summary>
+    public bool AddsStandbyLearners { get; init; }
+
     /// <summary>Whether a member runs a pre-vote before it campaigns (<c>--pre-vote</c>; 3.4 dialect only).</summary>
     public bool PreVote { get; init; } = true;
 

@@ -56,30 +56,20 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
         return response;
     }
 
-    /// <summary>
-    /// Handles a promotion request. Learners are promoted automatically once they catch up, so a remaining learner is not ready.
-    /// </summary>
-    public ValueTask<IMessage> PromoteAsync(MemberPromoteRequest request, V3Call call)
+    public async ValueTask<IMessage> PromoteAsync(MemberPromoteRequest request, V3Call call)
     {
-        if (!member.Cluster.Members.TryGetValue(new MemberId(request.ID), out var known))
-        {
-            throw RpcErrors.Of(new MembershipResult.Failed(MembershipFailure.IdNotFound));
-        }
-
-        if (known.IsLearner)
-        {
-            throw RpcErrors.LearnerNotReady();
-        }
+        var id = new MemberId(request.ID);
+        var result = await member.Learners.PromoteAsync(id, isForwarded: false, call.CancellationToken);
 
         // Succeed for a member that was promoted automatically: scripts that add a learner retry the promotion until it succeeds.
-        if (!member.Cluster.Promoted.Contains(known.Id))
+        if (result is not MembershipResult.Failed { Failure: MembershipFailure.NotLearner } || !AutoPromotionMark.IsOn(id))
         {
-            throw RpcErrors.Of(new MembershipResult.Failed(MembershipFailure.NotLearner));
+            MemberOrThrow(result);
         }
 
         var response = new MemberPromoteResponse { Header = Header() };
         response.Members.AddRange(AllMembers());
-        return new(response);
+        return response;
     }
 
     private static string[] ParseUrls(RepeatedField<string> urls) =>

@@ -55,6 +55,8 @@ internal static class RpcErrors
         MembershipFailure.IdNotFound or MembershipFailure.IdRemoved => New(StatusCode.NotFound, "member not found"),
         MembershipFailure.PeerUrlExists => New(StatusCode.FailedPrecondition, "Peer URLs already exists"),
         MembershipFailure.NotLearner => New(StatusCode.FailedPrecondition, "can only promote a learner member"),
+        MembershipFailure.LearnerNotReady =>
+            New(StatusCode.FailedPrecondition, "can only promote a learner member which is in sync with leader"),
         MembershipFailure.TooManyLearners => New(StatusCode.FailedPrecondition, "too many learner members in cluster"),
         MembershipFailure.NotEnoughStarted =>
             // As in etcd, although it intends another code.
@@ -105,9 +107,6 @@ internal static class RpcErrors
     public static RpcException NotSupportedForLearner() => New(StatusCode.Unavailable, "rpc not supported for learner");
 
     public static RpcException InvalidMemberUrls() => New(StatusCode.InvalidArgument, "given member URLs are invalid");
-
-    public static RpcException LearnerNotReady() =>
-        New(StatusCode.FailedPrecondition, "can only promote a learner member which is in sync with leader");
 
     public static RpcException NotLeader() => New(StatusCode.FailedPrecondition, "not leader");
 

@@ -13,6 +13,7 @@ internal static class MembershipErrors
         MembershipFailure.IdNotFound => "membership: ID not found",
         MembershipFailure.PeerUrlExists => "membership: peerURL exists",
         MembershipFailure.NotLearner => "membership: can only promote a learner member",
+        MembershipFailure.LearnerNotReady => "etcdserver: can only promote a learner member which is in sync with leader",
         MembershipFailure.TooManyLearners => "membership: too many learner members in cluster",
         MembershipFailure.BadPeerUrl => "the peer URL cannot be that of this member",
         MembershipFailure.NotEnoughStarted =>

@@ -1,21 +1,25 @@
 using System.Globalization;
+using System.Text;
+using Netcd.Api.Members;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Raft;
 using Netcd.Server;
+using Netcd.Server.Membership;
 
 namespace Netcd.Api.Peers;
 
-/// <summary>
-/// Serves <c>/members/promote/</c>, where etcd 3.4 members ask the leader to promote a learner. A netcd leader promotes a learner
-/// automatically once it has caught up, so a member that is still a learner is behind.
-/// </summary>
+/// <summary>Serves <c>/members/promote/</c>, where members ask the leader to promote a learner.</summary>
+/// <remarks>
+/// Needs no token, since most etcd releases forward none. The member that was asked has checked its caller, and a peer could propose the
+/// change anyway.
+/// </remarks>
 internal sealed class PromotionEndpoint(Member member, ClusterIdHeader clusterId)
 {
     /// <summary>The path prefix of this endpoint. The rest of the path is a member ID in decimal.</summary>
     public static ReadOnlySpan<byte> Prefix => "/members/promote/"u8;
 
-    public void Handle(HttpExchange exchange)
+    public async ValueTask HandleAsync(HttpExchange exchange)
     {
         if (exchange.Method != RequestMethod.Post)
         {
@@ -31,21 +35,22 @@ internal sealed class PromotionEndpoint(Member member, ClusterIdHeader clusterId
                 exchange,
                 statusCode: 404,
                 [.. "member "u8, .. name, .. " not found in cluster"u8]);
+            return;
         }
-        else if (!member.Cluster.Members.TryGetValue(new MemberId(id), out var learner))
+
+        if (await member.Learners.PromoteAsync(new MemberId(id), isForwarded: true, exchange.Aborted) is MembershipResult.Failed failed)
         {
-            TextPage.Write(exchange, statusCode: 404, "membership: ID not found"u8);
+            var status = failed.Failure switch
+            {
+                MembershipFailure.IdNotFound or MembershipFailure.IdRemoved => 404,
+                MembershipFailure.NotLearner or MembershipFailure.LearnerNotReady => 412,
+                _ => 500,
+            };
+            TextPage.Write(exchange, status, Encoding.UTF8.GetBytes(MembershipErrors.CauseOf(failed.Failure)));
+            return;
         }
-        else if (!learner.IsLearner)
-        {
-            TextPage.Write(exchange, statusCode: 412, "membership: can only promote a learner member"u8);
-        }
-        else
-        {
-            TextPage.Write(
-                exchange,
-                statusCode: 412,
-                "etcdserver: can only promote a learner member which is in sync with leader"u8);
-        }
+
+        exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        MembersJson.WriteForPeers(exchange.Body, member.Cluster.Members.Values);
     }
 }

@@ -15,7 +15,8 @@ internal sealed class DriverComponents
     private readonly PeerRoster _roster;
 
     /// <exception cref="MemberStartException">The cluster has moved to a version that this member does not support.</exception>
-    public DriverComponents(SharedComponents shared, StartupState start, MembershipChanges changes, V3Components v3)
+    public DriverComponents(
+        SharedComponents shared, StartupState start, MembershipChanges changes, LearnerPromotion promotion, V3Components v3)
     {
         (_shared, _start) = (shared, start);
         var (options, directory, state, logger) = (shared.Options, shared.Directory, shared.State, shared.Logger);
@@ -40,7 +41,7 @@ internal sealed class DriverComponents
                 membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _membershipLog, logger),
             new ReadIndexBatcher(
                 node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex),
-            CreateLeaderDuties(shared, changes, v3),
+            CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
             new MessageSender(peers, shared.ClockSync, transfers),
@@ -74,7 +75,8 @@ internal sealed class DriverComponents
         }
     }
 
-    private static LeaderDuties CreateLeaderDuties(SharedComponents shared, MembershipChanges changes, V3Components v3) => new(
+    private static LeaderDuties CreateLeaderDuties(
+        SharedComponents shared, MembershipChanges changes, LearnerPromotion promotion, V3Components v3) => new(
         shared.Node,
         new V2ExpirySweep(
             shared.State.Keys,
@@ -86,8 +88,7 @@ internal sealed class DriverComponents
         shared.PeerCapabilities,
         v3.Corruption,
         new LearnerPromoter(
-            shared.Id, shared.Options.ElectionTicks, shared.Membership, changes, shared.Peers, shared.Inquiry, shared.Logger,
-            shared.Lifetime.Stopping),
+            shared.Options.ElectionTicks, shared.Membership, changes, promotion, shared.Proposals, shared.Peers, shared.Lifetime.Stopping),
         shared.ClockSync,
         shared.Clock);
 }

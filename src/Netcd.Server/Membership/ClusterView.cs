@@ -16,9 +16,6 @@ public sealed record ClusterView
     /// <summary>The IDs of removed members, which can never rejoin.</summary>
     public ImmutableSortedSet<MemberId> Removed { get; init; } = [];
 
-    /// <summary>The members promoted from learners, as far as the log goes back. A restart may lose some.</summary>
-    public ImmutableSortedSet<MemberId> Promoted { get; init; } = [];
-
     /// <summary>The version that all members agreed on, such as <c>3.4.0</c>; null until it is decided.</summary>
     public string? Version { get; init; }
 

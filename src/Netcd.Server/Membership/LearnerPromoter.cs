@@ -1,152 +1,94 @@
-using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Proposals;
 using Netcd.Transport;
-using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
-/// <summary>Promotes a learner to a voter as soon as it has caught up. Driver thread only.</summary>
+/// <summary>Promotes the learners with an <see cref="AutoPromotionMark"/> as soon as they have caught up. Driver thread only.</summary>
 /// <remarks>
-/// The leader measures catch-up in rounds (thesis §4.2.1). A learner has caught up when it receives, within one election timeout, all
-/// that the log held at the start of a round. Other members request the promotion from the leader, because an etcd leader promotes only
-/// on request. Any netcd also restores a learner flag that an etcd has lost.
+/// Followers try too, because an etcd leader promotes only on request. Any netcd also sets the learner flag of a member that lacks it.
 /// </remarks>
 internal sealed class LearnerPromoter(
-    MemberId self,
     int electionTicks,
     ClusterMembership membership,
     MembershipChanges changes,
+    LearnerPromotion promotion,
+    Proposer proposals,
     IPeerTransport peers,
-    IClusterInquiry inquiry,
-    ILogger logger,
     CancellationToken stopping)
 {
-    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
-
-    private CatchUpRound? _round;
     private int _ticksToWait; // The delay after an attempt, until it has a result or can be retried.
-    private volatile bool _isRequesting;
+    private Task _requests = Task.CompletedTask;
+    private Task<ProposalResult.Failed?>? _readIndex;
 
     /// <summary>Call it on each tick.</summary>
     public void Observe(RaftNode node)
     {
+        promotion.Progress.Observe(node);
         if (node.Configuration.Learners.IsEmpty)
         {
-            (_round, _ticksToWait) = (null, 0);
+            (_readIndex, _ticksToWait) = (null, 0);
+            return;
         }
-        else if (_ticksToWait > 0)
+
+        if (_ticksToWait > 0)
         {
             _ticksToWait--;
+            return;
         }
-        else if (FindUnflaggedLearner(node) is { } unflagged)
+
+        if (FindUnflaggedLearner(node) is { } unflagged)
         {
-            _ticksToWait = 2 * electionTicks;
-            _ = changes.RestoreLearnerFlagAsync(unflagged, CancellationToken.None).AsTask();
+            RestoreFlag(unflagged);
+            return;
         }
-        else if (node.Role == RaftRole.Leader)
+
+        _readIndex = null;
+        var learners = node.Configuration.Learners.Where(AutoPromotionMark.IsOn);
+        if (node.Role == RaftRole.Leader && learners.FirstOrDefault(promotion.IsReady) is var ready && ready != MemberId.None)
         {
-            PromoteIfCaughtUp(node);
+            _ticksToWait = 2 * electionTicks; // Another change may be pending. The promotion is then proposed again.
+            _ = promotion.Propose(ready);
         }
-        else
+        else if (node.Role != RaftRole.Leader && _requests.IsCompleted
+            && learners.Where(learner => learner == membership.Id || peers.ActiveSince(learner) is not null).ToArray() is [_, ..] reachable)
         {
-            _round = null;
-            RequestPromotion(node);
+            _ticksToWait = electionTicks;
+            _requests = RequestPromotionsAsync(reachable);
         }
     }
 
     /// <summary>Finds a Raft learner that the membership records as a voter.</summary>
-    private MemberRecord? FindUnflaggedLearner(RaftNode node) =>
-        node.Leader != MemberId.None
-        && membership.Current.Members.TryGetValue(node.Configuration.Learners[0], out var record) && !record.IsLearner
-            ? record
-            : null;
+    private MemberRecord? FindUnflaggedLearner(RaftNode node) => node.Leader == MemberId.None ? null : node.Configuration.Learners
+        .Select(learner => membership.Current.Members.GetValueOrDefault(learner))
+        .FirstOrDefault(static record => record is { IsLearner: false });
 
-    private void PromoteIfCaughtUp(RaftNode node)
+    /// <summary>Waits for a read index first: a member that replays old entries would flag a member that is a voter by now.</summary>
+    private void RestoreFlag(MemberRecord unflagged)
     {
-        var learner = node.Configuration.Learners[0]; // etcd 3.4 allows one learner at a time.
-        if (_round is null || _round.Learner != learner)
+        _readIndex ??= proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask();
+        if (_readIndex is { IsCompletedSuccessfully: true, Result: null })
         {
-            _round = new CatchUpRound(learner, node.Last.Index);
-            return;
+            _ticksToWait = 2 * electionTicks;
+            _ = changes.RestoreLearnerFlagAsync(unflagged, CancellationToken.None).AsTask();
         }
 
-        _round.Ticks++;
-        if (MatchOf(learner, node) < _round.Target)
-        {
-            return;
-        }
-
-        if (_round.Ticks > electionTicks)
-        {
-            _round = new CatchUpRound(learner, node.Last.Index);
-            return;
-        }
-
-        _round = null;
-        _ticksToWait = 2 * electionTicks; // Another change may be pending. The promotion is then proposed again.
-        MemberLog.Promotes(logger, learner);
-        _ = changes.PromoteAsync(learner, CancellationToken.None).AsTask();
+        _readIndex = _readIndex.IsCompleted ? null : _readIndex;
     }
 
-    private static ulong MatchOf(MemberId learner, RaftNode node)
-    {
-        foreach (var progress in node.Progress())
-        {
-            if (progress.Id == learner)
-            {
-                return progress.Match;
-            }
-        }
-
-        return 0;
-    }
-
-    /// <summary>Asks the leader, which knows the learner's progress, to promote it. Skipped while the learner is unreachable.</summary>
-    private void RequestPromotion(RaftNode node)
-    {
-        var learner = node.Configuration.Learners[0];
-        if (_isRequesting || (learner != self && peers.ActiveSince(learner) is null)
-            || !membership.Current.Members.TryGetValue(node.Leader, out var leader))
-        {
-            return;
-        }
-
-        _ticksToWait = electionTicks;
-        _isRequesting = true;
-        _ = RequestPromotionAsync(leader, learner);
-    }
-
-    private async Task RequestPromotionAsync(MemberRecord leader, MemberId learner)
+    private async Task RequestPromotionsAsync(MemberId[] learners)
     {
         try
         {
-            foreach (var url in leader.PeerUrls)
+            foreach (var learner in learners)
             {
-                if (await inquiry.RequestPromotionAsync(url, learner, PeerTimeout, stopping))
-                {
-                    MemberLog.PromotedOnRequest(logger, leader.Id, learner);
-                    return;
-                }
+                await promotion.PromoteAsync(learner, isForwarded: false, stopping);
             }
         }
         catch (OperationCanceledException)
         {
             // This member is stopping.
         }
-        finally
-        {
-            _isRequesting = false;
-        }
-    }
-
-    /// <summary>A catch-up round. Its target is the last log index at the start of the round.</summary>
-    private sealed class CatchUpRound(MemberId learner, ulong target)
-    {
-        public MemberId Learner => learner;
-
-        public ulong Target => target;
-
-        public int Ticks { get; set; }
     }
 }

@@ -17,13 +17,19 @@ internal sealed class MembershipChanges(
     ClusterMembership membership,
     IPeerTransport peers,
     PeerUrlCheck urls,
+    LearnerLimit learners,
     DriverInbox inbox,
     PendingProposals pending,
     RequestIdSequence requestIds,
     bool isStrict,
+    bool addsStandbys,
     TimeProvider time,
     ILogger logger) : IMembershipChanges
 {
+    private const int FlagPollsMax = 100;
+
+    private static readonly TimeSpan FlagPollInterval = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The first cluster version in which all members support learners.</summary>
     private static readonly Version FirstWithLearners = new(3, 4);
 
@@ -34,38 +40,65 @@ internal sealed class MembershipChanges(
 
     public bool IsQuorumConnected => QuorumGuard.HasQuorum(membership.Current, self, peers.ActiveSince);
 
-    public ValueTask<MembershipResult> AddAsync(
-        IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
+    public async ValueTask<MembershipResult> AddAsync(IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
         var view = membership.Current;
-        var isChecked = isStrict && !isForced;
-        var isLearner = !isForced && SupportsLearners(view) && (isChecked || QuorumGuard.FindLearner(view) is null);
-        return AddAsync(view, peerUrls, isLearner, isChecked, cancellationToken);
-    }
-
-    public ValueTask<MembershipResult> AddLearnerAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken) =>
-        AddAsync(membership.Current, peerUrls, isLearner: true, isChecked: isStrict, cancellationToken);
-
-    private async ValueTask<MembershipResult> AddAsync(
-        ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, bool isChecked, CancellationToken cancellationToken)
-    {
-        var rejection = isLearner && !SupportsLearners(view) ? NoLearnersYet
-            : isChecked ? await ValidateAddAsync(view, peerUrls, isLearner, cancellationToken)
-            : null;
-        if (rejection is not null)
+        var mayBeLearner = !isForced && SupportsLearners(view);
+        var noRoom = mayBeLearner ? await learners.ValidateAsync(view, countsStandbys: false, cancellationToken) : null;
+        if (noRoom is not null && isStrict)
         {
-            MemberLog.AddRefused(logger, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
-            return rejection;
+            return Refuse(peerUrls, noRoom);
         }
 
+        var isLearner = mayBeLearner && noRoom is null;
+        return await AddAsync(view, peerUrls, isLearner, isStandby: false, isChecked: isStrict && !isForced, cancellationToken);
+    }
+
+    public async ValueTask<MembershipResult> AddLearnerAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken)
+    {
+        var view = membership.Current;
+        return (SupportsLearners(view) ? await learners.ValidateAsync(view, countsStandbys: true, cancellationToken) : NoLearnersYet)
+            is { } rejection
+            ? Refuse(peerUrls, rejection)
+            : await AddAsync(view, peerUrls, isLearner: true, isStandby: addsStandbys, isChecked: isStrict, cancellationToken);
+    }
+
+    private async ValueTask<MembershipResult> AddAsync(
+        ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, bool isStandby, bool isChecked,
+        CancellationToken cancellationToken)
+    {
+        if (isChecked && await ValidateAddAsync(view, peerUrls, isLearner, cancellationToken) is { } rejection)
+        {
+            return Refuse(peerUrls, rejection);
+        }
+
+        // etcd rejects a second member with the learner flag. So a further learner is added without it, and gets it from the promoter.
+        var id = IdentityHash.OfAddedMember(peerUrls, time.GetUtcNow());
         var member = new MemberRecord
         {
-            Id = IdentityHash.OfAddedMember(peerUrls, time.GetUtcNow()),
+            Id = isLearner && !isStandby ? AutoPromotionMark.ApplyTo(id) : id,
             PeerUrls = Sorted(peerUrls),
-            IsLearner = isLearner,
+            IsLearner = isLearner && !view.Members.Values.Any(static other => other.IsLearner),
         };
         var type = isLearner ? ConfChangeType.AddLearner : ConfChangeType.AddMember;
-        return await ProposeAsync(type, member.Id, MemberJson.WriteContext(member), cancellationToken);
+        var result = await ProposeAsync(type, member.Id, MemberJson.WriteContext(member), cancellationToken);
+        if (isLearner == member.IsLearner || result is not MembershipResult.Done)
+        {
+            return result;
+        }
+
+        for (var polls = 0; polls < FlagPollsMax && !IsLearner(member.Id); polls++)
+        {
+            await Task.Delay(FlagPollInterval, time, cancellationToken);
+        }
+
+        return new MembershipResult.Done(member with { IsLearner = true });
+    }
+
+    private MembershipResult.Failed Refuse(IReadOnlyList<string> peerUrls, MembershipResult.Failed rejection)
+    {
+        MemberLog.AddRefused(logger, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
+        return rejection;
     }
 
     public ValueTask<MembershipResult> RemoveAsync(

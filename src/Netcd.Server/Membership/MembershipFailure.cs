@@ -17,7 +17,10 @@ public enum MembershipFailure
     /// <summary>Only a learner can be promoted.</summary>
     NotLearner,
 
-    /// <summary>The cluster already has a learner.</summary>
+    /// <summary>The learner has not caught up with the leader.</summary>
+    LearnerNotReady,
+
+    /// <summary>The cluster has no room for another learner.</summary>
     TooManyLearners,
 
     /// <summary>No result in time: no leader, no quorum, or another change was pending. The change may still be applied.</summary>

@@ -34,6 +34,9 @@ internal sealed class MembershipLogger(ClusterId cluster, ulong loggedIndex, ILo
             case ConfChangeType.UpdateMember:
                 MemberLog.MemberUpdated(logger, member.Id, peerUrls, cluster);
                 break;
+            case ConfChangeType.AddLearner when !AutoPromotionMark.IsOn(member.Id):
+                MemberLog.StandbyAdded(logger, member.Id, peerUrls, cluster);
+                break;
             case ConfChangeType.AddLearner:
                 MemberLog.LearnerAdded(logger, member.Id, peerUrls, cluster);
                 break;

@@ -27,23 +27,16 @@ internal static class MembershipRules
     public static ClusterView Apply(ClusterView view, ConfChangeType change, MemberRecord member) =>
         change == ConfChangeType.RemoveMember
             ? view with { Members = view.Members.Remove(member.Id), Removed = view.Removed.Add(member.Id) }
-            : view with
-            {
-                Members = view.Members.SetItem(member.Id, member),
-                Promoted = !member.IsLearner && view.Members.TryGetValue(member.Id, out var before) && before.IsLearner
-                    ? view.Promoted.Add(member.Id)
-                    : view.Promoted,
-            };
+            : view with { Members = view.Members.SetItem(member.Id, member) };
 
     public static bool IsPeerUrlTaken(ClusterView view, MemberRecord member) => view.Members.Values.Any(
         other => other.Id != member.Id && other.PeerUrls.Any(url => member.PeerUrls.Contains(url)));
 
     private static MembershipResult Add(ClusterView view, ConfChange change)
     {
-        var member = MemberJson.Read(change.Context, new MemberRecord { Id = change.Member }) with
-        {
-            IsLearner = change.Type == ConfChangeType.AddLearner,
-        };
+        // As in etcd, a Raft learner may lack the flag, and does not count against the limit then.
+        var member = MemberJson.Read(change.Context, new MemberRecord { Id = change.Member });
+        member = member with { IsLearner = member.IsLearner && change.Type == ConfChangeType.AddLearner };
         var isKnown = view.Members.TryGetValue(change.Member, out var known);
         if (MemberJson.IsPromotion(change.Context))
         {

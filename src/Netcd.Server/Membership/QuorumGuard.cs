@@ -38,21 +38,10 @@ internal static class QuorumGuard
                 + FormatNames(voters.Where(voter => voter.Id != self && !(activeSince(voter.Id) < now - ConnectedTimeMin))));
     }
 
-    /// <summary>
-    /// Returns why a learner cannot be added now, or null if it can. It has no vote, so this needs only a connected quorum and no other
-    /// learner: etcd 3.4 allows one at a time.
-    /// </summary>
+    /// <summary>Returns why a learner cannot be added now, or null. It has no vote, so this needs only a connected quorum.</summary>
     public static MembershipResult.Failed? ValidateAddLearner(
         ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
     {
-        if (FindLearner(view) is { } learner)
-        {
-            return Rejected(
-                MembershipFailure.TooManyLearners,
-                $"member {learner.Id} at {string.Join(',', learner.PeerUrls)} was added before and has not caught up yet; "
-                + "start it, or remove it if its URL is wrong");
-        }
-
         if (HasQuorum(view, self, activeSince))
         {
             return null;
@@ -125,10 +114,6 @@ internal static class QuorumGuard
                 $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not respond at "
                 + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
     }
-
-    /// <summary>Returns the cluster's learner, or null.</summary>
-    public static MemberRecord? FindLearner(ClusterView view) =>
-        view.Members.Values.FirstOrDefault(member => member.IsLearner);
 
     public static int QuorumOf(int voters) => (voters / 2) + 1;
 

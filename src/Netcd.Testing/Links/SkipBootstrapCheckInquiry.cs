@@ -29,7 +29,7 @@ internal sealed class SkipBootstrapCheckInquiry(IClusterInquiry inner) : ICluste
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.SendLeaseRequestAsync(peerUrl, path, request, timeout, cancellationToken);
 
-    public Task<bool> RequestPromotionAsync(string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
+    public Task<bool?> RequestPromotionAsync(string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.RequestPromotionAsync(peerUrl, learner, timeout, cancellationToken);
 
     public Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken) =>

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
@@ -83,16 +84,21 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             cancellationToken,
             LeaseResponseBytesMax);
 
-    public async Task<bool> RequestPromotionAsync(
+    public async Task<bool?> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
         await QueryAsync(
             peerUrl,
             HttpMethod.Post,
             string.Create(CultureInfo.InvariantCulture, $"/members/promote/{learner.Value}"),
             content: null,
-            static (response, body) => response.StatusCode == HttpStatusCode.OK ? body : null,
+            static (response, _) => new StrongBox<HttpStatusCode>(response.StatusCode),
             timeout,
-            cancellationToken) is not null;
+            cancellationToken) switch
+        {
+            { Value: HttpStatusCode.OK } => true,
+            { Value: HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed } => false,
+            _ => null,
+        };
 
     public async Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken)
     {

@@ -44,9 +44,9 @@ public interface IClusterInquiry
 
     /// <summary>
     /// Asks the leader at <paramref name="peerUrl"/> to promote a learner (<c>POST /members/promote/</c>). Returns false if it does
-    /// not, for example because the learner has not caught up.
+    /// not, for example because the learner has not caught up. Returns null without a verdict, as from an etcd that wants a token.
     /// </summary>
-    Task<bool> RequestPromotionAsync(
+    Task<bool?> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>

@@ -76,6 +76,16 @@ internal static class EtcdFlags
     public static readonly Flag<string> InitialClusterToken = new(
         "initial-cluster-token", "etcd-cluster", FlagReaders.Text, "Token that makes the cluster and member IDs unique at bootstrap.");
 
+    public static readonly Flag<int> MaxLearners = new(
+        "max-learners", "1", FlagReaders.Count, "Number of learners beyond which this member adds none.")
+    {
+        DeprecatedAlias = new Flag<int>("experimental-max-learners", "1", FlagReaders.Count, help: ""),
+    };
+
+    public static readonly Flag<bool> StandbyLearners = new(
+        "standby-learners", "false", FlagReaders.Boolean,
+        "Keep the members of 'member add --learner' without a vote until 'member promote', as etcd does.");
+
     public static readonly Flag<bool> StrictReconfigCheck = new(
         "strict-reconfig-check", "true", FlagReaders.Boolean,
         "Reject membership changes that could cause quorum loss.");
@@ -163,7 +173,7 @@ internal static class EtcdFlags
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
-            StrictReconfigCheck, PreVote]),
+            StrictReconfigCheck, MaxLearners, StandbyLearners, PreVote]),
         new("Consistency", ConsistencyFlags.All),
         new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service]),
         new("Proxy", ProxyFlags.All),

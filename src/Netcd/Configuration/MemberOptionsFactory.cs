@@ -38,6 +38,8 @@ internal static class MemberOptionsFactory
         ForceNewCluster = settings.ForceNewCluster,
         ForceDespiteQuorum = settings.ForceDespiteQuorum,
         StrictReconfigCheck = settings.StrictReconfigCheck,
+        LearnersMax = settings.MaxLearners,
+        AddsStandbyLearners = settings.StandbyLearners,
         PreVote = settings.PreVote,
         AdvancesElectionTicks = settings.InitialElectionTickAdvance,
         SnapshotCount = settings.SnapshotCount,

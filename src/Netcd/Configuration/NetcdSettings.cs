@@ -53,6 +53,10 @@ internal sealed record NetcdSettings
 
     public required bool StrictReconfigCheck { get; init; }
 
+    public required int MaxLearners { get; init; }
+
+    public required bool StandbyLearners { get; init; }
+
     public required bool PreVote { get; init; }
 
     public required bool InitialElectionTickAdvance { get; init; }
@@ -170,6 +174,8 @@ internal sealed record NetcdSettings
                 : string.Join(',', peerUrls.Select(url => $"{name}={url}")),
             InitialClusterIsNew = flags.Get(EtcdFlags.InitialClusterState) == "new",
             InitialClusterToken = flags.Get(EtcdFlags.InitialClusterToken),
+            MaxLearners = flags.Get(EtcdFlags.MaxLearners),
+            StandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
             StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
             PreVote = flags.Get(EtcdFlags.PreVote),
             InitialElectionTickAdvance = flags.Get(EtcdFlags.InitialElectionTickAdvance),

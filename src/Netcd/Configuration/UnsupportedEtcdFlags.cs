@@ -58,7 +58,6 @@ internal static class UnsupportedEtcdFlags
         [Text("experimental-downgrade-check-time", "5s")] = "netcd checks member versions automatically",
         [Text("log-rotation-config-json", "")] = "use logrotate",
         [Text("self-signed-cert-validity", "1")] = "netcd's self-signed certificates have a fixed validity",
-        [Text("experimental-max-learners", "1")] = "netcd adds every new member as a learner",
         [Text("experimental-compaction-sleep-interval", "0s")] = BackendReason,
         [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = BackendReason,
         [Text("experimental-warning-unary-request-duration", "300ms")] = V3Reason,

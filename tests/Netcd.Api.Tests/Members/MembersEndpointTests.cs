@@ -88,7 +88,7 @@ public sealed class MembersEndpointTests
 
         // The ID is derived from the URL and the time, which the test controls.
         const string Added = """{"id":"IDENTITY","name":"","peerURLs":["http://127.0.0.1:1"],"clientURLs":[]}""";
-        var id = IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start);
+        var id = AutoPromotionMark.ApplyTo(IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start));
         var added = Added.Replace("IDENTITY", id.ToString());
         Assert.Equal((201, added + "\n"), (response.Status, response.Body));
         Assert.Equal("application/json", response["Content-Type"]);
@@ -116,7 +116,7 @@ public sealed class MembersEndpointTests
 
         var response = await server.GetAsync("/netcd/members");
 
-        var id = IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start);
+        var id = AutoPromotionMark.ApplyTo(IdentityHash.OfAddedMember(["http://127.0.0.1:1"], ApiServer.Start));
         Assert.Equal((200, "application/json"), (response.Status, response["Content-Type"]));
         Assert.Matches(
             """^\{"answeredBy":"b5179d13d0285315","leader":"b5179d13d0285315","term":2,"commitIndex":\d+,"voters":1,"quorum":1,"reachableVoters":1,"mayLose":0,"v3Revision":1,"v3AuthEnabled":false,"members":\[""",

@@ -213,6 +213,95 @@ public class LearnerTests
         await cluster.PutAsync(alone, "/after", "y");
     }
 
+    [Fact]
+    public async Task A_standby_gets_no_vote_from_any_member_until_it_is_promoted()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            static options => options with { AddsStandbyLearners = options.Name == "a" }, "a", "b");
+        var standby = AssertDone(await AddLearnerAsync(cluster, cluster["a"], "c"));
+        var leader = await cluster.LeaderAsync();
+        Assert.Equal(MembershipFailure.LearnerNotReady, FailureOf(await PromoteAsync(cluster, leader, standby)));
+        await JoinAsync(cluster, "c", "a", "b", "c");
+        await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(cluster["b"].Id));
+        await cluster.TickAsync(100);
+        Assert.True(cluster["b"].Cluster.Members[standby.Id].IsLearner);
+
+        cluster.Network.Isolate(standby.Id); // It has the whole log, but a vote for it could cost the quorum.
+        Assert.Equal(MembershipFailure.LearnerNotReady, FailureOf(await PromoteAsync(cluster, cluster["b"], standby)));
+        cluster.Network.Reconnect(standby.Id);
+
+        Assert.False(AssertDone(await PromoteAsync(cluster, cluster["b"], standby)).IsLearner);
+        Assert.Equal(MembershipFailure.NotLearner, FailureOf(await PromoteAsync(cluster, cluster["b"], standby)));
+    }
+
+    [Fact]
+    public async Task A_follower_without_the_leaders_verdict_promotes_only_a_learner_that_has_caught_up()
+    {
+        await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 1, "a", "b");
+        var leader = await cluster.LeaderAsync();
+        var follower = cluster.Members.Single(member => member != leader);
+        var standby = AssertDone(await AddLearnerAsync(cluster, leader, "c"));
+        var joined = await JoinAsync(cluster, "c", "a", "b", "c");
+        cluster.Network.PromotionVerdict = null;
+        cluster.Network.ShouldDrop = message => message.To == standby.Id && message.Entries.Count > 0;
+        await V3ReplicationTests.PutAsync(cluster, leader, "k", "v");
+
+        Assert.Equal(MembershipFailure.LearnerNotReady, FailureOf(await PromoteAsync(cluster, follower, standby)));
+
+        cluster.Network.ShouldDrop = static _ => false;
+        await cluster.TickUntilAsync(() => V3ReplicationTests.Read(joined, "k") == "v", "it to catch up");
+        Assert.False(AssertDone(await PromoteAsync(cluster, follower, standby)).IsLearner);
+    }
+
+    [Fact]
+    public async Task Standbys_are_limited_but_do_not_block_a_new_voter()
+    {
+        await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 2, "a");
+        var leader = cluster["a"];
+        var first = AssertDone(await AddLearnerAsync(cluster, leader, "b"));
+        await JoinAsync(cluster, "b", "a", "b");
+        var second = AssertDone(await AddLearnerAsync(cluster, leader, "c"));
+        await JoinAsync(cluster, "c", "a", "b", "c");
+        Assert.Equal(MembershipFailure.TooManyLearners, FailureOf(await AddLearnerAsync(cluster, leader, "d")));
+
+        var voter = AssertDone(await AddAsync(cluster, leader, RunningCluster.UrlOf("d")));
+        var joined = await JoinAsync(cluster, "d", "a", "b", "c", "d");
+        await cluster.TickUntilAsync(() => !joined.Cluster.Members[voter.Id].IsLearner && joined.Cluster.Members[first.Id].IsLearner, "it");
+        await cluster.TickAsync(50);
+
+        Assert.All(cluster.Members, member => Assert.Equal(
+            new[] { first.Id, second.Id }.Order(), member.Cluster.Members.Values.Where(row => row.IsLearner).Select(row => row.Id)));
+    }
+
+    [Fact]
+    public async Task A_second_learner_is_refused_while_a_member_might_be_an_older_netcd()
+    {
+        await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 2, InitialMembers);
+        AssertDone(await AddLearnerAsync(cluster, cluster["a"], "d"));
+        var older = cluster["c"].Id;
+        await cluster.StopAsync("c");
+
+        var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, cluster["a"], "e"));
+
+        Assert.StartsWith($"member {older} is down, or is an older netcd", refused.Explanation, StringComparison.Ordinal);
+    }
+
+    private static async Task<RunningCluster> BootstrapWithStandbysAsync(int learnersMax, params string[] names)
+    {
+        var cluster = await RunningCluster.BootstrapAsync(
+            options => options with { AddsStandbyLearners = true, LearnersMax = learnersMax, ServesV3 = true }, names);
+        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        return cluster;
+    }
+
+    private static Task<MembershipResult> AddLearnerAsync(RunningCluster cluster, Member through, string name) =>
+        cluster.TickUntilDoneAsync(through.Changes.AddLearnerAsync([RunningCluster.UrlOf(name)], CancellationToken.None).AsTask());
+
+    private static Task<MembershipResult> PromoteAsync(RunningCluster cluster, Member through, MemberRecord learner) =>
+        cluster.TickUntilDoneAsync(through.Learners.PromoteAsync(learner.Id, isForwarded: false, CancellationToken.None));
+
+    private static MembershipFailure FailureOf(MembershipResult result) => Assert.IsType<MembershipResult.Failed>(result).Failure;
+
     private static IEnumerable<MemberStatus> RowsOf(ClusterStatus status, MemberRecord member) =>
         status.Members.Where(row => row.Member.Id == member.Id);
 

@@ -67,10 +67,10 @@ public class ClusterMembershipTests
     public void A_learner_becomes_a_voter_by_promotion_and_not_by_being_added_again()
     {
         Assert.Equal(Failed(MembershipFailure.IdNotFound), Promote());
-        Apply(ConfChangeType.AddLearner, One);
+        Apply(ConfChangeType.AddLearner, One with { IsLearner = true });
         Assert.True(_membership.Current.Members[One.Id].IsLearner);
         Assert.Equal(Failed(MembershipFailure.IdExists), Apply(ConfChangeType.AddMember, One));
-        Assert.Equal(Failed(MembershipFailure.TooManyLearners), Apply(ConfChangeType.AddLearner, Two));
+        Assert.Equal(Failed(MembershipFailure.TooManyLearners), Apply(ConfChangeType.AddLearner, Two with { IsLearner = true }));
 
         Assert.IsType<MembershipResult.Done>(Promote());
         Assert.Equal(Failed(MembershipFailure.NotLearner), Promote());
@@ -82,7 +82,7 @@ public class ClusterMembershipTests
     [Fact]
     public void An_update_carries_the_learner_flag_and_an_update_by_etcd_clears_it()
     {
-        Apply(ConfChangeType.AddLearner, One);
+        Apply(ConfChangeType.AddLearner, One with { IsLearner = true });
 
         Apply(ConfChangeType.UpdateMember, One with { IsLearner = true, PeerUrls = ["http://one:1"] });
         Assert.Equal("""{"peerURLs":["http://one:1"],"isLearner":true}""", ValueAt("/0/members/1/raftAttributes"));

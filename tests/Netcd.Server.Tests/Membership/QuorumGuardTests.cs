@@ -28,7 +28,6 @@ public class QuorumGuardTests
     [InlineData("1 2 3-", null)] // Two of three are a quorum.
     [InlineData("1 2 3!", null)]
     [InlineData("1 2- 3-", MembershipFailure.Unhealthy)]
-    [InlineData("1 2 3~", MembershipFailure.TooManyLearners)]
     [InlineData("1 2 3- 4-", MembershipFailure.Unhealthy)]
     public void Adding_a_learner(string members, MembershipFailure? expected)
     {

@@ -88,7 +88,8 @@ public class ForceNewClusterChangesTests
     {
         Type = type,
         Member = member,
-        Context = MemberJson.WriteContext(new MemberRecord { Id = member, PeerUrls = [url] }),
+        Context = MemberJson.WriteContext(
+            new MemberRecord { Id = member, PeerUrls = [url], IsLearner = type == ConfChangeType.AddLearner }),
     };
 
     private static Entry EntryOf(ConfChange change, ulong index)

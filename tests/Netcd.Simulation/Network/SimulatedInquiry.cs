@@ -56,8 +56,8 @@ internal sealed class SimulatedInquiry(
     }
 
     /// <summary>A netcd leader promotes learners automatically.</summary>
-    public Task<bool> RequestPromotionAsync(
-        string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(false);
+    public Task<bool?> RequestPromotionAsync(
+        string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult<bool?>(false);
 
     public Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([peerUrl]);

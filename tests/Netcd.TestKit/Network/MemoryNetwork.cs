@@ -102,6 +102,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>Serves the hash of a revision at a peer URL. By default nobody responds.</summary>
     public Func<string, long, Task<RemoteHash?>> ServeHashRequest { get; set; } = static (_, _) => Task.FromResult<RemoteHash?>(null);
 
+    /// <summary>The leader's response to a request for a promotion. Default: false, since a netcd leader needs none.</summary>
+    public bool? PromotionVerdict { get; set; } = false;
+
     /// <summary>Cuts all links of a member.</summary>
     public void Isolate(MemberId member)
     {
@@ -144,9 +147,8 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         ServeLeaseRequest(peerUrl, request);
 
-    /// <summary>A netcd leader promotes learners automatically.</summary>
-    public Task<bool> RequestPromotionAsync(
-        string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(false);
+    public Task<bool?> RequestPromotionAsync(
+        string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(PromotionVerdict);
 
     /// <summary>Resolves all names except those under <c>invalid</c> (RFC 2606). <c>other-name-of-b</c> is an alias of <c>b</c>.</summary>
     public Task<IReadOnlyList<string>> ResolveAsync(string peerUrl, CancellationToken cancellationToken) =>

@@ -9,7 +9,9 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Apply;
 using Netcd.Server.Startup;
+using Netcd.Store;
 using Netcd.Store.Persistence;
+using Netcd.Store.Tree;
 using Netcd.Wire;
 
 namespace Netcd.Ctl.Recovery;
@@ -45,6 +47,7 @@ internal sealed class DataCopy
         var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
         _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(founder => founder.Id).Order()] };
         _v2Store = store.Freeze();
+        V2Keys = CountKeys(store);
         _cluster = RestoredMember.ClusterOf(store, initialMembers);
         _v3Entries =
         [
@@ -56,6 +59,12 @@ internal sealed class DataCopy
 
     /// <summary>The index of the snapshot, and the consistent index of the <c>db</c> beside it.</summary>
     public ulong SnapshotIndex => _snapshot.Id.Index;
+
+    /// <summary>The number of v2 keys, including hidden ones.</summary>
+    public int V2Keys { get; }
+
+    /// <summary>The number of copied v3 entries.</summary>
+    public int V3Requests => _v3Entries.Length;
 
     /// <summary>The v3 data that is not in the copied entries. Tokens are dropped, like logins: a restore must not revive them.</summary>
     public IReadOnlyList<BucketSource> V3Buckets
@@ -69,7 +78,8 @@ internal sealed class DataCopy
 
     /// <summary>Whether an exception reports an unreadable source or an unwritable target.</summary>
     public static bool IsDataError(Exception error) =>
-        error is IOException or WireFormatException or V2StoreFormatException or EntryNotApplicableException or MemberStartException;
+        error is IOException or WireFormatException or V2StoreFormatException or EntryNotApplicableException or MemberStartException
+            or MvccFormatException;
 
     /// <summary>Creates a data directory; durable on return.</summary>
     public void WriteTo(DataDirectoryOptions target, WalMetadata identity, Terminal console)
@@ -88,5 +98,20 @@ internal sealed class DataCopy
 
         directory.Wal.Save(_state, []);
         directory.CloseCleanly();
+    }
+
+    private static int CountKeys(V2Store store)
+    {
+        var (count, pending) = (0, new Stack<StoreNode>(store.Peek(KeySpaces.Client) is { } root ? [root] : []));
+        while (pending.TryPop(out var node))
+        {
+            count += node.IsDirectory ? 0 : 1;
+            foreach (var child in node.Children)
+            {
+                pending.Push(child);
+            }
+        }
+
+        return count;
     }
 }

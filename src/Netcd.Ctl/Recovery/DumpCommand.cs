@@ -22,7 +22,7 @@ internal static class DumpCommand
         // On a terminal, the output itself shows the progress.
         var reader = call.Console.IsOutputTerminal
             ? new DirectoryReader(SourceDirectory.Files, source)
-            : SourceDirectory.ReaderOf(call, source);
+            : SourceDirectory.ReaderOf(call.Console, source);
         try
         {
             var files = reader.SnapshotFiles;

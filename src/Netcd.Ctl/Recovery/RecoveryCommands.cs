@@ -8,6 +8,9 @@ internal static class RecoveryCommands
     private static readonly CommandFlag DataDirectory = new(FlagKind.Text, "data-dir", "the data directory of a member, or a backup");
     private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "its WAL directory, if separate");
 
+    private static readonly CommandFlag Snapshot =
+        new(FlagKind.Text, "snapshot", "a file of \"etcdctl snapshot save\", in place of --data-dir: v3 keys alone");
+
     private static readonly CommandFlag Dialect =
         new(FlagKind.Text, "dialect", "2.3 for a copy that etcd 2.3 can start with, 3.4 for one that etcd 3 can", "3.4")
         {
@@ -41,7 +44,7 @@ internal static class RecoveryCommands
             [
                 DataDirectory,
                 WalDirectory,
-                new(FlagKind.Text, "snapshot", "a file of \"etcdctl snapshot save\" from a netcd, in place of --data-dir: v3 keys alone"),
+                Snapshot,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
                 new(FlagKind.Switch, "without-v3", "omit v3 keys"),
@@ -49,11 +52,11 @@ internal static class RecoveryCommands
             ],
             Run = RestoreCommand.RunAsync,
         },
-        new("verify", "check a data directory for corruption and suggest fixes")
+        new("verify", "check a data directory or a snapshot file for corruption and suggest fixes")
         {
             Arguments = " ",
             IsEtcdctlCommand = false,
-            Flags = [DataDirectory, WalDirectory],
+            Flags = [DataDirectory, WalDirectory, Snapshot],
             Run = VerifyCommand.RunAsync,
         },
         new("repair", "truncate a torn write at the end of the WAL, keeping a copy")

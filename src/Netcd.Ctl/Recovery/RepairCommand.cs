@@ -11,7 +11,7 @@ internal static class RepairCommand
         var options = SourceDirectory.Of(call);
         try
         {
-            var reader = SourceDirectory.ReaderOf(call, options);
+            var reader = SourceDirectory.ReaderOf(call.Console, options);
             if (reader.Read().Torn is null)
             {
                 PrintResult($"The log in {options.Path} has no torn write. Nothing was changed.", isRepaired: false);

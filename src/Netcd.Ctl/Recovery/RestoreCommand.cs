@@ -35,16 +35,20 @@ internal static class RestoreCommand
         var hasStartedWriting = false;
         try
         {
-            var (content, found) = source is null ? ReadSavedSnapshot(call, saved!) : Read(call, source); // Exactly one of the two is set.
+            using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
+            var (content, found) = source is null ? (SavedSnapshot.LogFor(members.Count), null) : Read(call, source);
             using var revisions = found;
+            snapshot?.RequireValidHash();
+            var buckets = snapshot?.BucketsToRestore() ?? revisions?.Buckets ?? [];
+            var contents = snapshot is null ? null : V3Contents.Read(buckets);
             var v3Start = revisions is null ? null : V3Entries.FindStart(content, revisions);
-            if (v3Start is not null && dialect == Dialect.Etcd23)
+            if ((v3Start is not null || snapshot is not null) && dialect == Dialect.Etcd23)
             {
                 throw Error("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
             }
 
             var cluster = new ClusterId(DataCopy.NewId());
-            var copy = new DataCopy(content, members, dialect, v3Start) { V3Buckets = revisions?.Buckets ?? [] };
+            var copy = new DataCopy(content, members, dialect, v3Start) { V3Buckets = buckets };
             hasStartedWriting = true;
             foreach (var (founder, target) in members.Zip(targets))
             {
@@ -64,6 +68,7 @@ internal static class RestoreCommand
                 PrintNextSteps(call, members, targets);
                 if (saved is not null)
                 {
+                    call.Console.Output.WriteLine($"They have {contents}.");
                     call.Console.Output.WriteLine($"{saved} has no keys of the v2 API; only \"netcdctl backup\" keeps those.");
                 }
             }
@@ -97,21 +102,15 @@ internal static class RestoreCommand
                 + $"choose another --output-dir.");
     }
 
-    private static (Disk.RecoveredState Content, StoredV3Data? Revisions) ReadSavedSnapshot(Invocation call, string saved)
-    {
-        if (SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3"))
-        {
-            throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3");
-        }
-
-        var revisions = SavedSnapshot.Open(SourceDirectory.Files, saved);
-        return (SavedSnapshot.LogAfter(revisions), revisions);
-    }
+    private static SavedSnapshot OpenSnapshot(Invocation call, string saved) =>
+        SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3")
+            ? throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3")
+            : SavedSnapshot.Open(saved, call.Console);
 
     /// <summary>Reads the source directory. Fails rather than silently dropping v3 keys.</summary>
     private static (Disk.RecoveredState Content, StoredV3Data? Revisions) Read(Invocation call, DataDirectoryOptions source)
     {
-        var reader = SourceDirectory.ReaderOf(call, source);
+        var reader = SourceDirectory.ReaderOf(call.Console, source);
         if (call.Flags.Switch("without-v3"))
         {
             return (reader.Read().Content, null);

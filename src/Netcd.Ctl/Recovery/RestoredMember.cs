@@ -11,7 +11,10 @@ namespace Netcd.Ctl.Recovery;
 /// <summary>An initial member of a restored cluster.</summary>
 internal sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrls)
 {
-    public MemberId Id { get; } = new(DataCopy.NewId());
+    public MemberId Id { get; init; } = new(DataCopy.NewId());
+
+    /// <summary>Whether the v2 store has its name. etcdutl omits it, and the store's index must be the same on all members.</summary>
+    public bool IsPublished { get; init; } = true;
 
     /// <summary>Parses <c>--initial-cluster</c>. A member with several URLs is listed once per URL.</summary>
     /// <exception cref="CommandException">The value is invalid.</exception>
@@ -56,7 +59,10 @@ internal sealed record RestoredMember(string Name, IReadOnlyList<string> PeerUrl
         foreach (var founder in members)
         {
             Create(ClusterKeys.RaftAttributes(founder.Id), MemberJson.WriteRaftAttributes(founder.Record));
-            Create(ClusterKeys.Attributes(founder.Id), MemberJson.WriteAttributes(founder.Name, clientUrls: []));
+            if (founder.IsPublished)
+            {
+                Create(ClusterKeys.Attributes(founder.Id), MemberJson.WriteAttributes(founder.Name, clientUrls: []));
+            }
         }
 
         void Create(KeyPath path, byte[] json) => store.Create(path, directory: false, json, inOrder: false, Expiration.None, nowNs: 0);

@@ -1,66 +1,99 @@
 using System.Buffers;
 using System.Security.Cryptography;
+using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 
 namespace Netcd.Ctl.Recovery;
 
 /// <summary>A file from <c>etcdctl snapshot save</c>: a member's <c>db</c> followed by its SHA-256 hash. It contains no v2 keys.</summary>
-internal static class SavedSnapshot
+internal sealed class SavedSnapshot : IDisposable
 {
     private const int ChunkBytes = 1024 * 1024;
     private const int SectorBytes = 512; // The data before the hash is a multiple of this.
 
-    /// <summary>Opens a file that was saved from a netcd member.</summary>
-    /// <exception cref="DataDirectoryException">The file is corrupt, or was saved from another server.</exception>
-    public static StoredV3Data Open(IFileSystem files, string path)
+    private static readonly string[] OldClusterBuckets = ["members", "members_removed", "cluster"];
+
+    private readonly IFile _file;
+
+    private SavedSnapshot(IFile file) => _file = file;
+
+    /// <summary>Whether the file ends with a hash. A copy of a member's <c>db</c> does not.</summary>
+    public bool HasHash => _file.Length > SHA256.HashSizeInBytes && _file.Length % SectorBytes == SHA256.HashSizeInBytes;
+
+    /// <exception cref="DataDirectoryException">The file is not a database, or is corrupt.</exception>
+    public BoltFile Database => field ??= new BoltFile(_file);
+
+    /// <summary>Opens a file. Reading it shows progress on a terminal.</summary>
+    /// <exception cref="IOException">The file cannot be opened.</exception>
+    public static SavedSnapshot Open(string path, Terminal console) => Directory.Exists(path)
+        ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
+        : new(SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe));
+
+    /// <summary>Returns an empty log that starts where etcdutl's does: after one entry per member.</summary>
+    public static Disk.RecoveredState LogFor(int members) => new(
+        new WalMetadata(MemberId.None, default), new SnapshotMetadata { Id = new EntryId(Term: 1, (ulong)members), Voters = [] },
+        OpenSnapshotData: null, State: default, Entries: []);
+
+    /// <summary>Returns the buckets for a new cluster: all data, and nothing that describes the old cluster or its log.</summary>
+    public IReadOnlyList<BucketSource> BucketsToRestore()
     {
-        VerifyChecksum(files, path);
-        return StoredV3Data.TryOpen(files, path) is { Buckets.Count: > 0 } revisions
-            ? revisions
-            : throw new DataDirectoryException(
-                path, $"was saved from an etcd, whose v3 keys netcd takes over from version {StoredV3Data.EtcdImportVersion} on",
-                "Restore it with \"etcdctl snapshot restore\", and start etcd.");
+        var hasUsers = V3Contents.ReadAuth(Database.Buckets).IsUsed;
+        return
+        [
+            .. Database.Buckets.Where(bucket => !OldClusterBuckets.Contains(bucket.Name))
+                .Select(bucket => bucket.Name == MvccBuckets.Meta ? MetaToRestore(bucket, hasUsers) : bucket),
+        ];
     }
 
-    /// <summary>Returns an empty log that starts after the file's last applied entry.</summary>
-    public static Disk.RecoveredState LogAfter(StoredV3Data revisions)
+    /// <exception cref="DataDirectoryException">The hash is missing or wrong.</exception>
+    public void RequireValidHash()
     {
-        var start = new EntryId(Term: 1, revisions.Index);
-        return new Disk.RecoveredState(
-            new WalMetadata(MemberId.None, default), new SnapshotMetadata { Id = start, Voters = [] }, OpenSnapshotData: null,
-            State: default, Entries: []);
-    }
-
-    private static void VerifyChecksum(IFileSystem files, string path)
-    {
-        using var file = files.Open(path, FileOpenMode.Read);
-        var end = file.Length - SHA256.HashSizeInBytes;
-        if (end <= 0 || end % SectorBytes != 0)
+        var problem = !HasHash ? "is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing"
+            : FindHashMismatch() is not null ? "is damaged: its checksum does not match"
+            : null;
+        if (problem is not null)
         {
-            throw Corrupt("is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing");
+            throw new DataDirectoryException(_file.Path, problem, "Take another backup.");
         }
+    }
 
+    /// <summary>Compares the trailing hash with the content. Returns null if they match.</summary>
+    public (byte[] Stored, byte[] Computed)? FindHashMismatch()
+    {
+        var end = _file.Length - SHA256.HashSizeInBytes;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = ArrayPool<byte>.Shared.Rent(ChunkBytes);
-        for (long offset = 0; offset < end;)
+        for (long offset = 0; offset < end; offset += ChunkBytes)
         {
-            var count = file.Read(offset, buffer.AsSpan(0, (int)Math.Min(ChunkBytes, end - offset)));
-            hash.AppendData(buffer, 0, count);
-            offset += count;
+            hash.AppendData(buffer, 0, _file.Read(offset, buffer.AsSpan(0, (int)Math.Min(ChunkBytes, end - offset))));
         }
 
         ArrayPool<byte>.Shared.Return(buffer);
-        Span<byte> stored = stackalloc byte[SHA256.HashSizeInBytes];
-        file.Read(end, stored);
-        if (!stored.SequenceEqual(hash.GetHashAndReset()))
-        {
-            throw Corrupt("is damaged: its checksum does not match");
-        }
-
-        DataDirectoryException Corrupt(string problem) => new(path, problem, "Take another backup.");
+        var (stored, computed) = (new byte[SHA256.HashSizeInBytes], hash.GetHashAndReset());
+        _file.Read(end, stored);
+        return stored.AsSpan().SequenceEqual(computed) ? null : (stored, computed);
     }
+
+    public void Dispose() => _file.Dispose();
+
+    /// <remarks>In a file that an etcd wrote last, netcd's markers are out of date, and the users are enforced.</remarks>
+    private BucketSource MetaToRestore(BucketSource meta, bool hasUsers) => new(meta.Name, visit =>
+    {
+        meta.Read((key, value) =>
+        {
+            if (MvccLoader.Owns(meta.Name, key) || (Database.IsUnmodified && key.StartsWith("netcd_"u8)))
+            {
+                visit(key, value);
+            }
+        });
+        if (hasUsers && !Database.IsUnmodified)
+        {
+            visit(UsersMarker.Key, []);
+        }
+    });
 }

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
@@ -29,8 +30,10 @@ internal static class SourceDirectory
     }
 
     /// <summary>Creates a reader that shows its progress on a terminal.</summary>
-    public static DirectoryReader ReaderOf(Invocation call, DataDirectoryOptions options) =>
-        new(call.Console.IsErrorTerminal ? new ProgressFileSystem(Files, call.Console) : Files, options);
+    public static DirectoryReader ReaderOf(Terminal console, DataDirectoryOptions options) => new(FilesFor(console), options);
+
+    /// <summary>Returns a file system that shows the progress of reads on a terminal.</summary>
+    public static IFileSystem FilesFor(Terminal console) => console.IsErrorTerminal ? new ProgressFileSystem(Files, console) : Files;
 
     /// <summary>
     /// Checks that all files are readable. Otherwise they would look corrupt or missing, and the remedies for that would do harm.

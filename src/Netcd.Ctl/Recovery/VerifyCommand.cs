@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
+using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Store;
 using Netcd.Store.Persistence;
@@ -9,7 +10,7 @@ using Netcd.Wire;
 namespace Netcd.Ctl.Recovery;
 
 /// <summary>
-/// The <c>verify</c> command: reads a whole data directory, and reports the location and remedy of each fault. It changes nothing.
+/// The <c>verify</c> command: reads a whole data directory or snapshot file, and reports the location and remedy of each fault.
 /// </summary>
 internal static class VerifyCommand
 {
@@ -20,8 +21,13 @@ internal static class VerifyCommand
 
     public static Task<int> RunAsync(Invocation call)
     {
+        if (SourceDirectory.Optional(call, "snapshot") is { } snapshot)
+        {
+            return Task.FromResult(CheckSavedSnapshot(call, snapshot));
+        }
+
         var options = SourceDirectory.Of(call);
-        var reader = SourceDirectory.ReaderOf(call, options);
+        var reader = SourceDirectory.ReaderOf(call.Console, options);
         var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var log) + CheckBackend(call, reader, log);
         var result = faults == 0
             ? $"{options.Path} is whole."
@@ -32,6 +38,45 @@ internal static class VerifyCommand
             json.WriteNumber("faults", faults);
         });
         return Task.FromResult(faults == 0 ? ExitCode.Success : ExitCode.ClusterNotHealthy);
+    }
+
+    /// <summary>Checks the hash of a snapshot file, and loads it as a member would.</summary>
+    /// <returns>The exit code.</returns>
+    private static int CheckSavedSnapshot(Invocation call, string path)
+    {
+        const string Advice = "Take another snapshot, or use an older one.";
+        if (SourceDirectory.Optional(call, "data-dir") is not null || !File.Exists(path))
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                File.Exists(path) ? "Error:  give --snapshot or --data-dir, not both" : $"Error:  {path} is no file");
+        }
+
+        try
+        {
+            using var snapshot = SavedSnapshot.Open(path, call.Console);
+            snapshot.RequireValidHash();
+            var buckets = snapshot.BucketsToRestore();
+            V3Contents.Load(buckets, MvccLoader.Buckets);
+            var contents = V3Contents.Read(buckets);
+            ResultPrinter.Print(call, $"{path} is whole: {contents}. A snapshot has no v2 keys.", json =>
+            {
+                json.WriteString("file", path);
+                contents.Write(json);
+                json.WriteNumber("faults", 0);
+            });
+            return ExitCode.Success;
+        }
+        catch (DataDirectoryException damage)
+        {
+            Report(call, path, offset: null, $"it {damage.Problem}", Advice);
+        }
+        catch (Exception damage) when (DataCopy.IsDataError(damage))
+        {
+            Report(call, path, offset: null, damage.Message, Advice);
+        }
+
+        return ExitCode.ClusterNotHealthy;
     }
 
     private static int CheckSnapshots(Invocation call, DirectoryReader reader)

@@ -1,5 +1,3 @@
-using System.IO.Compression;
-using System.Security.Cryptography;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.RawHttp;
 using Netcd.TestKit.Processes;
@@ -84,22 +82,14 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
     }
 
     [Fact]
-    public async Task A_snapshot_that_is_corrupt_or_from_etcd_is_rejected()
+    public async Task A_corrupt_snapshot_is_rejected()
     {
         var damaged = _directory.Child("damaged.db");
         File.Copy(member.Snapshot, damaged);
         FlipBit(damaged, offset: 13_000);
-        var foreign = _directory.Child("etcd.db");
-        await using (var packed = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Fixtures", "etcd-3.4.23-v3-keys.db.gz")))
-        await using (var unpacked = new GZipStream(packed, CompressionMode.Decompress))
-        {
-            using var content = new MemoryStream();
-            await unpacked.CopyToAsync(content);
-            await File.WriteAllBytesAsync(foreign, [.. content.ToArray(), .. SHA256.HashData(content.ToArray())]);
-        }
 
         foreach (var (file, reason) in ((string, string)[])
-            [(damaged, "is damaged: its checksum does not match"), (foreign, "was saved from an etcd"),
+            [(damaged, "is damaged: its checksum does not match"),
                 (member.Data + "/member/snap/db", "its trailing checksum is missing")])
         {
             var refused = await RunAsync("restore", "--snapshot", file, "--output-dir", _directory.Child("new"));
@@ -109,13 +99,16 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
             Assert.Contains(reason, refused.Errors, StringComparison.Ordinal);
             Assert.False(Directory.Exists(_directory.Child("new")));
         }
+    }
 
-        // netcd also refuses to start from what etcdctl restores from it.
-        var options = new ServerOptions { DataDir = _directory.Child("etcd") };
-        await EtcdctlV3.RunAsync(options, "snapshot", "restore", foreign, "--data-dir", options.DataDir);
-        using var server = ServerProcess.Launch(ServerProgram.Netcd(typeof(V3RestoreTests).Assembly), options);
-        Assert.Equal(1, await server.WaitForExitAsync());
-        Assert.Contains("holds v3 keys of etcd", server.Log, StringComparison.Ordinal);
+    [Fact]
+    public async Task A_backup_says_what_it_saved()
+    {
+        var backup = _directory.Child("backup");
+
+        var saved = await Netcdctl.RunAsync("netcdctl", ["backup", "--data-dir", member.Data, "--backup-dir", backup], input: "");
+
+        Assert.Matches($@"^Saved to {backup}: 1 v2 key; \d v3 keys? at revision \d, 1 lease, 0 users and 0 roles", saved.Output);
     }
 
     private async Task RestoreAsync(string method, ServerOptions options)

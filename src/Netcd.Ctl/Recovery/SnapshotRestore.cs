@@ -1,0 +1,120 @@
+using System.Buffers.Binary;
+using System.Text;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.GoText;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft;
+using Netcd.Server.Membership;
+
+namespace Netcd.Ctl.Recovery;
+
+/// <summary>Implements etcdutl's <c>snapshot restore</c>, which creates the directory of one member of a new cluster.</summary>
+/// <remarks>The IDs and the log position are etcdutl's, so the members of one cluster may be restored with either program.</remarks>
+internal static class SnapshotRestore
+{
+    /// <exception cref="CommandException">A flag is invalid, the file is corrupt, or the directory cannot be written.</exception>
+    public static async Task RunAsync(SnapshotRestoreOptions options, Terminal console)
+    {
+        if (options.MarkCompacted != options.BumpRevision > 0)
+        {
+            throw EtcdutlError.OfArguments("--mark-compacted required if --revision-bump > 0");
+        }
+
+        var members = await RestoredCluster.ParseAsync(options).ConfigureAwait(false);
+        var identity = new WalMetadata(
+            members.Single(member => member.Name == options.Name).Id, IdentityHash.OfCluster(members.Select(member => member.Id)));
+        var hasStartedWriting = false;
+        try
+        {
+            var target = TargetOf(options);
+            using var snapshot = Path.Exists(options.File)
+                ? SavedSnapshot.Open(options.File, console)
+                : throw EtcdutlError.Of($"open {options.File}: no such file or directory");
+            CheckHash(snapshot, options, console);
+            var buckets = snapshot.BucketsToRestore();
+            var contents = V3Contents.Read(buckets);
+            if (options.BumpRevision > 0)
+            {
+                contents = options.BumpRevision < (ulong)(long.MaxValue - contents.Revision)
+                    ? contents with { Revision = contents.Revision + (long)options.BumpRevision }
+                    : throw EtcdutlError.OfArguments($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
+                buckets = [.. buckets.Select(bucket => Bump(bucket, contents.Revision))];
+            }
+
+            var copy = new DataCopy(SavedSnapshot.LogFor(members.Count), members, Dialect.Etcd34, v3After: null) { V3Buckets = buckets };
+            hasStartedWriting = true;
+            copy.WriteTo(target, identity, console);
+            console.Errors.WriteLine(
+                $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
+                + $"{contents}. A snapshot has no v2 keys.");
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            throw EtcdutlError.Of(
+                problem.Message + (hasStartedWriting ? "\nThe new directory is not complete; remove it before the next try." : ""));
+        }
+    }
+
+    private static DataDirectoryOptions TargetOf(SnapshotRestoreOptions options)
+    {
+        var path = options.DataDir.Length > 0 ? options.DataDir : $"{options.Name}.etcd";
+        if (File.Exists(path) || (Directory.Exists(path) && SourceDirectory.Files.List(path).Count > 0))
+        {
+            throw EtcdutlError.Of($"data-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(path))} not empty or could not be read");
+        }
+
+        var wal = options.WalDir.Length > 0 ? options.WalDir : null;
+        return Path.Exists(wal)
+            ? throw EtcdutlError.Of($"wal-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(options.WalDir))} exists")
+            : new DataDirectoryOptions { Path = path, WalPath = wal, Dialect = Dialect.Etcd34 };
+    }
+
+    private static void CheckHash(SavedSnapshot snapshot, SnapshotRestoreOptions options, Terminal console)
+    {
+        if (!options.SkipHashCheck && !snapshot.HasHash)
+        {
+            throw EtcdutlError.Of("snapshot missing hash but --skip-hash-check=false");
+        }
+
+        if (!options.SkipHashCheck && snapshot.FindHashMismatch() is var (stored, computed))
+        {
+            throw EtcdutlError.Of($"expected sha256 [{string.Join(' ', stored)}], got [{string.Join(' ', computed)}]");
+        }
+
+        if (snapshot.Database is { IsUnmodified: true, IsCurrent: false })
+        {
+            console.Errors.WriteLine(
+                $"Warning: {options.File} is the db of a running or crashed netcd, and may lack its last writes. To keep them, run "
+                + "\"netcdctl restore --data-dir\" on that member's directory.");
+        }
+    }
+
+    /// <summary>Adds etcdutl's empty pair at the new revision, and a compaction there, so that every watcher lists again.</summary>
+    private static BucketSource Bump(BucketSource bucket, long revision)
+    {
+        var stored = new byte[StoredChange.RevisionBytes];
+        BinaryPrimitives.WriteInt64BigEndian(stored, revision);
+        stored[sizeof(long)] = (byte)'_';
+        return bucket.Name switch
+        {
+            MvccBuckets.Keys => With(stored, []),
+            MvccBuckets.Meta => With("scheduledCompactRev"u8.ToArray(), stored),
+            _ => bucket,
+        };
+
+        BucketSource With(byte[] newKey, byte[] newValue) => new(bucket.Name, visit =>
+        {
+            bucket.Read((key, value) =>
+            {
+                if (!key.SequenceEqual(newKey))
+                {
+                    visit(key, value);
+                }
+            });
+            visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
+        });
+    }
+}

@@ -1,0 +1,78 @@
+using System.Buffers.Binary;
+using System.Text;
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+using Netcd.Disk.Snapshots;
+
+namespace Netcd.Disk.Backend;
+
+/// <summary>A bbolt file of any program that nothing writes to: a saved snapshot, or the <c>db</c> of a stopped member.</summary>
+public sealed class BoltFile
+{
+    /// <param name="file">The file, which the caller keeps open while it reads the buckets.</param>
+    /// <exception cref="DataDirectoryException">It is not a bbolt file, or fails netcd's checksums.</exception>
+    public BoltFile(IFile file)
+    {
+        var reader = new BoltReader(file);
+        BackendChecksums.Verify(file, reader);
+        (Bytes, IsUnmodified, IsCurrent) = (reader.EndOffset, reader.IsUnmodified, CurrentFlag.Read(file, reader));
+        Buckets = [.. reader.Buckets.Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit)))];
+    }
+
+    /// <summary>The size of all pages, used or free.</summary>
+    public long Bytes { get; }
+
+    /// <summary>Whether netcd wrote the file and no other program has written to it since. Then it has no free pages.</summary>
+    public bool IsUnmodified { get; }
+
+    /// <summary>Whether it has every v3 write of its member; null unless netcd has recorded that.</summary>
+    public bool? IsCurrent { get; }
+
+    /// <summary>All buckets in order, exactly as stored.</summary>
+    public IReadOnlyList<BucketSource> Buckets { get; }
+
+    /// <summary>Computes the CRC-32C of all bucket names, keys and values, as <c>etcdutl snapshot status</c> does.</summary>
+    public uint Hash()
+    {
+        var crc = 0U;
+        foreach (var bucket in Buckets)
+        {
+            crc = Crc32C.Update(crc, Encoding.ASCII.GetBytes(bucket.Name));
+            bucket.Read((key, value) => crc = Crc32C.Update(Crc32C.Update(crc, key), value));
+        }
+
+        return crc;
+    }
+
+    /// <summary>Replaces a file atomically with these buckets, without free pages. It still counts as written by an etcd.</summary>
+    /// <returns>The new length.</returns>
+    public long WriteDefragmented(IFileSystem fileSystem, string path, ulong consistentIndex)
+    {
+        var directory = Path.GetDirectoryName(path)!; // A file path always has a directory.
+        var temporary = Path.Combine(directory, SnapshotWriter.TemporaryPrefix + Path.GetFileName(path));
+        try
+        {
+            using var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate);
+            var output = new FileBufferWriter(file, offset: 0);
+            BackendBuilder.Write(Buckets, consistentIndex, output);
+            output.Flush();
+
+            // Raise the transaction ID, or netcd would take the file for its own, and not enforce the users in it.
+            Span<byte> meta = stackalloc byte[BoltLayout.MetaBytes];
+            var checksummed = meta[..BoltLayout.MetaChecksummedBytes];
+            file.Read(BoltLayout.PageHeaderBytes, meta);
+            BinaryPrimitives.WriteUInt64LittleEndian(checksummed[^sizeof(ulong)..], BackendBuilder.LastTransactionId + 1);
+            BinaryPrimitives.WriteUInt64LittleEndian(meta[checksummed.Length..], BoltLayout.Checksum(checksummed));
+            file.Write(BoltLayout.PageHeaderBytes, meta);
+            file.Sync();
+            fileSystem.Rename(temporary, path);
+            fileSystem.SyncDirectory(directory);
+            return output.Bytes;
+        }
+        catch (IOException)
+        {
+            SnapshotWriter.Discard(fileSystem, temporary);
+            throw;
+        }
+    }
+}

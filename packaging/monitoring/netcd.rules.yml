@@ -9,6 +9,9 @@ groups:
     expr: etcd_server_has_leader == 0
     for: 1m
     labels: {severity: critical}
+  - alert: NetcdKeysDiffer         # See "Members have different v3 keys" in operations.md.
+    expr: netcd_hash_mismatch == 1
+    labels: {severity: critical}
   - alert: NetcdMemberDown         # The others continue while they have a quorum.
     expr: up{job="netcd"} == 0
     for: 3m

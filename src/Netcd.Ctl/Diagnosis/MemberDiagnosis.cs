@@ -96,7 +96,7 @@ internal static class MemberDiagnosis
         { IsLearner: true } => new(
             FindingLevel.Warning,
             $"Member {name} still catches up with the others",
-            "Wait. If it takes long, its log says why."),
+            "Wait. If it takes long, its log says why. A standby stays a learner until you run 'member promote'."),
         _ => new(
             FindingLevel.Fault,
             $"Member {name} responds, but accepts no writes",

@@ -45,14 +45,14 @@ public sealed partial class MonitoringFilesTests
         await server.GetAsync("/livez");
         var metrics = (await server.GetAsync("/metrics")).Body;
 
-        // Per-peer series exist only once there is a peer; PeerMetricsTests covers them.
+        // Per-peer series exist only once there is a peer; PeerMetricsTests and PeerHashTests cover them.
         var wanted = Series().Matches(await File.ReadAllTextAsync(Path.Combine(DocPage.Repository, file)))
             .Select(match => match.Value).Where(name => !PeerSeries().IsMatch(name)).Distinct();
 
         Assert.All(wanted, name => Assert.Contains($"\n{name}", metrics, StringComparison.Ordinal));
     }
 
-    [GeneratedRegex("^etcd_network_(peer|active)")]
+    [GeneratedRegex("^(etcd_network_(peer|active)|netcd_hash_)")]
     private static partial Regex PeerSeries();
 
     private static async Task RunPromtoolAsync(params string[] arguments)

@@ -8,6 +8,7 @@ tests:
   input_series:
   - {series: 'up{job="netcd"}', values: '1x30'}
   - {series: 'netcd_server_refuses_writes', values: '0x30'}
+  - {series: 'netcd_hash_mismatch', values: '0x30'}
   - {series: 'etcd_server_has_leader', values: '1x30'}
   - {series: 'netcd_data_size_in_bytes', values: '10x30'}
   - {series: 'netcd_data_free_in_bytes', values: '90x30'}
@@ -23,6 +24,7 @@ tests:
   input_series:
   - {series: 'up{job="netcd"}', values: '0x30'}
   - {series: 'netcd_server_refuses_writes', values: '1x30'}
+  - {series: 'netcd_hash_mismatch', values: '1x30'}
   - {series: 'etcd_server_has_leader', values: '0x30'}
   - {series: 'netcd_data_size_in_bytes', values: '90x30'}
   - {series: 'netcd_data_free_in_bytes', values: '10x30'}
@@ -40,6 +42,7 @@ tests:
     eval_time: 30m
     exp_samples:
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
+    - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
     - {labels: '{alertname="NetcdLeaderChanges"}', value: 1}
     - {labels: '{alertname="NetcdMemberDown"}', value: 1}
     - {labels: '{alertname="NetcdNoLeader"}', value: 1}

@@ -6,8 +6,13 @@ namespace Netcd.Host;
 /// <summary>The host's log lines. It shares the event IDs 5000 to 5999 with the executable.</summary>
 internal static partial class MemberHostLog
 {
-    [LoggerMessage(EventId = 5024, Level = LogLevel.Warning,
-        Message = "rejected connection from \"{From}\" (error \"{Reason}\", ServerName \"{ServerName}\"){Advice}{Held}")]
+    private const string Rejected = "rejected connection from \"{From}\" (error \"{Reason}\", ServerName \"{ServerName}\"){Advice}{Held}";
+
+    [LoggerMessage(EventId = 5150, Level = LogLevel.Warning, Message = Rejected)]
+    public static partial void PeerConnectionRejected(
+        ILogger logger, string from, string reason, string serverName, string advice, SuppressedLines held);
+
+    [LoggerMessage(EventId = 5024, Level = LogLevel.Warning, Message = Rejected)]
     public static partial void ConnectionRejected(
         ILogger logger, string from, string reason, string serverName, string advice, SuppressedLines held);
 

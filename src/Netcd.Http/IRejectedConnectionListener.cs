@@ -13,6 +13,8 @@ public interface IRejectedConnectionListener
 /// <param name="Reason">The reason, in Go's wording where Go has one.</param>
 public sealed record RejectedConnection(EndPoint? From, string Reason)
 {
+    public bool IsOnPeerPort { get; init; }
+
     /// <summary>The server name (SNI) that the client requested, or empty.</summary>
     public string ServerName { get; init; } = "";
 

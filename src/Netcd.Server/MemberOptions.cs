@@ -135,10 +135,10 @@ public sealed record MemberOptions
     internal long LogBytesMax { get => Math.Min(field, Memory.LogBytesMax); init; } = 128_000_000;
 
     /// <summary>
-    /// The entries before a snapshot that stay in memory for slightly lagging followers: 5000, as in etcd. A simulator keeps fewer, so
-    /// that even a short run has followers that need a snapshot.
+    /// The entries before a snapshot that stay in memory for slightly lagging followers: 5000, as in etcd
+    /// (<c>--snapshot-catchup-entries</c>).
     /// </summary>
-    internal ulong SnapshotCatchUpEntries { get; init; } = 5000;
+    public ulong SnapshotCatchUpEntries { get; init; } = 5000;
 
     /// <summary>Schedules the member's work. Only a simulator replaces it.</summary>
     internal IMemberThreads Threads { get; init; } = DedicatedThreads.Instance;

@@ -96,7 +96,7 @@ internal static partial class HostLog
     public static partial void TlsSettings(ILogger logger, TlsSettings settings);
 
     [LoggerMessage(EventId = 5021, Level = LogLevel.Information,
-        Message = "generated a self-signed certificate in {Directory}; it is valid for a year, and the next start renews it then")]
+        Message = "generated a self-signed certificate in {Directory}; the first start after it expires renews it")]
     public static partial void CertificateMade(ILogger logger, string directory);
 
     [LoggerMessage(EventId = 5022, Level = LogLevel.Information,

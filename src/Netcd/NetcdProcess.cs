@@ -180,7 +180,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         ports.Open(PortKind.Peer, _settings.ListenPeerUrls, _settings.NameOf(EtcdFlags.ListenPeerUrls), peerTls);
         ports.Open(PortKind.Client, _settings.ListenClientUrls, _settings.NameOf(EtcdFlags.ListenClientUrls), clientTls);
-        ports.Open(PortKind.Client, _settings.ListenClientHttpUrls, _settings.NameOf(EtcdFlags.ListenClientHttpUrls), clientTls);
+        ports.Open(PortKind.ClientHttp, _settings.ListenClientHttpUrls, _settings.NameOf(EtcdFlags.ListenClientHttpUrls), clientTls);
         ports.Open(PortKind.Metrics, _settings.ListenMetricsUrls, _settings.NameOf(EtcdFlags.ListenMetricsUrls), clientTls);
         ports.Open(PortKind.Console, _settings.ConsoleUrls, _settings.NameOf(EtcdFlags.ConsoleUrls), clientTls);
     }
@@ -192,6 +192,11 @@ internal sealed class NetcdProcess : IDisposable
         var v3 = _settings.V3 is { Jwt: { } jwt } // First of all, so that a wrong key leaves no trace in the cluster.
             ? _settings.V3.Options with { JwtKey = JwtKeyLoader.Load(_settings.NameOf(V3Flags.Token), jwt) }
             : _settings.V3?.Options;
+        if (MemberOptionsFactory.MemberExists(_settings) && V2Deprecation.FindForbiddenData(_settings, dependencies.Files) is { } forbidden)
+        {
+            throw new MemberStartException(forbidden);
+        }
+
         if (_settings.Rejoin is [var running, ..])
         {
             var login = _settings.RejoinLoginFile.Length > 0
@@ -206,7 +211,7 @@ internal sealed class NetcdProcess : IDisposable
         {
             options = await CreateDiscovery().JoinAsync(options, CancellationToken.None);
         }
-        else if (_settings.Discovery.Url.Length > 0)
+        else if (_settings.Discovery.UsesService)
         {
             HostLog.DiscoveryIgnored(_logger, _settings.DataDir);
         }
@@ -255,7 +260,7 @@ internal sealed class NetcdProcess : IDisposable
             return _settings with { InitialCluster = await CreateDiscovery().FindAsync(_settings.InitialCluster, CancellationToken.None) };
         }
 
-        if (_settings.Discovery.Url.Length > 0)
+        if (_settings.Discovery.UsesService)
         {
             HostLog.DiscoveryIgnored(_logger, _settings.DataDir);
         }
@@ -327,7 +332,7 @@ internal sealed class NetcdProcess : IDisposable
     private ApiOptions ApiOptions() => new()
     {
         CorsOrigins = [.. _settings.AllowedOrigins],
-        CommandLine = [Environment.ProcessPath ?? "netcd", .. _arguments],
+        CommandLine = [Environment.ProcessPath ?? "netcd", .. new FlagSet(EtcdFlags.All).MaskSecrets(_arguments)],
         ClientCertAuth = _settings.ClientTls.ClientCertAuth,
         ServesV2 = _settings.ServesV2,
         IsV2Requested = _settings.IsV2Requested || _settings.IsDiscoveryService,

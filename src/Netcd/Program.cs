@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics;
+using Netcd.Check;
 using Netcd.Configuration;
 using Netcd.Gateway;
 using Netcd.Logging;
@@ -9,11 +10,19 @@ namespace Netcd;
 /// <summary>The entry point: parses the command line and runs the requested action.</summary>
 internal static class Program
 {
+    private const string NoGrpcProxy =
+        "netcd has no grpc-proxy (run 'etcd grpc-proxy' with the same flags: it works in front of netcd; or use 'netcd gateway start')";
+
     private static async Task<int> Main(string[] args)
     {
         if (args is ["gateway", .. var rest])
         {
             return await GatewayCommand.RunAsync(rest);
+        }
+
+        if (args is ["grpc-proxy", ..])
+        {
+            return await ReportAsync(new CommandLine.Invalid(Syntax: [], [NoGrpcProxy]));
         }
 
         switch (CommandLine.Read(args, EnvironmentVariables(), MemberOptionsFactory.MemberExists))
@@ -25,6 +34,8 @@ internal static class Program
             case CommandLine.ShowSettings settings:
                 var printed = await RawStandardStream.PrintAsync(settings.Text);
                 return printed == 0 ? await ReportAsync(settings.Outcome) : printed;
+            case CommandLine.CheckMember check:
+                return await CheckCommand.RunAsync(check);
             case CommandLine.Invalid refused:
                 return await ReportAsync(refused);
             case CommandLine.RunServer run:
@@ -41,7 +52,7 @@ internal static class Program
         try
         {
             log = LogOutputs.Open(
-                run.Settings.LogOutputs, run.Settings.NameOf(EtcdFlags.LogOutputs), run.Settings.LogsJson);
+                run.Settings.LogOutputs, run.Settings.NameOf(EtcdFlags.LogOutputs), run.Settings.LogFormat, run.Settings.LogRotation);
         }
         catch (IOException failure)
         {

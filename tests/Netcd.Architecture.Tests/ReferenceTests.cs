@@ -60,7 +60,7 @@ public sealed class ReferenceTests
         ["Netcd"] =
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
-            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host",
+            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3",
         ],
     };
 

@@ -15,10 +15,16 @@ internal sealed class JsonGateway : IHttpHandler
     private readonly int _bodyBytesMax;
     private readonly (byte[] Path, V3Method Method)[] _methods;
 
+    /// <summary>Limits concurrent calls; null for no limit. In etcd all JSON calls share one gRPC connection, and thus its limit.</summary>
+    private readonly SemaphoreSlim? _slots;
+
     public JsonGateway(V3Handlers calls, V3Options options)
     {
         (_dispatcher, _messageBytesMax) = (calls.Dispatcher, options.MessageBytesMax);
-        _bodyBytesMax = options.MessageBytesMax * 4; // Bytes may come as a list of numbers; base64 adds only a third.
+
+        // Bytes may come as a list of numbers; base64 adds only a third.
+        _bodyBytesMax = (int)Math.Min(options.MessageBytesMax * 4L, int.MaxValue / 2);
+        _slots = options.StreamsPerConnectionMax < int.MaxValue ? new SemaphoreSlim(options.StreamsPerConnectionMax) : null;
         _methods = [.. calls.Methods.All.SelectMany(method => method.JsonPaths.Select(path => (Encoding.ASCII.GetBytes(path), method)))];
     }
 
@@ -30,7 +36,7 @@ internal sealed class JsonGateway : IHttpHandler
         if (WebSocketHandshake.IsUpgradeRequest(exchange))
         {
             return WebSocketHandshake.TryAccept(exchange)
-                ? WebSocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax))
+                ? RunWebSocketAsync(exchange, method)
                 : ValueTask.CompletedTask;
         }
 
@@ -74,6 +80,30 @@ internal sealed class JsonGateway : IHttpHandler
         _ => new Status(StatusCode.InvalidArgument, body.Error ?? "unexpected EOF"),
     };
 
+    /// <summary>Waits for a free slot. Returns false if the client disconnects or the server stops first.</summary>
+    private async ValueTask<bool> TryTakeSlotAsync(HttpExchange exchange)
+    {
+        try
+        {
+            await (_slots?.WaitAsync(exchange.Aborted) ?? Task.CompletedTask);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            exchange.Abort();
+            return false;
+        }
+    }
+
+    private async ValueTask RunWebSocketAsync(HttpExchange exchange, V3Method? method)
+    {
+        if (await TryTakeSlotAsync(exchange))
+        {
+            using var slot = new CallSlot(_slots);
+            await WebSocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax));
+        }
+    }
+
     private async ValueTask RunAsync(HttpExchange exchange, V3Method method, CallMetadata origin)
     {
         if (method.HasSecret)
@@ -88,6 +118,12 @@ internal sealed class JsonGateway : IHttpHandler
             return;
         }
 
+        if (!await TryTakeSlotAsync(exchange))
+        {
+            return;
+        }
+
+        using var slot = new CallSlot(_slots);
         await SocketThread.LeaveAsync();
         using var memory = _dispatcher.Memory.Reserve();
         GatewayRequests requests;
@@ -107,5 +143,10 @@ internal sealed class JsonGateway : IHttpHandler
         }
 
         await new JsonCall(exchange, method, requests).RunAsync(_dispatcher, origin);
+    }
+
+    private readonly struct CallSlot(SemaphoreSlim? slots) : IDisposable
+    {
+        public void Dispose() => slots?.Release();
     }
 }

@@ -7,4 +7,7 @@ public enum PortKind
     Client,
     Metrics,
     Console,
+
+    /// <summary>Clients, without gRPC. If there is such a port, the <see cref="Client"/> ports serve only gRPC.</summary>
+    ClientHttp,
 }

@@ -24,8 +24,14 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     public Task<HttpListeners> ServeClientsAsync(ClientHandlers handlers, ConnectionHandler? http2)
     {
         ArgumentNullException.ThrowIfNull(handlers);
+        var isGrpcOnly = http2 is not null && ports[PortKind.ClientHttp].Count > 0;
         return ServeAsync(
-            limits.Clients, [.. Bind(PortKind.Client, handlers.Clients, http2), .. Bind(PortKind.Console, handlers.Console, http2: null)]);
+            limits.Clients,
+            [
+                .. Bind(PortKind.Client, isGrpcOnly ? new GrpcOnlyHandler() : handlers.Clients, http2),
+                .. Bind(PortKind.ClientHttp, handlers.Clients, http2: null),
+                .. Bind(PortKind.Console, handlers.Console, http2: null),
+            ]);
     }
 
     private async Task<HttpListeners> ServeAsync(ConnectionLimit limit, IEnumerable<(ListenPort Port, ConnectionHandler Handler)> bindings)
@@ -46,7 +52,8 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     private ConnectionHandler CreateHandler(ListenPort port, IHttpHandler api, ConnectionHandler? http2)
     {
         var time = TimeProvider.System;
-        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), rejections);
+        var listener = port.Kind == PortKind.Peer ? new PeerPortRejections(rejections) : rejections;
+        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), listener);
         if (http2 is not null)
         {
             http = new ProtocolMultiplexer([(Http2Preface, new BridgingHttp2Handler(http2, http, time))], http, time);
@@ -58,7 +65,12 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
         }
 
         var tls = port.Tls ?? throw new InvalidOperationException($"{port.Urls[0]} has no certificate.");
-        var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), rejections, time);
+        var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), listener, time);
         return port.ServesHttp ? new ProtocolMultiplexer([(TlsHandshake, https)], http, time) : https;
+    }
+
+    private sealed class PeerPortRejections(IRejectedConnectionListener inner) : IRejectedConnectionListener
+    {
+        public void OnRejected(RejectedConnection connection) => inner.OnRejected(connection with { IsOnPeerPort = true });
     }
 }

@@ -23,7 +23,9 @@ public sealed class RejectedConnectionLog(TimeProvider time, ILogger logger) : I
         if (_lines.ShouldLog($"{address} {cause}", linesMax: 1, out var suppressed) &&
             _allLines.ShouldLog("all", LinesMax, out var suppressedTotal))
         {
-            MemberHostLog.ConnectionRejected(
+            Action<ILogger, string, string, string, string, SuppressedLines> write =
+                connection.IsOnPeerPort ? MemberHostLog.PeerConnectionRejected : MemberHostLog.ConnectionRejected;
+            write(
                 logger, connection.From?.ToString() ?? "unknown", connection.Reason, Sanitize(connection.ServerName),
                 AdviceOn(connection), new SuppressedLines(suppressed + suppressedTotal));
         }

@@ -18,7 +18,7 @@ public sealed class PeerTls(ITlsSource source, TimeProvider time, DiscoveryDomai
             new SslClientAuthenticationOptions
             {
                 TargetHost = expected[0],
-                ClientCertificateContext = material.Own,
+                ClientCertificateContext = material.ForDialing,
                 EnabledSslProtocols = source.Policy.Protocols,
                 CipherSuitesPolicy = source.Policy.CipherSuites,
                 CertificateChainPolicy = verifier.Policy,

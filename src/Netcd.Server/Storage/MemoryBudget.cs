@@ -4,12 +4,14 @@ namespace Netcd.Server.Storage;
 
 /// <summary>Divides the memory that the process may use among the v3 store, the log and everything else.</summary>
 /// <param name="LimitBytes">The heap limit.</param>
-internal readonly record struct MemoryBudget(long LimitBytes)
+public readonly record struct MemoryBudget(long LimitBytes)
 {
     public const long MiB = 1024 * 1024;
 
     private const long BaseBytes = 32 * MiB;
     private const long Shares = 3;
+
+    public static MemoryBudget OfThisProcess => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>The largest quota that leaves room to receive a snapshot, to delete and to compact.</summary>
     public long QuotaBytesMax => Math.Max((LimitBytes - BaseBytes) / Shares, 2 * MiB);
@@ -24,7 +26,10 @@ internal readonly record struct MemoryBudget(long LimitBytes)
     public long ReplayBytesMax => LimitBytes / 8;
 
     /// <summary>Describes how much memory this much data needs, and how to provide it.</summary>
-    public string DescribeNeed(long dataBytes) => Describe(BaseBytes + (Shares * Math.Min(dataBytes, long.MaxValue / 8)));
+    public string DescribeNeed(long dataBytes) => Describe(NeedOf(dataBytes));
+
+    /// <summary>Returns the heap that this much data needs.</summary>
+    public static long NeedOf(long dataBytes) => BaseBytes + (Shares * Math.Min(dataBytes, long.MaxValue / 8));
 
     /// <summary>Explains an <see cref="OutOfMemoryException"/>. The limit has proved too low, whatever the estimate says.</summary>
     public string DescribeShortage(long dataBytes) =>

@@ -10,7 +10,7 @@ internal static class AccessFlags
     private static readonly Flag[] All =
     [
         .. Of(TlsFlags.Client), .. Of(TlsFlags.Peer), TlsFlags.CipherSuites, TlsFlags.MinVersion, TlsFlags.MaxVersion, EtcdFlags.Cors,
-        EtcdFlags.HostWhitelist, EtcdFlags.EnableV2, V3Flags.Enable, V3Flags.Gateway,
+        EtcdFlags.HostWhitelist, EtcdFlags.EnableV2, V2Deprecation.Stage, V3Flags.Enable, V3Flags.Gateway,
     ];
 
     /// <summary>Finds restrictions that a configuration file would drop, since it replaces all flags and variables.</summary>
@@ -23,12 +23,11 @@ internal static class AccessFlags
     /// <summary>Warns where netcd serves more than etcd would.</summary>
     public static IEnumerable<StartupNote> Notes(FlagValues flags, NetcdSettings settings)
     {
-        if (settings is { ListenClientHttpUrls.Count: > 0, RunsAsProxy: false })
+        if (settings is { ListenClientHttpUrls.Count: > 0, RunsAsProxy: false, V3: null })
         {
             yield return new(
                 LogLevel.Warning, $"{flags.NameOf(EtcdFlags.ListenClientHttpUrls)} adds URLs, but does not take HTTP away from "
-                    + $"{flags.NameOf(EtcdFlags.ListenClientUrls)} as in etcd (close those APIs with {EtcdFlags.EnableV2}=false and "
-                    + $"{V3Flags.Gateway}=false)");
+                    + $"{flags.NameOf(EtcdFlags.ListenClientUrls)} while the v3 API is off: they would serve nothing");
         }
     }
 

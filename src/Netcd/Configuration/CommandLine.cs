@@ -31,6 +31,14 @@ internal abstract record CommandLine
     /// <param name="Outcome">The result of the same arguments without the <c>config</c> command.</param>
     public sealed record ShowSettings(string Text, CommandLine Outcome) : CommandLine;
 
+    /// <summary>Report whether netcd can replace the etcd that has these flags.</summary>
+    /// <param name="Flags">The flags.</param>
+    /// <param name="Settings">The settings, with defaults for invalid flags.</param>
+    /// <param name="Notes">What a server would log about them.</param>
+    /// <param name="Outcome">The result of the same arguments without the <c>check</c> command.</param>
+    public sealed record CheckMember(FlagValues Flags, NetcdSettings Settings, IReadOnlyList<StartupNote> Notes, CommandLine Outcome)
+        : CommandLine;
+
     /// <summary>Run a server.</summary>
     public sealed record RunServer(NetcdSettings Settings, IReadOnlyList<StartupNote> Notes) : CommandLine;
 
@@ -42,8 +50,8 @@ internal abstract record CommandLine
         IReadOnlyDictionary<string, string> variables,
         Predicate<NetcdSettings> memberExists)
     {
-        var showsSettings = arguments is ["config", ..];
-        var parsed = new FlagSet(EtcdFlags.All).Parse(showsSettings ? [.. arguments.Skip(1)] : arguments);
+        var command = arguments is ["config" or "check", ..] ? arguments[0] : null;
+        var parsed = new FlagSet(EtcdFlags.All).Parse(command is null ? arguments : [.. arguments.Skip(1)]);
         if (parsed.HelpRequested)
         {
             return new ShowHelp();
@@ -64,7 +72,13 @@ internal abstract record CommandLine
         }
 
         var outcome = Check(parsed, given, settings, exists);
-        return showsSettings ? new ShowSettings(SettingsText.Format(given.Flags, settings), outcome) : outcome;
+        return command switch
+        {
+            "config" => new ShowSettings(SettingsText.Format(given.Flags, settings), outcome),
+            "check" => new CheckMember(
+                given.Flags, settings, (outcome as RunServer)?.Notes ?? [.. given.Notes, .. IgnoredFlags(given.Flags)], outcome),
+            _ => outcome,
+        };
     }
 
     private static CommandLine Check(ParsedArguments parsed, ResolvedFlags given, NetcdSettings settings, bool memberExists)
@@ -84,7 +98,7 @@ internal abstract record CommandLine
                 .. IgnoredFlags(flags), .. StrayCharacterCheck.Notes(flags, memberExists),
                 .. ClusterFlagWarnings.All(flags, settings, memberExists), .. ProxyFlags.Notes(flags, settings),
                 .. TlsSettingsValidator.Notes(settings),
-                .. AccessFlags.Notes(flags, settings),
+                .. AccessFlags.Notes(flags, settings), .. LogFlags.Notes(flags), .. V3DiscoveryFlags.Notes(flags),
                 .. LoginFile.Notes(settings.NameOf(EtcdFlags.RejoinLoginFile), settings.RejoinLoginFile)]);
     }
 
@@ -142,5 +156,8 @@ internal abstract record CommandLine
         from flag in reasons.Keys
         where UnsupportedEtcdFlags.IsNonDefault(flag, flags)
         select new StartupNote(
-            level, $"flag \"{flags.NameOf(flag)}\" has no effect in netcd - ignoring ({reasons[flag]}).");
+            level, $"flag \"{flags.NameOf(flag)}\" has no effect in netcd - ignoring ({reasons[flag]}).")
+        {
+            IsAboutIgnoredFlag = true,
+        };
 }

@@ -30,7 +30,7 @@ internal static class DiscoveryFlags
     /// <summary>Validates the discovery flags.</summary>
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        Flag[] methods = [EtcdFlags.InitialCluster, Url, Domain];
+        Flag[] methods = [EtcdFlags.InitialCluster, Url, Domain, V3DiscoveryFlags.Endpoints];
         if (methods.Where(flag => flags.TextOf(flag).Length > 0 && flags.IsSet(flag)).Take(2).ToArray() is [var one, var other])
         {
             yield return "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery\" or " +

@@ -10,13 +10,22 @@ namespace Netcd.Configuration;
 /// <param name="ServiceName">The suffix of the SRV service name; may be empty.</param>
 internal sealed record DiscoverySettings(string Url, string Proxy, bool FallsBackToProxy, string Domain, string ServiceName)
 {
+    /// <summary>The v3 discovery service; null for none.</summary>
+    public V3DiscoverySettings? V3 { get; init; }
+
+    /// <summary>Whether the members register at a discovery service.</summary>
+    public bool UsesService => Url.Length > 0 || V3 is not null;
+
     /// <summary>Whether the members are discovered at the first start instead of being listed.</summary>
-    public bool IsEnabled => Url.Length > 0 || Domain.Length > 0;
+    public bool IsEnabled => UsesService || Domain.Length > 0;
 
     public static DiscoverySettings From(FlagValues flags) => new(
         flags.Get(DiscoveryFlags.Url),
         flags.Get(DiscoveryFlags.Proxy),
         flags.Get(DiscoveryFlags.Fallback) == "proxy",
         flags.Get(DiscoveryFlags.Domain),
-        flags.Get(DiscoveryFlags.ServiceName));
+        flags.Get(DiscoveryFlags.ServiceName))
+    {
+        V3 = flags.Get(V3DiscoveryFlags.Endpoints).Length > 0 ? new V3DiscoverySettings(flags) : null,
+    };
 }

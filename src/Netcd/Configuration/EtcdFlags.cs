@@ -20,6 +20,12 @@ internal static class EtcdFlags
     public static readonly Flag<ulong> SnapshotCount = new(
         "snapshot-count", "100000", FlagReaders.Unsigned, "Number of applied entries that triggers a snapshot.");
 
+    public static readonly Flag<ulong> SnapshotCatchUpEntries = new(
+        "snapshot-catchup-entries", "5000", FlagReaders.Unsigned, "Entries before a snapshot that stay in memory for slow followers.")
+    {
+        DeprecatedAlias = new Flag<ulong>("experimental-snapshot-catchup-entries", "5000", FlagReaders.Unsigned, help: ""),
+    };
+
     public static readonly Flag<int> MaxSnapshots =
         new("max-snapshots", "2", FlagReaders.Count, "Snapshot files to keep (0 keeps all).");
 
@@ -37,7 +43,7 @@ internal static class EtcdFlags
 
     public static readonly Flag<HostUrlList> ListenClientHttpUrls = new(
         "listen-client-http-urls", "", HostUrlList.ReadOptional,
-        "Additional URLs to listen on for client traffic. etcd 3.5 and later use them for HTTP only.");
+        "URLs to listen on for HTTP clients. If given, --listen-client-urls serve only gRPC.");
 
     public static readonly Flag<HostUrlList> ListenPeerUrls =
         new("listen-peer-urls", LocalPeerUrl, HostUrlList.Read, "URLs to listen on for peer traffic.");
@@ -135,7 +141,7 @@ internal static class EtcdFlags
     };
 
     public static readonly Flag<string> LogLevel = new(
-        "log-level", "info", FlagReaders.OneOf("debug", "info", "warn", "error", "panic", "fatal"),
+        "log-level", "info", LogFlags.ReadLevel,
         "Lowest level to log: debug, info, warn, error, panic or fatal.");
 
     public static readonly Flag<string> LogPackageLevels = new(
@@ -167,21 +173,23 @@ internal static class EtcdFlags
     public static IReadOnlyList<FlagSection> Sections { get; } =
     [
         new("Member", [
-            Name, DataDir, WalDir, SnapshotCount, MaxSnapshots, MaxWals, HeartbeatInterval, ElectionTimeout,
+            Name, DataDir, WalDir, SnapshotCount, SnapshotCatchUpEntries, MaxSnapshots, MaxWals, HeartbeatInterval, ElectionTimeout,
             InitialElectionTickAdvance, ListenClientUrls, ListenClientHttpUrls, ListenPeerUrls, ListenMetricsUrls, ConsoleUrls,
-            EnableConsole, Cors, HostWhitelist, EnableV2, FeatureGates.List]),
+            EnableConsole, Cors, HostWhitelist, EnableV2, V2Deprecation.Stage, FeatureGates.List]),
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,
             StrictReconfigCheck, MaxLearners, StandbyLearners, PreVote]),
         new("Consistency", ConsistencyFlags.All),
-        new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service]),
+        new("Discovery", [.. DiscoveryFlags.All, DiscoveryFlags.Service, .. V3DiscoveryFlags.All]),
         new("Proxy", ProxyFlags.All),
         new("Security", [
             .. TlsFlags.Client.All, .. TlsFlags.Peer.All, TlsFlags.PeerSkipsAddressCheck, TlsFlags.CipherSuites, TlsFlags.MinVersion,
-            TlsFlags.MaxVersion]),
+            TlsFlags.MaxVersion, TlsFlags.AutoTlsYears]),
         new("Disaster recovery", [ForceNewCluster, ForceDespiteQuorum, Rejoin, RejoinLoginFile]),
-        new("Logging", [Debug, Logger, LogOutputs, LogOutput, LogLevel, LogPackageLevels, AuditLog]),
+        new("Logging", [
+            Debug, Logger, LogFlags.Format, LogOutputs, LogOutput, LogLevel, LogPackageLevels, LogFlags.Rotates, LogFlags.RotationConfig,
+            AuditLog]),
         new("Telemetry", TelemetryFlags.All),
         new("Data directory", [Dialect, AllowV3Keys, WatchHistory]),
         new("Configuration file", [ConfigFile]),

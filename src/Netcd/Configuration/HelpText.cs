@@ -14,6 +14,9 @@ internal static class HelpText
           netcd config [flags]
             Show the settings in effect, and where each comes from.
 
+          netcd check [flags]
+            Report whether netcd can replace the etcd that runs with these flags. Changes nothing.
+
           netcd gateway start [flags]
             Forward TCP connections to the members of a cluster.
 
@@ -40,7 +43,7 @@ internal static class HelpText
 
         Exit codes:
           0 after --help, --version and the removal of the member from its cluster, 1 if the server cannot start or has to stop,
-          2 if a flag cannot be read.
+          2 if a flag cannot be read. netcd check exits with 0 if the member can be swapped, 1 if not, and 3 if it cannot tell.
 
         An etcd flag that netcd does not implement is logged as having no effect. If ignoring it could do harm,
         netcd rejects it unless it has its default value.

@@ -43,6 +43,7 @@ internal static class MemberOptionsFactory
         PreVote = settings.PreVote,
         AdvancesElectionTicks = settings.InitialElectionTickAdvance,
         SnapshotCount = settings.SnapshotCount,
+        SnapshotCatchUpEntries = settings.SnapshotCatchUpEntries,
         HeartbeatInterval = TimeSpan.FromMilliseconds(settings.HeartbeatIntervalMs),
         ElectionTimeout = TimeSpan.FromMilliseconds(settings.ElectionTimeoutMs),
         SnapshotsMax = settings.MaxSnapshots,

@@ -79,6 +79,9 @@ internal sealed record NetcdSettings
     /// <summary>The number of applied entries between snapshots; never 0.</summary>
     public required ulong SnapshotCount { get; init; }
 
+    /// <summary>The number of entries before a snapshot that stay in memory; never 0.</summary>
+    public required ulong SnapshotCatchUpEntries { get; init; }
+
     /// <summary>The number of snapshot files to keep; 0 keeps all.</summary>
     public required int MaxSnapshots { get; init; }
 
@@ -106,6 +109,9 @@ internal sealed record NetcdSettings
     /// <summary>Whether the v2 API is on because the operator said so, and not by default.</summary>
     public required bool IsV2Requested { get; init; }
 
+    /// <summary>The value of --v2-deprecation.</summary>
+    public required string V2Stage { get; init; }
+
     public required bool AllowV3Keys { get; init; }
 
     /// <summary>The v3 API's settings; null if it is disabled.</summary>
@@ -129,8 +135,10 @@ internal sealed record NetcdSettings
     /// <summary>The value of --log-outputs.</summary>
     public required string LogOutputs { get; init; }
 
-    /// <summary>Whether log lines are JSON, as with --logger=zap.</summary>
-    public required bool LogsJson { get; init; }
+    public required LogFormat LogFormat { get; init; }
+
+    /// <summary>Null if log files are not rotated.</summary>
+    public required LogRotation? LogRotation { get; init; }
 
     public required EtcdLevel LogLevel { get; init; }
 
@@ -151,7 +159,6 @@ internal sealed record NetcdSettings
         var givenDataDir = flags.Get(EtcdFlags.DataDir);
         var dataDir = givenDataDir.Length > 0 ? givenDataDir : $"{name}.etcd";
         var walDir = flags.Get(EtcdFlags.WalDir);
-        var snapshotCount = flags.Get(EtcdFlags.SnapshotCount);
         var dialect = flags.Get(EtcdFlags.Dialect);
         var peerUrls = flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts;
         var debug = flags.Get(EtcdFlags.Debug) || flags.Get(EtcdFlags.LogLevel) == "debug";
@@ -184,7 +191,8 @@ internal sealed record NetcdSettings
             Rejoin = flags.Get(EtcdFlags.Rejoin).Urls,
             RejoinLoginFile = flags.Get(EtcdFlags.RejoinLoginFile),
             Proxy = ProxySettings.From(flags),
-            SnapshotCount = snapshotCount > 0 ? snapshotCount : EtcdFlags.SnapshotCount.Read(EtcdFlags.SnapshotCount.DefaultText),
+            SnapshotCount = NonZero(flags, EtcdFlags.SnapshotCount),
+            SnapshotCatchUpEntries = NonZero(flags, EtcdFlags.SnapshotCatchUpEntries),
             MaxSnapshots = flags.Get(EtcdFlags.MaxSnapshots),
             MaxWals = flags.Get(EtcdFlags.MaxWals),
             HeartbeatIntervalMs = flags.Get(EtcdFlags.HeartbeatInterval),
@@ -194,7 +202,8 @@ internal sealed record NetcdSettings
             AllowedOrigins = flags.Get(EtcdFlags.Cors).Origins,
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
-            ServesV2 = flags.Get(EtcdFlags.EnableV2),
+            ServesV2 = flags.Get(EtcdFlags.EnableV2) && !V2Deprecation.DisablesApi(flags.Get(V2Deprecation.Stage)),
+            V2Stage = flags.Get(V2Deprecation.Stage),
             IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
             AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
             V3 = V3Settings.From(flags),
@@ -206,7 +215,8 @@ internal sealed record NetcdSettings
             WatchHistory = flags.Get(EtcdFlags.WatchHistory),
             Debug = debug,
             LogOutputs = flags.Get(EtcdFlags.LogOutputs),
-            LogsJson = flags.Get(EtcdFlags.Logger) == "zap",
+            LogFormat = LogFlags.FormatOf(flags),
+            LogRotation = LogFlags.RotationOf(flags),
             LogLevel = debug ? EtcdLevel.Debug : LevelOf(flags.Get(EtcdFlags.LogLevel)),
             LogPackageLevels = flags.Get(EtcdFlags.LogPackageLevels),
             AuditLog = flags.Get(EtcdFlags.AuditLog) is { Length: > 0 } auditLog ? auditLog : null,
@@ -223,6 +233,10 @@ internal sealed record NetcdSettings
     /// <summary>Returns the domain that peer certificates must be valid for; null if only their hosts count.</summary>
     public DiscoveryDomain? PeerDomain(bool hostsAreKnown) =>
         Discovery.Domain.Length > 0 && !PeerTls.CaFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
+
+    /// <summary>Returns the default for 0, as etcd does.</summary>
+    private static ulong NonZero(FlagValues flags, Flag<ulong> flag) =>
+        flags.Get(flag) is > 0 and var value ? value : flag.Read(flag.DefaultText);
 
     private static EtcdLevel LevelOf(string flagText) => flagText switch
     {

@@ -36,7 +36,7 @@ internal static class ProxyFlags
         EtcdFlags.Name, EtcdFlags.DataDir, EtcdFlags.ListenClientUrls, EtcdFlags.ListenClientHttpUrls,
         EtcdFlags.ListenMetricsUrls, EtcdFlags.ConsoleUrls, EtcdFlags.EnableConsole, EtcdFlags.Cors, EtcdFlags.HostWhitelist,
         EtcdFlags.InitialCluster,
-        DiscoveryFlags.Url, DiscoveryFlags.Proxy, DiscoveryFlags.Domain, DiscoveryFlags.ServiceName,
+        DiscoveryFlags.Url, DiscoveryFlags.Proxy, DiscoveryFlags.Domain, DiscoveryFlags.ServiceName, .. V3DiscoveryFlags.All,
     ];
 
     private static readonly string[] MemberSections = ["Member", "Clustering", "Discovery", "Disaster recovery", "Data directory"];

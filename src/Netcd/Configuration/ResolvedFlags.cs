@@ -62,5 +62,8 @@ internal sealed record ResolvedFlags(
         where flag != EtcdFlags.ConfigFile
         select new StartupNote(
             level, $"{source.NameOf(flag)} is ignored, since the settings come from {StrayText.Sanitize(path)} "
-                + $"(write {ConfigFileKey.TextFor(flag)} there)");
+                + $"(write {ConfigFileKey.TextFor(flag)} there)")
+        {
+            IsAboutIgnoredFlag = true,
+        };
 }

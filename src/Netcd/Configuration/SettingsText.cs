@@ -38,7 +38,9 @@ internal static class SettingsText
     }
 
     private static string ValueOf(Flag flag, FlagValues flags, NetcdSettings settings) =>
-        flag == EtcdFlags.DataDir ? settings.DataDir
+        flag.IsSecret && flags.TextOf(flag).Length > 0 ? "***"
+        : flag == EtcdFlags.EnableV2 ? settings.ServesV2 ? "true" : "false"
+        : flag == EtcdFlags.DataDir ? settings.DataDir
         : flag == EtcdFlags.InitialCluster && !settings.Discovery.IsEnabled ? settings.InitialCluster
         : flag == V3Flags.Enable ? V3Flags.IsEnabled(flags) ? "true" : "false"
         : flag == EtcdFlags.SnapshotCount ? settings.SnapshotCount.ToString(CultureInfo.InvariantCulture)

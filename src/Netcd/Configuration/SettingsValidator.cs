@@ -14,7 +14,7 @@ internal static class SettingsValidator
     public static IEnumerable<string> FlagProblems(FlagValues flags, NetcdSettings settings) =>
     [
         .. CheckUnsupportedFlags(flags), .. CheckTimeoutRanges(settings), .. CheckName(settings), .. CheckEmptyHosts(flags),
-        .. CheckWorkingDirectory(settings),
+        .. CheckWorkingDirectory(settings), .. LogFlags.Problems(flags),
     ];
 
     /// <summary>Finds flags that conflict or that require another flag.</summary>
@@ -22,7 +22,7 @@ internal static class SettingsValidator
     [
         .. settings.RunsAsProxy ? [] : CheckAdvertiseUrls(flags), .. DiscoveryFlags.Problems(flags), .. V3Flags.Problems(flags),
         .. ConsistencyFlags.Problems(flags),
-        .. CheckHeartbeatRatio(flags, settings),
+        .. V3DiscoveryFlags.Problems(flags), .. V2Deprecation.Problems(flags), .. CheckHeartbeatRatio(flags, settings),
         .. CheckSharedPorts(flags, settings), .. CheckRecoveryFlags(settings),
     ];
 

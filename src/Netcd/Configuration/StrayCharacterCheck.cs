@@ -13,8 +13,12 @@ internal static class StrayCharacterCheck
     private static readonly Flag[] CheckedElsewhere =
     [
         EtcdFlags.ConfigFile, EtcdFlags.InitialCluster, EtcdFlags.RejoinLoginFile, EtcdFlags.LogPackageLevels, TlsFlags.CipherSuites,
+        V3DiscoveryFlags.Password, LogFlags.RotationConfig,
         .. new[] { TlsFlags.Client, TlsFlags.Peer }.SelectMany(
-            side => new[] { side.CertFile, side.KeyFile, side.TrustedCaFile, side.CaFile, side.CrlFile }),
+            side => new[]
+            {
+                side.CertFile, side.KeyFile, side.ClientCertFile, side.ClientKeyFile, side.TrustedCaFile, side.CaFile, side.CrlFile,
+            }),
     ];
 
     /// <summary>Returns errors for values that are not in use yet. They prevent a new member from being created.</summary>

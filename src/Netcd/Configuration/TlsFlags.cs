@@ -9,6 +9,9 @@ internal sealed class TlsFlags
     {
         CertFile = Text($"{prefix}cert-file", $"TLS certificate, with its intermediates, presented to {others}.");
         KeyFile = Text($"{prefix}key-file", "Key of that certificate: RSA or ECDSA, in PEM, not encrypted.");
+        ClientCertFile = Text(
+            $"{prefix}client-cert-file", $"Certificate to present when dialing a {side} port. Default: --{prefix}cert-file.");
+        ClientKeyFile = Text($"{prefix}client-key-file", "Key of that certificate.");
         ClientCertAuth = Switch($"{prefix}client-cert-auth", $"Require {others} to present a valid certificate.");
         TrustedCaFile = Text(
             $"{prefix}trusted-ca-file", $"CA certificates used to verify {others}; makes their certificates mandatory.");
@@ -27,9 +30,15 @@ internal sealed class TlsFlags
 
     public static TlsFlags Peer { get; } = new("peer-", "members", "peer");
 
-    public static Flag<bool> PeerSkipsAddressCheck { get; } = Switch(
-        "experimental-peer-skip-client-san-verification",
-        "Do not verify a connecting peer's address against the SANs of its certificate.");
+    public static Flag<bool> PeerSkipsAddressCheck { get; } = new(
+        "peer-skip-client-san-verification", "false", FlagReaders.Boolean,
+        "Do not verify a connecting peer's address against the SANs of its certificate.")
+    {
+        DeprecatedAlias = Switch("experimental-peer-skip-client-san-verification", help: ""),
+    };
+
+    public static Flag<int> AutoTlsYears { get; } = new(
+        "self-signed-cert-validity", "1", FlagReaders.Count, "Years for which a certificate of --auto-tls or --peer-auto-tls is valid.");
 
     public static Flag<string> CipherSuites { get; } =
         Text("cipher-suites", "Cipher suites to use, separated by commas; all TLS 1.3 suites are enabled unless some are listed.");
@@ -43,6 +52,10 @@ internal sealed class TlsFlags
     public Flag<string> CertFile { get; }
 
     public Flag<string> KeyFile { get; }
+
+    public Flag<string> ClientCertFile { get; }
+
+    public Flag<string> ClientKeyFile { get; }
 
     public Flag<bool> ClientCertAuth { get; }
 
@@ -59,7 +72,10 @@ internal sealed class TlsFlags
     public Flag<string> CaFile { get; }
 
     public IReadOnlyList<Flag> All =>
-        [CertFile, KeyFile, ClientCertAuth, TrustedCaFile, AllowedHostname, AllowedCommonName, CrlFile, AutoTls, CaFile];
+    [
+        CertFile, KeyFile, ClientCertFile, ClientKeyFile, ClientCertAuth, TrustedCaFile, AllowedHostname, AllowedCommonName, CrlFile,
+        AutoTls, CaFile,
+    ];
 
     private static Flag<string> Text(string name, string help) => new(name, "", FlagReaders.Text, help);
 

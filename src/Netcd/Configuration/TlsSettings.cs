@@ -8,6 +8,8 @@ namespace Netcd.Configuration;
 /// <summary>The TLS settings for clients or for peers. File names are empty if unset.</summary>
 internal sealed record TlsSettings
 {
+    private const int AutoTlsYearsMax = 5000; // A certificate cannot be valid after the year 9999.
+
     public required TlsFlags Flags { get; init; }
 
     public required bool IsForPeers { get; init; }
@@ -15,6 +17,11 @@ internal sealed record TlsSettings
     public required string CertFile { get; init; }
 
     public required string KeyFile { get; init; }
+
+    /// <summary>The certificate for dialing; empty to use <see cref="CertFile"/>.</summary>
+    public required string ClientCertFile { get; init; }
+
+    public required string ClientKeyFile { get; init; }
 
     public required string TrustedCaFile { get; init; }
 
@@ -42,15 +49,19 @@ internal sealed record TlsSettings
     /// <summary>The directory of the auto-generated certificate.</summary>
     public required string AutoTlsDirectory { get; init; }
 
+    public required TimeSpan AutoTlsLifetime { get; init; }
+
     /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
     public required Func<Flag, string> NameOf { get; init; }
 
     public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0;
 
+    public bool HasClientCertificate => ClientCertFile.Length > 0 && ClientKeyFile.Length > 0;
+
     public bool UsesAutoTls => AutoTlsRequested && !HasCertificate;
 
     /// <summary>Whether there is any TLS file to read or generate.</summary>
-    public bool HasFiles => UsesAutoTls || HasCertificate || CaFiles.Any() || CrlFile.Length > 0;
+    public bool HasFiles => UsesAutoTls || HasCertificate || HasClientCertificate || CaFiles.Any() || CrlFile.Length > 0;
 
     /// <summary>As in etcd 3.4, setting a CA file makes client certificates mandatory.</summary>
     public bool RequiresClientCertificate =>
@@ -68,6 +79,8 @@ internal sealed record TlsSettings
             IsForPeers = isForPeers,
             CertFile = flags.Get(side.CertFile),
             KeyFile = flags.Get(side.KeyFile),
+            ClientCertFile = flags.Get(side.ClientCertFile),
+            ClientKeyFile = flags.Get(side.ClientKeyFile),
             TrustedCaFile = flags.Get(side.TrustedCaFile),
             CaFile = flags.Get(side.CaFile),
             CrlFile = flags.Get(side.CrlFile),
@@ -80,6 +93,7 @@ internal sealed record TlsSettings
             AllowsTls13 = flags.Get(TlsFlags.MaxVersion) != "TLS1.2",
             AutoTlsRequested = flags.Get(side.AutoTls),
             AutoTlsDirectory = Path.Combine(dataDir, "fixtures", isForPeers ? "peer" : "client"),
+            AutoTlsLifetime = TimeSpan.FromDays(365 * Math.Min(flags.Get(TlsFlags.AutoTlsYears), AutoTlsYearsMax)),
             NameOf = flags.NameOf,
         };
     }

@@ -11,8 +11,8 @@ internal static class TlsSettingsValidator
     public static IEnumerable<string> Problems(NetcdSettings settings, DateTimeOffset now) =>
     [
         .. VersionsAndSuites(settings.ClientTls),
-        .. Problems(settings.ClientTls, settings.UrlsWithClientTls, now),
-        .. Problems(settings.PeerTls, settings.ListenPeerUrls, now),
+        .. Problems(settings.ClientTls, settings.UrlsWithClientTls, now, settings.ListenMetricsUrls),
+        .. Problems(settings.PeerTls, settings.ListenPeerUrls, now, metricsUrls: []),
     ];
 
     /// <summary>Returns the problems that are only warnings, as in etcd.</summary>
@@ -61,7 +61,8 @@ internal static class TlsSettingsValidator
         select $"{tls.NameOf(given.Flag)} does not restrict access: no {(tls.IsForPeers ? "peer" : "client")} is asked for a "
             + $"certificate (give {tls.Flags.ClientCertAuth} and {tls.Flags.TrustedCaFile}, or remove it)";
 
-    private static IEnumerable<string> Problems(TlsSettings tls, IReadOnlyList<HostUrl> urls, DateTimeOffset now)
+    private static IEnumerable<string> Problems(
+        TlsSettings tls, IReadOnlyList<HostUrl> urls, DateTimeOffset now, IReadOnlyList<HostUrl> metricsUrls)
     {
         var (cert, key) = (tls.NameOf(tls.Flags.CertFile), tls.NameOf(tls.Flags.KeyFile));
         if (tls.HasCertificate && (tls.CertFile.Length == 0 || tls.KeyFile.Length == 0))
@@ -76,9 +77,24 @@ internal static class TlsSettingsValidator
                 yield return tls.IsForPeers
                     ? $"cannot listen on TLS for {url.Authority}: KeyFile and CertFile are not presented (give {cert} and "
                         + $"{key}, or {tls.Flags.AutoTls})"
+                    : metricsUrls.Contains(url)
+                    ? $"client TLS key/cert ({cert}, {key}) must be provided for metrics secure url {url} (give them, or "
+                        + $"{tls.Flags.AutoTls})"
                     : $"TLS key/cert ({cert}, {key}) must be provided for client url {url} with HTTPS scheme (give them, or "
                         + $"{tls.Flags.AutoTls})";
             }
+        }
+
+        if (tls.ClientCertFile.Length + tls.ClientKeyFile.Length > 0 && !tls.HasClientCertificate)
+        {
+            yield return $"ClientKeyFile and ClientCertFile must both be present or both absent: key: {tls.ClientKeyFile}, "
+                + $"cert: {tls.ClientCertFile} (give both {tls.NameOf(tls.Flags.ClientCertFile)} and "
+                + $"{tls.NameOf(tls.Flags.ClientKeyFile)})";
+        }
+
+        if (tls.UsesAutoTls && tls.AutoTlsLifetime == TimeSpan.Zero)
+        {
+            yield return $"{tls.NameOf(TlsFlags.AutoTlsYears)} is invalid, it should be greater than 0 (give a number of years)";
         }
 
         if (tls is { UsesAutoTls: true, ClientCertAuth: true })

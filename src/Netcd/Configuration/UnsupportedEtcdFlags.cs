@@ -11,6 +11,12 @@ internal static class UnsupportedEtcdFlags
     private const string V3Reason = "netcd's v3 API does not have this option yet";
     private const string BackendReason = "it configures etcd's bbolt backend, and netcd keeps v3 keys in memory";
     private const string LimitsReason = "netcd has limits of its own";
+    private const string SlowCallReason = "netcd does not log slow calls; see grpc_server_handling_seconds";
+    private const string DefragReason = "Skipping defragmentation: netcd writes its db without free pages";
+    private const string MlockReason = "netcd does not lock its memory; turn swap off, or set MemorySwapMax=0 in its unit";
+
+    public static readonly Flag<bool> SocketReusePort = Switch("socket-reuse-port");
+    public static readonly Flag<bool> SocketReuseAddress = Switch("socket-reuse-address");
 
     /// <summary>Flags that are rejected unless they have their default value, each with advice.</summary>
     public static IReadOnlyDictionary<Flag, string> Rejected { get; } = new Dictionary<Flag, string>
@@ -24,48 +30,46 @@ internal static class UnsupportedEtcdFlags
         [Text("peers-file", "")] = "list all members in --initial-cluster",
     };
 
-    /// <summary>Flags that are ignored with a warning, each with the reason. v2 clients see no difference.</summary>
+    /// <summary>Flags that are ignored with a warning, each with the reason.</summary>
     public static IReadOnlyDictionary<Flag, string> IgnoredWithWarning { get; } = new Dictionary<Flag, string>
     {
         [Switch("enable-pprof")] = "use perf",
         [Switch("unsafe-no-fsync")] = "what was acknowledged is always on disk",
         [Switch("experimental-v3demo")] = "the v3 API is served on the client port, see --enable-v3",
-        [Switch("enable-log-rotation")] = "use logrotate",
-        [Switch("socket-reuse-port")] = "a port belongs to one server",
-        [Switch("socket-reuse-address")] = "it is always so",
-        [Text("v2-deprecation", "not-yet")] = "netcd keeps the v2 API; --enable-v2=false turns it off",
-    };
-
-    /// <summary>
-    /// Flags that have no effect, each with the reason: flags for etcd's v3 side and internals (including versions after 3.4), and
-    /// flags that refine another one. v2 clients see no difference.
-    /// </summary>
-    public static IReadOnlyDictionary<Flag, string> WithoutEffect { get; } = new Dictionary<Flag, string>
-    {
+        [SocketReusePort] = "a port belongs to one server",
+        [SocketReuseAddress] = "it is always so",
         [Text("experimental-gRPC-addr", "127.0.0.1:2378")] = V3Reason,
-        [Text("metrics", "basic")] = "every series is always there",
         [Text("backend-batch-interval", "")] = BackendReason,
         [Text("backend-batch-limit", "0")] = BackendReason,
         [Text("experimental-auto-compaction-retention", "0")] = BackendReason,
         [Text("experimental-backend-bbolt-freelist-type", "array")] = BackendReason,
         [Text("experimental-compaction-batch-limit", "1000")] = BackendReason,
-        [Text("experimental-warning-apply-duration", "100ms")] = V3Reason,
+        [Text("experimental-warning-apply-duration", "100ms")] = SlowCallReason,
+        [Text("warning-apply-duration", "100ms")] = SlowCallReason,
         [Text("compaction-batch-limit", "1000")] = BackendReason,
         [Text("backend-bbolt-freelist-type", "map")] = BackendReason,
         [Text("raft-read-timeout", "5s")] = LimitsReason,
         [Text("raft-write-timeout", "5s")] = LimitsReason,
         [Text("downgrade-check-time", "5s")] = "netcd checks member versions automatically",
         [Text("experimental-downgrade-check-time", "5s")] = "netcd checks member versions automatically",
-        [Text("log-rotation-config-json", "")] = "use logrotate",
-        [Text("self-signed-cert-validity", "1")] = "netcd's self-signed certificates have a fixed validity",
         [Text("experimental-compaction-sleep-interval", "0s")] = BackendReason,
-        [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = BackendReason,
-        [Text("experimental-warning-unary-request-duration", "300ms")] = V3Reason,
-        [Text("warning-unary-request-duration", "300ms")] = V3Reason,
-        [Switch("experimental-memory-mlock")] = "netcd does not lock its memory",
+        [Text("compaction-sleep-interval", "0s")] = BackendReason,
+        [Text("experimental-bootstrap-defrag-threshold-megabytes", "0")] = DefragReason,
+        [Text("bootstrap-defrag-threshold-megabytes", "0")] = DefragReason,
+        [Text("experimental-warning-unary-request-duration", "300ms")] = SlowCallReason,
+        [Text("warning-unary-request-duration", "300ms")] = SlowCallReason,
+        [Switch("experimental-memory-mlock")] = MlockReason,
+        [Switch("memory-mlock")] = MlockReason,
+        [Switch("next-cluster-version-compatible")] = "netcd opens directories and joins clusters of 3.4 and 3.5 alike",
         [FeatureGates.TxnModeWriteWithSharedBuffer] = BackendReason,
         [FeatureGates.StopGrpcServiceOnDefrag] = BackendReason,
         [FeatureGates.SetMemberLocalAddr] = "the routing table chooses the source address of peer connections",
+    };
+
+    /// <summary>Flags that ask for what netcd does anyway, each with the reason. They are logged, but not as a warning.</summary>
+    public static IReadOnlyDictionary<Flag, string> WithoutEffect { get; } = new Dictionary<Flag, string>
+    {
+        [Text("metrics", "basic")] = "every series is always there",
     };
 
     /// <summary>Flags of etcd 0.4 and its tests. Every later version accepts them as switches and ignores them with a warning.</summary>

@@ -9,6 +9,8 @@ namespace Netcd.Configuration;
 /// <summary>The flags of the v3 API. Those inherited from etcd are read only while the API is enabled.</summary>
 internal static class V3Flags
 {
+    private const int LimitMax = int.MaxValue / 4;
+
     public static readonly Flag<bool> Enable = new(
         "enable-v3", "true", FlagReaders.Boolean,
         "Serve etcd's v3 API, as gRPC and JSON, on the client URLs; with false, its data is kept.");
@@ -35,7 +37,7 @@ internal static class V3Flags
         "max-request-bytes", "1572864", "Maximum size of a v3 request, in bytes.");
 
     public static readonly Flag<string> StreamsMax = Text(
-        "max-concurrent-streams", "4294967295", "Maximum number of concurrent streams per gRPC connection.");
+        "max-concurrent-streams", "4294967295", "Maximum number of concurrent calls per gRPC connection, and of all JSON calls together.");
 
     public static readonly Flag<string> ClientPingIntervalMin = Text(
         "grpc-keepalive-min-time", "5s", "Minimum interval between a gRPC client's keepalive pings.");
@@ -100,7 +102,7 @@ internal static class V3Flags
             yield return $"{flags.NameOf(Quota)}: invalid value {StrayText.Sanitize(flags.Get(Quota))} (give a number of bytes)";
         }
 
-        if (flags.Get(CompactionMode) is not ("periodic" or "revision"))
+        if (flags.Get(CompactionMode) is not ("" or "periodic" or "revision"))
         {
             yield return $"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Sanitize(flags.Get(CompactionMode))} (give periodic "
                 + $"or revision)";
@@ -131,7 +133,7 @@ internal static class V3Flags
             if (ParseLimit(flags, flag) is null)
             {
                 yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Sanitize(flags.Get(flag))} (give a whole number from 1 "
-                    + $"to {int.MaxValue / 4})";
+                    + $"to {LimitMax})";
             }
         }
     }
@@ -142,6 +144,11 @@ internal static class V3Flags
         if (!IsEnabled(flags))
         {
             yield break;
+        }
+
+        foreach (var flag in ((Flag<string>[])[TxnOpsMax, RequestBytesMax]).Where(flag => ParsePositive(flags.Get(flag)) > LimitMax))
+        {
+            yield return $"{flags.NameOf(flag)} is lowered to {LimitMax}, which is the most that netcd supports";
         }
 
         if (ParseBcryptCost(flags) is null)
@@ -205,10 +212,12 @@ internal static class V3Flags
             : new CompactionRule(period, Revisions: 0);
     }
 
-    /// <summary>Returns a positive limit, or null if the value is invalid.</summary>
+    /// <summary>Returns a positive limit, lowered to what netcd can hold, or null if the value is invalid.</summary>
     public static int? ParseLimit(FlagValues flags, Flag<string> flag) =>
-        int.TryParse(flags.Get(flag), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-        && count is > 0 and <= int.MaxValue / 4
+        ParsePositive(flags.Get(flag)) is { } count ? (int)Math.Min(count, LimitMax) : null;
+
+    private static decimal? ParsePositive(string text) =>
+        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var count) && count > 0 && decimal.IsInteger(count)
             ? count
             : null;
 

@@ -17,6 +17,12 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
             return await CreateSrvDiscovery().JoinAsync(options, cancellationToken);
         }
 
+        if (settings.V3 is { } v3)
+        {
+            using var registry = new V3DiscoveryClient(v3, TimeProvider.System, logger);
+            return await registry.JoinAsync(options, cancellationToken);
+        }
+
         if (settings.Url.Length == 0)
         {
             return options;
@@ -34,6 +40,12 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
         {
             var urls = await CreateSrvDiscovery().FindAsync(cancellationToken);
             return string.Join(',', urls.Select((url, number) => $"{number}={url}"));
+        }
+
+        if (settings.V3 is { } v3)
+        {
+            using var registry = new V3DiscoveryClient(v3, TimeProvider.System, logger);
+            return await registry.FindAsync(cancellationToken);
         }
 
         if (settings.Url.Length == 0)

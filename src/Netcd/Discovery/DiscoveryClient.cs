@@ -56,7 +56,8 @@ internal sealed class DiscoveryClient : IDisposable
         ThrowIfFull(self, await ReadAsync(cancellationToken));
         await RegisterAsync(self, string.Join(',', peerUrls.Select(url => $"{options.Name}={url}")), options, cancellationToken);
         var members = await WaitForAllAsync(self, cancellationToken);
-        return options with { InitialCluster = ParseInitialMembers(members), InitialClusterToken = _url };
+        var cluster = DiscoveredMembers.Parse(FormatCluster(members), members.Count, DiscoveryError);
+        return options with { InitialCluster = cluster, InitialClusterToken = _url };
     }
 
     /// <summary>For a proxy: waits until all members have registered and returns them in the format of <c>--initial-cluster</c>.</summary>
@@ -152,18 +153,6 @@ internal sealed class DiscoveryClient : IDisposable
         {
             return;
         }
-    }
-
-    private ImmutableArray<InitialMember> ParseInitialMembers(IReadOnlyList<KeyNode> members)
-    {
-        if (!InitialCluster.TryParse(FormatCluster(members), out var cluster, out var problem))
-        {
-            throw DiscoveryError($"discovery: invalid URL: {problem}");
-        }
-
-        return cluster.Names.Count == members.Count
-            ? [.. cluster.Names.Select(name => new InitialMember(name, [.. cluster.UrlsOf(name)]))]
-            : throw DiscoveryError("discovery: found duplicate name: give each member a --name of its own");
     }
 
     private void LogProgress(Registrations registered, string? self)

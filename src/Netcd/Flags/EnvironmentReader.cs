@@ -65,8 +65,8 @@ internal static class EnvironmentReader
         else
         {
             parsed.Values[flag] = text;
-            parsed.Notes.Add(new(
-                LogLevel.Information, $"recognized and used environment variable {flag.VariableName}={StrayText.Sanitize(text)}"));
+            var shown = flag.IsSecret ? "***" : StrayText.Sanitize(text);
+            parsed.Notes.Add(new(LogLevel.Information, $"recognized and used environment variable {flag.VariableName}={shown}"));
         }
     }
 }

@@ -19,6 +19,9 @@ internal abstract class Flag(string name, string defaultText, bool isBoolean, st
     /// <summary>Whether a repeated flag adds to its comma-separated list instead of replacing it.</summary>
     public bool Accumulates { get; init; }
 
+    /// <summary>Whether the value must never be shown.</summary>
+    public bool IsSecret { get; init; }
+
     /// <summary>One sentence for the help text; empty for flags that the help does not list.</summary>
     public string Help => help;
 

@@ -32,6 +32,14 @@ internal sealed class FlagSet(IEnumerable<Flag> flags)
         return parsed;
     }
 
+    /// <summary>Returns the arguments with "***" for the values of secret flags.</summary>
+    public IEnumerable<string> MaskSecrets(IReadOnlyList<string> arguments) => arguments.Select((argument, position) =>
+        position > 0 && IsSecret(arguments[position - 1]) ? "***"
+        : Split(argument) is (var name, not null) && IsSecret(name) ? $"{name}=***"
+        : argument);
+
+    private bool IsSecret(string argument) => IsFlag(argument) && _flags.GetValueOrDefault(argument.TrimStart('-')) is { IsSecret: true };
+
     private static bool IsFlag(string argument) => argument.Length > 1 && argument[0] == '-';
 
     private void ReadFlag(string argument, IReadOnlyList<string> arguments, ref int next, ParsedArguments parsed)

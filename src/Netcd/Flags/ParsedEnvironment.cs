@@ -17,4 +17,8 @@ internal sealed class ParsedEnvironment : FlagSource
 }
 
 /// <summary>A log message produced before logging is set up.</summary>
-internal sealed record StartupNote(LogLevel Level, string Text);
+internal sealed record StartupNote(LogLevel Level, string Text)
+{
+    /// <summary>Whether it names a flag or variable that does not act, even if that is no warning.</summary>
+    public bool IsAboutIgnoredFlag { get; init; }
+}

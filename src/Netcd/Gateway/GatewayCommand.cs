@@ -38,7 +38,7 @@ internal static class GatewayCommand
 
     private static async Task<int> ServeAsync(FlagValues flags)
     {
-        using var log = LogOutputs.Open("default", "--log-outputs", isZap: false);
+        using var log = LogOutputs.Open("default", "--log-outputs", LogFormat.Capnslog);
         using var loggers = new EtcdLoggerFactory(log, new LogLevels(EtcdLevel.Info), TimeProvider.System);
         using var signal = new TerminationSignal(log.Flush, loggers.CreateLogger("osutil"));
         using var hangUp = SystemSignal.Handle(

@@ -45,6 +45,19 @@ internal sealed partial class LogFile : WriteOnlyStream
         _file = Open();
     }
 
+    /// <summary>The size of the open file; null for a pipe or a terminal.</summary>
+    public long? Bytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                SwitchToNextFile();
+                return _file.CanSeek ? RandomAccess.GetLength(_file.SafeFileHandle) : null;
+            }
+        }
+    }
+
     /// <summary>Reopens the file after log rotation.</summary>
     /// <exception cref="IOException">The file cannot be opened. Logging continues to the old file.</exception>
     public void Reopen()

@@ -26,7 +26,7 @@ internal sealed class LogOutput : IDisposable
     /// <exception cref="IOException">The file cannot be opened. Logging continues to the old file.</exception>
     public void Reopen()
     {
-        if (_stream is LogFile file)
+        if ((_stream as LogFile ?? (_stream as RotatingLogFile)?.Current) is { } file)
         {
             _writer.Flush(); // Write queued lines to the old file first.
             file.Reopen();

@@ -56,7 +56,7 @@ internal static class StartupLog
             HostLog.Setting(logger, name, value);
         }
 
-        if (!settings.LogsJson)
+        if (settings.LogFormat == LogFormat.Capnslog)
         {
             return;
         }
@@ -72,7 +72,7 @@ internal static class StartupLog
     /// <summary>Logs, in the structured log only, that the member is now serving.</summary>
     public static void WriteNowServing(NetcdSettings settings, MemberId member, ILogger logger)
     {
-        if (!settings.LogsJson)
+        if (settings.LogFormat == LogFormat.Capnslog)
         {
             return;
         }
@@ -122,7 +122,7 @@ internal static class StartupLog
             HostLog.ListeningForPeers(logger, url);
         }
 
-        foreach (var url in ports[PortKind.Client].SelectMany(port => port.Urls))
+        foreach (var url in ports[PortKind.Client].Concat(ports[PortKind.ClientHttp]).SelectMany(port => port.Urls))
         {
             HostLog.ListeningForClients(logger, url);
         }

@@ -17,6 +17,7 @@ internal static class ZapEvents
     private static readonly (string, string) Self = (LocalMember, "");
     private static readonly (string, string) SameCluster = (Cluster, "");
     private static readonly (string, string) Peer = ("remote-peer-id", "Member");
+    private static readonly (string, string)[] Rejection = [("remote-addr", "From"), ("server-name", "ServerName"), ("error", "Reason")];
 
     /// <summary>
     /// Events that the structured log omits, because <see cref="Structured"/> and "serving client traffic" carry the same data.
@@ -77,6 +78,8 @@ internal static class ZapEvents
         [3445] = new("finished compaction hash check", ("number-of-hashes-checked", "Count")),
         [5003] = new("server has been already initialized"),
         [5008] = new("received signal; shutting down", ("signal", "Signal")),
+        [5024] = new("rejected connection on client endpoint", Rejection),
+        [5150] = new("rejected connection on peer endpoint", Rejection),
         [5041] = new("serving client traffic insecurely; this is strongly discouraged!", ("address", "Address")),
         [5042] = new("serving client traffic securely", ("address", "Address")),
     };

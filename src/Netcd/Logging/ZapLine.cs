@@ -15,19 +15,29 @@ internal sealed class ZapLine
     /// <summary>The member and cluster IDs, which etcd repeats in many lines but netcd's messages omit.</summary>
     private readonly ConcurrentDictionary<string, string> _identity = new(StringComparer.Ordinal);
 
-    public string Format(LogEntry entry)
+    public string Format(LogEntry entry) => ToJson(
+    [
+        new("level", NameOf(entry.Level)), new("ts", TimeText(entry.Time)), new("caller", CallerOf(entry)), new("msg", MessageOf(entry)),
+        .. FieldsOf(entry),
+    ]) + "\n";
+
+    /// <summary>Formats a line as with --log-format=console: time, level, caller, message and fields, separated by tabs.</summary>
+    public string FormatConsole(LogEntry entry)
+    {
+        var fields = FieldsOf(entry).ToArray();
+        return $"{TimeText(entry.Time)}\t{NameOf(entry.Level)}\t{CallerOf(entry)}\t{LogLine.EscapeText(MessageOf(entry))}"
+            + (fields.Length > 0 ? $"\t{ToJson(fields)}\n" : "\n");
+    }
+
+    private static string MessageOf(in LogEntry entry) => ZapEvents.All.GetValueOrDefault(entry.EventId.Id)?.Message ?? entry.Text;
+
+    private static string ToJson(IEnumerable<KeyValuePair<string, object>> fields)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Options))
         {
             json.WriteStartObject();
-            json.WriteString("level", NameOf(entry.Level));
-            json.WriteString("ts", TimeText(entry.Time));
-            json.WriteString("caller", CallerOf(entry));
-            var known = ZapEvents.All.GetValueOrDefault(entry.EventId.Id);
-            json.WriteString("msg", known?.Message ?? entry.Text);
-            IEnumerable<KeyValuePair<string, object>> extra = (entry.ValueOf("Fields") as LogFields)?.All ?? [];
-            foreach (var (name, value) in known is null ? extra : FieldsOf(known, entry).Concat(extra))
+            foreach (var (name, value) in fields)
             {
                 WriteField(json, name, value);
             }
@@ -35,7 +45,7 @@ internal sealed class ZapLine
             json.WriteEndObject();
         }
 
-        return LogLine.EscapeJson(Encoding.UTF8.GetString(buffer.WrittenSpan)) + "\n";
+        return LogLine.EscapeJson(Encoding.UTF8.GetString(buffer.WrittenSpan));
     }
 
     private static string TimeText(DateTimeOffset time) =>
@@ -56,6 +66,12 @@ internal sealed class ZapLine
         _ => "debug",
     };
 
+    private IEnumerable<KeyValuePair<string, object>> FieldsOf(LogEntry entry) =>
+    [
+        .. ZapEvents.All.TryGetValue(entry.EventId.Id, out var known) ? FieldsOf(known, entry) : [],
+        .. (entry.ValueOf("Fields") as LogFields)?.All ?? [],
+    ];
+
     private IEnumerable<KeyValuePair<string, object>> FieldsOf(ZapEvent known, LogEntry entry)
     {
         foreach (var (field, source) in known.Fields)
@@ -73,6 +89,11 @@ internal sealed class ZapLine
 
             var name = field.Replace("{End}", Text(entry.ValueOf("End")), StringComparison.Ordinal);
             yield return new(name, ValueOf(name, value, entry.ValueOf(source)));
+        }
+
+        if (Text(entry.ValueOf("Advice")) is { Length: > 0 } advice)
+        {
+            yield return new("advice", advice.TrimStart(';', ' '));
         }
 
         if (Text(entry.ValueOf("Held")) is { Length: > 0 } held)

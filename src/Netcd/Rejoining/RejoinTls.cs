@@ -27,7 +27,7 @@ internal sealed class RejoinTls(TlsFileReloader clients, TlsFileReloader peers, 
     public PeerHandshake Begin(string host)
     {
         var (client, peer) = (clients.Current, peers.Current);
-        var own = new[] { client.Own, peer.Own }.FirstOrDefault(AllowsClientAuth);
+        var own = new[] { client.ForDialing, peer.ForDialing }.FirstOrDefault(AllowsClientAuth);
         var material = new TlsMaterial(own, [.. client.Authorities, .. peer.Authorities], Revoked: null);
         var rules = new TlsPolicy { SkipsVerification = SkipsVerification(clients.Settings, peers.Settings) };
         var validator = new CertificateVerifier(rules, material, time, [host]);

@@ -12,8 +12,6 @@ internal static class AutoCertificate
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
-
     /// <summary>Generates a certificate for the hosts of <paramref name="urls"/>, unless a valid one exists.</summary>
     /// <returns>Whether one was generated.</returns>
     /// <exception cref="TlsFileException">The existing certificate cannot be read.</exception>
@@ -30,7 +28,7 @@ internal static class AutoCertificate
         }
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = Generate(key, urls, now);
+        using var certificate = Generate(key, urls, now, settings.AutoTlsLifetime);
         try
         {
             CreatePrivate(settings.AutoTlsDirectory);
@@ -57,7 +55,7 @@ internal static class AutoCertificate
     public static (string CertFile, string KeyFile) FilesOf(TlsSettings settings) =>
         (Path.Combine(settings.AutoTlsDirectory, "cert.pem"), Path.Combine(settings.AutoTlsDirectory, "key.pem"));
 
-    private static X509Certificate2 Generate(ECDsa key, IEnumerable<HostUrl> urls, DateTimeOffset now)
+    private static X509Certificate2 Generate(ECDsa key, IEnumerable<HostUrl> urls, DateTimeOffset now, TimeSpan lifetime)
     {
         var request = new CertificateRequest("O=etcd", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -80,7 +78,7 @@ internal static class AutoCertificate
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             [new Oid(CertificateVerifier.ServerUse), new Oid(CertificateVerifier.ClientUse)], critical: false));
-        return request.CreateSelfSigned(now.AddMinutes(-5), now + Lifetime);
+        return request.CreateSelfSigned(now.AddMinutes(-5), now + lifetime);
     }
 
     /// <summary>

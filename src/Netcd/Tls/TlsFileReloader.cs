@@ -80,7 +80,7 @@ internal sealed class TlsFileReloader : ITlsSource
         var (certFile, keyFile) = settings.UsesAutoTls
             ? AutoCertificate.FilesOf(settings)
             : (settings.CertFile, settings.KeyFile);
-        return new[] { certFile, keyFile, settings.TrustedCaFile, settings.CaFile, settings.CrlFile }
+        return new[] { certFile, keyFile, settings.ClientCertFile, settings.ClientKeyFile, settings.CrlFile }.Concat(settings.CaFiles)
             .Where(file => file.Length > 0);
     }
 

@@ -22,7 +22,16 @@ internal static class TlsLoader
             own = SslStreamCertificateContext.Create(pair.Certificate, pair.Intermediates, offline: true);
         }
 
-        return LoadForOthers(settings, now) with { Own = own };
+        SslStreamCertificateContext? dialing = null;
+        if (settings.HasClientCertificate)
+        {
+            var pair = KeyPair.Load(
+                settings.NameOf(flags.ClientCertFile), settings.ClientCertFile,
+                settings.NameOf(flags.ClientKeyFile), settings.ClientKeyFile, now);
+            dialing = SslStreamCertificateContext.Create(pair.Certificate, pair.Intermediates, offline: true);
+        }
+
+        return LoadForOthers(settings, now) with { Own = own, ForDialing = dialing };
     }
 
     /// <summary>Loads only the CAs and revocation lists.</summary>

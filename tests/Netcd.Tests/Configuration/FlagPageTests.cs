@@ -53,6 +53,31 @@ public sealed class FlagPageTests
         .. IgnoredByBoth,
     ];
 
+    /// <summary>The flags that the source of etcd 3.5.30 adds.</summary>
+    private static readonly string[] Etcd35Flags = Words("""
+        backend-bbolt-freelist-type client-cert-file client-key-file enable-log-rotation
+        experimental-bootstrap-defrag-threshold-megabytes experimental-compact-hash-check-enabled experimental-compact-hash-check-time
+        experimental-compaction-sleep-interval experimental-distributed-tracing-address experimental-distributed-tracing-instance-id
+        experimental-distributed-tracing-sampling-rate experimental-distributed-tracing-service-name experimental-downgrade-check-time
+        experimental-enable-distributed-tracing experimental-memory-mlock experimental-snapshot-catchup-entries
+        experimental-stop-grpc-service-on-defrag experimental-txn-mode-write-with-shared-buffer listen-client-http-urls
+        log-rotation-config-json peer-client-cert-file peer-client-key-file raft-read-timeout raft-write-timeout
+        self-signed-cert-validity socket-reuse-address socket-reuse-port tls-max-version tls-min-version v2-deprecation
+        """);
+
+    /// <summary>The flags that the source of etcd 3.6.14 adds.</summary>
+    private static readonly string[] Etcd36Flags = Words("""
+        bootstrap-defrag-threshold-megabytes compact-hash-check-time compaction-batch-limit compaction-sleep-interval corrupt-check-time
+        discovery-cacert discovery-cert discovery-dial-timeout discovery-endpoints discovery-insecure-skip-tls-verify
+        discovery-insecure-transport discovery-keepalive-time discovery-keepalive-timeout discovery-key discovery-password
+        discovery-request-timeout discovery-token discovery-user distributed-tracing-address distributed-tracing-instance-id
+        distributed-tracing-sampling-rate distributed-tracing-service-name downgrade-check-time enable-distributed-tracing
+        experimental-warning-unary-request-duration feature-gates log-format max-learners memory-mlock peer-skip-client-san-verification
+        snapshot-catchup-entries warning-apply-duration warning-unary-request-duration watch-progress-notify-interval
+        """);
+
+    private static IEnumerable<string> AllFlags => Etcd23Flags.Union(Etcd34Flags).Union(Etcd35Flags).Union(Etcd36Flags);
+
     private static string[] IgnoredByBoth => Words("""
         cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer max-retry-attempts
         peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv
@@ -60,7 +85,7 @@ public sealed class FlagPageTests
 
     [Fact]
     public void Netcd_knows_every_flag_of_etcd() =>
-        Assert.Empty(Etcd23Flags.Union(Etcd34Flags).Except(EtcdFlags.All.Select(flag => flag.Name)));
+        Assert.Empty(AllFlags.Except(EtcdFlags.All.Select(flag => flag.Name)));
 
     [Fact]
     public void The_page_lists_the_ignored_and_refused_flags()
@@ -81,11 +106,14 @@ public sealed class FlagPageTests
     {
         var page = File.ReadAllText(PagePath);
 
-        Assert.All(Etcd23Flags.Union(Etcd34Flags), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
+        var aliases = EtcdFlags.All.Where(flag => flag.DeprecatedAlias?.Name == $"experimental-{flag.Name}")
+            .Select(flag => $"experimental-{flag.Name}"); // The page says once that the old prefix works.
+
+        Assert.All(AllFlags.Except(aliases), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
     }
 
     private static string Table() => Heading + string.Concat(
-        from name in Etcd23Flags.Union(Etcd34Flags).Order(StringComparer.Ordinal)
+        from name in AllFlags.Order(StringComparer.Ordinal)
         group $"`--{name}`" by DescribeSupport(EtcdFlags.All.Single(flag => flag.Name == name)) into flags
         where flags.Key != "served"
         orderby flags.Key.StartsWith("refused", StringComparison.Ordinal)

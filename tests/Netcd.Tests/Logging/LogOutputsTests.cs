@@ -113,7 +113,7 @@ public sealed class LogOutputsTests : IDisposable
         Assert.EndsWith("nor now", next.ReadLine(), StringComparison.Ordinal);
     }
 
-    private static LogOutputs Open(string targets) => LogOutputs.Open(targets, "--log-outputs", isZap: false);
+    private static LogOutputs Open(string targets) => LogOutputs.Open(targets, "--log-outputs", LogFormat.Capnslog);
 
     private static void Write(LogOutputs outputs, string text) => outputs.Write(new LogEntry(
         new DateTimeOffset(2026, 11, 20, 18, 9, 41, TimeSpan.Zero), EtcdLevel.Info, "etcdmain", EventId: default, text, Values: null));

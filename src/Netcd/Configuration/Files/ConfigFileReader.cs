@@ -48,15 +48,7 @@ internal sealed class ConfigFileReader
         var document = YamlDocument.Read(text);
         foreach (var entry in document.Entries)
         {
-            var section = ConfigFileKey.Sections.FirstOrDefault(name => KeyEquals(name, entry.Key));
-            if (section is null)
-            {
-                ReadEntry(section: "", entry);
-            }
-            else
-            {
-                ReadSection(section, entry);
-            }
+            ReadEntry(section: "", entry);
         }
 
         if (document.Error is { } mistake)
@@ -93,7 +85,15 @@ internal sealed class ConfigFileReader
 
     private void ReadEntry(string section, YamlEntry entry)
     {
-        var key = ConfigFileKey.All.FirstOrDefault(key => key.Section == section && KeyEquals(key.Name, entry.Key));
+        var path = section.Length > 0 ? $"{section}.{entry.Key}" : entry.Key;
+        if (ConfigFileKey.Sections.FirstOrDefault(name => KeyEquals(name, path)) is { } inner)
+        {
+            ReadSection(inner, entry);
+            return;
+        }
+
+        var key = ConfigFileKey.All.Concat(ConfigFileKey.Synonyms)
+            .FirstOrDefault(key => key.Section == section && KeyEquals(key.Name, entry.Key));
         if (key is null)
         {
             _file.Warnings.Add(
@@ -114,7 +114,7 @@ internal sealed class ConfigFileReader
             : key.Flag.Validate(text);
         if (problem is not null)
         {
-            var shown = text is null ? "" : $" \"{StrayText.Sanitize(text)}\"";
+            var shown = text is null || key.Flag.IsSecret ? "" : $" \"{StrayText.Sanitize(text)}\"";
             _file.Problems.Add($"{_file.At(entry.Line)}: invalid value{shown} for {key}: {problem}");
             _file.InvalidFlags.Add(key.Flag);
         }

@@ -46,7 +46,7 @@ public sealed class ConfigFileTests : IDisposable
         // Settings for which etcd 3.4 has no key.
         {
             "peer-transport-security: {allowed-cn: n, crl-file: c, skip-client-san-verification: true}",
-            "experimental-peer-skip-client-san-verification=true peer-cert-allowed-cn=n peer-crl-file=c"
+            "peer-cert-allowed-cn=n peer-crl-file=c peer-skip-client-san-verification=true"
         },
         { "dialect: 2.3", "dialect=2.3" },
     };

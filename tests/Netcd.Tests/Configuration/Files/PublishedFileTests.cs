@@ -39,9 +39,8 @@ public sealed partial class PublishedFileTests : IDisposable
         ],
         ["rke2-with-options-of-3.5"] =
         [
-            "FILE:26: unknown key socket-options - ignoring",
-            "listen-client-http-urls (FILE:12) adds URLs, but does not take HTTP away from listen-client-urls (FILE:13) as in etcd "
-            + "(close those APIs with --enable-v2=false and --enable-grpc-gateway=false)",
+            "flag \"socket-reuse-port (FILE:28)\" has no effect in netcd - ignoring (a port belongs to one server).",
+            "flag \"socket-reuse-address (FILE:27)\" has no effect in netcd - ignoring (it is always so).",
         ],
         ["sample-of-etcd-3.4"] =
         [

@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Configuration;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Host.Tls;
+using Netcd.Logging;
+using Netcd.Server.Storage;
+using Netcd.Tls;
+
+namespace Netcd.Check;
+
+/// <summary><c>netcd check</c>: reports whether netcd can replace the etcd with these flags. Changes and locks nothing.</summary>
+internal static class CheckCommand
+{
+    private const string DirectoryTitle = "Data directory";
+
+    /// <summary>Prints the report. Returns 0 if the member can be swapped, 1 if not, 2 for an unreadable flag, and 3 if unsure.</summary>
+    public static async Task<int> RunAsync(CommandLine.CheckMember command)
+    {
+        var report = new CheckReport();
+        report.Add("Flags", FlagCheck.Run(command));
+        if (ReadDirectory(command.Settings, report) is { } directory)
+        {
+            await CheckClusterAsync(command.Settings, directory, report);
+        }
+
+        var printed = await RawStandardStream.PrintAsync(report.ToString());
+        return printed != 0 ? printed : command.Outcome is CommandLine.Invalid { ExitCode: 2 } ? 2 : report.ExitCode;
+    }
+
+    private static DirectorySurvey? ReadDirectory(NetcdSettings settings, CheckReport report)
+    {
+        if (!MemberOptionsFactory.MemberExists(settings))
+        {
+            report.Add(DirectoryTitle, [CheckFinding.Stop(
+                $"{settings.DataDir} holds no member that this user can see, so netcd would start empty (run the check as etcd's user, in "
+                + $"its working directory, with its {settings.NameOf(EtcdFlags.DataDir)} and {settings.NameOf(EtcdFlags.WalDir)})")]);
+            return null;
+        }
+
+        try
+        {
+            var files = new PhysicalFileSystem();
+            var directory = DirectorySurvey.Read(settings, files);
+            report.Add(DirectoryTitle, [.. Describe(settings, directory, V2Deprecation.FindForbiddenData(settings, files))]);
+            report.Add("Memory and disk", [
+                .. ResourceCheck.Memory(directory, MemoryBudget.OfThisProcess, settings.V3?.QuotaBytes ?? -1),
+                ResourceCheck.Disk(directory, new DriveInfo(Path.GetFullPath(settings.DataDir)).AvailableFreeSpace)]);
+            return directory;
+        }
+        catch (Exception failure) when (failure is DiskFailedException or UnauthorizedAccessException)
+        {
+            report.Add(DirectoryTitle, [CheckFinding.Unknown($"{failure.Message} Run the check as etcd's user.")]);
+        }
+        catch (IOException corrupt)
+        {
+            report.Add(DirectoryTitle, [CheckFinding.Stop(corrupt.Message)]);
+        }
+        catch (OutOfMemoryException)
+        {
+            report.Add(DirectoryTitle, [CheckFinding.Stop("the log does not fit in the memory of this process (give netcd more)")]);
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<CheckFinding> Describe(NetcdSettings settings, DirectorySurvey directory, string? forbiddenV2Data)
+    {
+        var backend = directory.Backend;
+        yield return CheckFinding.Ok(
+            $"{settings.DataDir} holds member {directory.Identity.Member} of cluster {directory.Identity.Cluster}"
+            + (backend?.Version is { } version ? $", version {version.ToString(2)}" : "")
+            + (backend?.Revisions is { } revisions ? $", with {revisions} v3 revisions" : ""));
+        if (backend is { Revisions: null })
+        {
+            yield return CheckFinding.Warning(
+                "the revisions could not be counted: the db changes too fast, or is corrupt. The estimates use the size of the file");
+        }
+
+        if (backend is not null && settings.Dialect == "2.3")
+        {
+            yield return CheckFinding.Stop($"the directory belongs to etcd 3 (remove {settings.NameOf(EtcdFlags.Dialect)})");
+        }
+
+        if (backend is { Bytes: > 0 } && settings.V3 is null)
+        {
+            yield return CheckFinding.Warning("it has v3 keys, but the flags turn the v3 API off");
+        }
+
+        if (forbiddenV2Data is not null)
+        {
+            yield return CheckFinding.Stop(forbiddenV2Data);
+        }
+    }
+
+    private static async Task CheckClusterAsync(NetcdSettings settings, DirectorySurvey directory, CheckReport report)
+    {
+        var time = TimeProvider.System;
+        TlsFileReloader tls;
+        try
+        {
+            tls = new TlsFileReloader(settings.PeerTls with { CipherSuites = "" }, time, NullLogger.Instance);
+        }
+        catch (TlsFileException failure)
+        {
+            report.Add("Members", [CheckFinding.Unknown($"they were not asked: {failure.Message}")]);
+            return;
+        }
+
+        var members = await new MemberSurvey(directory.Identity, new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)), time)
+            .RunAsync(StoredMembers(settings, directory));
+        var versions = new VersionCheck(members, directory.Backend?.Version);
+        report.Add("Members", versions.Members());
+        report.Add("Way back", versions.WayBack(settings.Dialect));
+    }
+
+    /// <summary>Lists the members in the <c>db</c>. Without one, or before etcd has written them, only this member is known.</summary>
+    private static SurveyedMember[] StoredMembers(NetcdSettings settings, DirectorySurvey directory) =>
+        directory.Backend is { PeerUrls.Count: > 0 } backend
+            ? [.. backend.PeerUrls.Select(static member => new SurveyedMember(member.Key, member.Value))]
+            : [new SurveyedMember("?", settings.InitialAdvertisePeerUrls)];
+}

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Configuration;
+using Netcd.Flags;
+using Netcd.Logging;
+
+namespace Netcd.Check;
+
+/// <summary>Reports the flags that would stop the start or not act, and the defaults that differ from etcd's.</summary>
+internal static class FlagCheck
+{
+    public static IEnumerable<CheckFinding> Run(CommandLine.CheckMember command)
+    {
+        CheckFinding[] findings =
+        [
+            .. command.Outcome is CommandLine.Invalid refused ? refused.Syntax.Concat(refused.Problems).Select(CheckFinding.Stop) : [],
+            .. command.Notes.Where(static note => note.Level == LogLevel.Warning || note.IsAboutIgnoredFlag)
+                .Select(static note => CheckFinding.Warning(note.Text)),
+        ];
+        return [.. findings.DefaultIfEmpty(CheckFinding.Ok("every flag acts")), .. Differences(command.Flags, command.Settings)];
+    }
+
+    private static IEnumerable<CheckFinding> Differences(FlagValues flags, NetcdSettings settings)
+    {
+        if (settings.ServesV2 && !flags.IsSet(EtcdFlags.EnableV2))
+        {
+            yield return CheckFinding.Warning(
+                $"netcd serves the v2 API by default, and etcd 3.4 and later do not (give {flags.NameOf(EtcdFlags.EnableV2)}=false to keep "
+                + "it closed)");
+        }
+
+        if (settings.LogFormat == LogFormat.Capnslog && !flags.IsSet(EtcdFlags.Logger))
+        {
+            yield return CheckFinding.Warning(
+                $"netcd logs plain text by default, and etcd 3.5 and later log JSON (give {flags.NameOf(EtcdFlags.Logger)}=zap for JSON)");
+        }
+
+        if (settings.ForceNewCluster)
+        {
+            yield return CheckFinding.Stop(
+                $"{flags.NameOf(EtcdFlags.ForceNewCluster)} would drop all other members at the start (remove it for the swap)");
+        }
+    }
+}

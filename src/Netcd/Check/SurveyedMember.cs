@@ -1,0 +1,28 @@
+namespace Netcd.Check;
+
+/// <summary>A member of the cluster, and what it reports on its peer port.</summary>
+/// <param name="Id">Its ID, in hexadecimal.</param>
+/// <param name="PeerUrls">Its peer URLs.</param>
+internal sealed record SurveyedMember(string Id, IReadOnlyList<string> PeerUrls)
+{
+    /// <summary>Empty if unknown.</summary>
+    public string Name { get; init; } = "";
+
+    public bool IsSelf { get; init; }
+
+    public bool IsLearner { get; init; }
+
+    /// <summary>Null if it does not respond.</summary>
+    public Version? ServerVersion { get; init; }
+
+    /// <summary>Null if it does not respond or has not decided.</summary>
+    public Version? ClusterVersion { get; init; }
+
+    /// <summary>Why it does not respond.</summary>
+    public string Failure { get; init; } = "";
+
+    public bool IsRunning => ServerVersion is not null;
+
+    public override string ToString() =>
+        $"{(IsSelf ? "this member" : IsLearner ? "learner" : "member")} {(Name.Length > 0 ? $"{Name} ({Id})" : Id)}";
+}

@@ -26,6 +26,7 @@ unpack() {
     local mirror apt sources packages deb
     rm -rf "$cache"
     mkdir -p "$cache/lists/partial" "$cache/debs" "$root"
+    # shellcheck disable=SC2016 # apt expands it.
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
     [ -n "$mirror" ] || { echo "apt knows no mirror of Debian: run apt-get update" >&2; exit 2; }
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$cache/sources.list"
@@ -41,7 +42,7 @@ unpack() {
         $1 == "Package:" { name = source = $2 }
         $1 == "Source:" { source = $2 }
         $0 == "" && source in wanted && name ~ /^golang-(.*-dev|1\.[0-9]+-(go|src))$/ { print name }')
-    # shellcheck disable=SC2086
+    # shellcheck disable=SC2086 # One word per package.
     (cd "$cache/debs" && apt-get "${apt[@]}" -qq download etcd-server etcd-client $packages)
     for deb in "$cache"/debs/*.deb; do dpkg-deb -x "$deb" "$root"; done
 }
@@ -53,7 +54,7 @@ build() (
     # Debian skips most of the tests because its newer curl uses GnuTLS. Those that fail with etcd here are not counted anyway.
     sed -i '/t\.Skip("Debian-\(disabled\|local\)/d' ./*_test.go
     GOROOT=$(echo "$root"/usr/lib/go-1.*)
-    export GOROOT GOPATH=$root/usr/share/gocode GOCACHE=$cache/go-cache GO111MODULE=off GOFLAGS= GOENV=off GOPROXY=off \
+    export GOROOT GOPATH=$root/usr/share/gocode GOCACHE=$cache/go-cache GO111MODULE=off GOFLAGS='' GOENV=off GOPROXY=off \
         GOTOOLCHAIN=local CGO_ENABLED=0 GOGC=400
     "$GOROOT/bin/go" test -c -vet=off -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o "$cache/e2e.test" .
 )

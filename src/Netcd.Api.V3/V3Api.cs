@@ -38,7 +38,7 @@ public sealed class V3Api : IAsyncDisposable
             BytesSent = member.V3.CallCounters.AddSentBytes,
         };
         _http2 = new Http2Server(http2, context => grpc.Value.HandleAsync(context));
-        Gateway = new LazyGatewayHandler(new(() => new JsonGateway(calls.Value, options)));
+        Gateway = new LazyGatewayHandler(new(() => new JsonGateway(member, calls.Value, options)));
     }
 
     /// <summary>Handles HTTP/2 connections.</summary>

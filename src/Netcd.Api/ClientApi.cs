@@ -62,7 +62,7 @@ public sealed class ClientApi : IHttpHandler
         _routes =
         [
             ("/health"u8.ToArray(), health.HandleAsync),
-            ("/version"u8.ToArray(), Sync(new VersionEndpoint(member).Handle)),
+            ("/version"u8.ToArray(), Sync(new VersionEndpoint(member, isForPeers: false).Handle)),
             (ClusterStatusEndpoint.Path.ToArray(), new ClusterStatusEndpoint(member).HandleAsync),
             ("/v2/machines"u8.ToArray(), Sync(new MachinesEndpoint(member).Handle)),
             ("/v2/stats/self"u8.ToArray(), Sync(stats.HandleSelf)),

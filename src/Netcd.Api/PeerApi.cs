@@ -31,7 +31,7 @@ public sealed class PeerApi : IHttpHandler
         _member = member;
         _raft = raft;
         _clusterId = new ClusterIdHeader(member.ClusterId);
-        _version = new VersionEndpoint(member);
+        _version = new VersionEndpoint(member, isForPeers: true);
         _promotion = new PromotionEndpoint(member, _clusterId);
         _leases = new PeerLeasesEndpoint(member);
         _status = new ClusterStatusEndpoint(member);

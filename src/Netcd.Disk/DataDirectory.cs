@@ -16,6 +16,8 @@ namespace Netcd.Disk;
 /// </remarks>
 public sealed class DataDirectory : IDisposable
 {
+    internal const string TakenOverMarker = "taken-over";
+
     private readonly IFileSystem _fileSystem;
     private readonly DataDirectoryOptions _options;
     private readonly DirectoryLayout _layout;
@@ -28,6 +30,9 @@ public sealed class DataDirectory : IDisposable
     // --force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.
     private readonly MarkerFile _forced;
     private readonly MarkerFile _hadV3Data; // Records that the backend had v3 data. Without it, a loss of that data would go unnoticed.
+    private readonly MarkerFile _takenOver; // Records that a netcd continues the v3 data of an etcd, users included.
+    private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
+    private ulong _backendIndex;
     private Wal? _wal;
     private int _incomingCount;
     private bool _leavesV3DataUntouched;
@@ -50,6 +55,8 @@ public sealed class DataDirectory : IDisposable
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         _forced = new MarkerFile(fileSystem, layout.Member, "forced");
         _hadV3Data = new MarkerFile(fileSystem, layout.Member, "v3");
+        _takenOver = new MarkerFile(fileSystem, layout.Member, TakenOverMarker);
+        EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
     }
 
     /// <summary>Whether the directory already holds a member. If so, call <see cref="Recover"/>; otherwise <see cref="Create"/>.</summary>
@@ -70,6 +77,12 @@ public sealed class DataDirectory : IDisposable
         get => _forced.IsSet;
         set => _forced.Set(value);
     }
+
+    /// <summary>Whether an etcd 3 was the last to use the directory. Known after <see cref="Read"/>.</summary>
+    public bool IsFromEtcd { get; private set; }
+
+    /// <summary>The etcd releases with which this member has shared its log.</summary>
+    public EtcdReleaseMarkers EtcdReleases { get; }
 
     /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;
@@ -113,6 +126,7 @@ public sealed class DataDirectory : IDisposable
     {
         Invariant.Holds(!IsInitialized);
         Dialect = dialect;
+        RemoveTemporaries();
         if (_segments.Locked.Count != 0)
         {
             DiskLog.UnfinishedCreation(_logger, _options.Path);
@@ -138,32 +152,33 @@ public sealed class DataDirectory : IDisposable
         DiskLog.Created(_logger, _options.Path, name);
     }
 
-    /// <summary>Loads the newest usable snapshot and the log after it, and repairs a torn write.</summary>
+    /// <summary>Calls <see cref="Read"/> and <see cref="BeginWriting"/>.</summary>
+    public RecoveredState Recover(Func<Entry, bool> requiresEtcd3)
+    {
+        var recovered = Read(requiresEtcd3);
+        BeginWriting();
+        return recovered;
+    }
+
+    /// <summary>Loads the newest usable snapshot and the log after it. If the start fails now, the directory is as it was.</summary>
+    /// <remarks>Only what an etcd would rename at its start is renamed: a corrupt snapshot, and a received <c>db</c>.</remarks>
     /// <param name="requiresEtcd3">
     /// Returns whether an entry raises the cluster version to 3, after which there is no way back to 2.3.
     /// </param>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
-    public RecoveredState Recover(Func<Entry, bool> requiresEtcd3)
+    public RecoveredState Read(Func<Entry, bool> requiresEtcd3)
     {
         Invariant.Holds(IsInitialized);
         var (snapshot, contents) = new RecoveryReader(_fileSystem, _layout.Snapshots, _segments.Locked, _logger).Read();
         var snapshotId = snapshot?.Metadata.Id ?? EntryId.Zero;
         FinalizeDialect(isEtcd34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
             contents.Entries.Any(requiresEtcd3));
-
-        new TailRepair(_fileSystem, _logger).Run(_segments.Newest, contents, Dialect);
-        _fileSystem.SyncDirectory(_layout.Wal);
+        (_read, IsFromEtcd) = ((snapshotId, contents), contents.IsFromEtcd);
         if (Dialect == Dialect.Etcd34)
         {
-            PrepareBackend(snapshot, contents);
+            _backendIndex = CheckBackend(snapshotId.Index, lastIndex: snapshotId.Index + (ulong)contents.Entries.Count);
         }
 
-        _segments.Release(snapshotId.Index);
-        _purger.KeepSnapshot(snapshotId);
-        Start(contents);
-        var dialect = Dialect.Name();
-        DiskLog.Recovered(_logger, _options.Path, dialect, snapshotId, contents.Entries.Count,
-            contents.State.Term, contents.State.Commit);
         return new RecoveredState(
             contents.Metadata!, // The reader throws if this is missing.
             snapshot?.Metadata,
@@ -172,10 +187,32 @@ public sealed class DataDirectory : IDisposable
             contents.Entries);
     }
 
+    /// <summary>Repairs a torn write and opens the WAL. Call it after <see cref="Read"/>.</summary>
+    public void BeginWriting()
+    {
+        var (snapshot, contents) = _read ?? throw new InvalidOperationException("The directory was not read.");
+        _read = null;
+        RemoveTemporaries();
+        new TailRepair(_fileSystem, _logger).Run(_segments.Newest, contents, Dialect);
+        _fileSystem.SyncDirectory(_layout.Wal);
+        if (Dialect == Dialect.Etcd34)
+        {
+            PrepareBackend(snapshot.Index, contents);
+        }
+
+        _segments.Release(snapshot.Index);
+        _purger.KeepSnapshot(snapshot);
+        Start(contents);
+        var dialect = Dialect.Name();
+        DiskLog.Recovered(_logger, _options.Path, dialect, snapshot, contents.Entries.Count, contents.State.Term, contents.State.Commit);
+    }
+
     /// <summary>
     /// Step one of taking a snapshot of the applied state: durably writes its marker to the WAL. Call it on the WAL's thread.
     /// </summary>
-    public void MarkSnapshot(EntryId id) => Wal.MarkSnapshot(id, isApplied: true);
+    /// <param name="id">The snapshot's term and index.</param>
+    /// <param name="members">Its members in a cluster of version 3.5 or later, otherwise null.</param>
+    public void MarkSnapshot(EntryId id, SnapshotMetadata? members = null) => Wal.MarkSnapshot(id, isApplied: true, members);
 
     /// <summary>Starts receiving a snapshot from a leader. Thread-safe; several may be received concurrently.</summary>
     public IncomingSnapshot ReceiveSnapshot()
@@ -204,7 +241,7 @@ public sealed class DataDirectory : IDisposable
         Invariant.Holds(snapshot.Metadata is not null);
         var id = snapshot.Metadata!.Id; // Checked just above.
         Invariant.Holds(state.Commit >= id.Index);
-        Wal.MarkSnapshot(id, isApplied: false);
+        Wal.MarkSnapshot(id, isApplied: false, cluster.IsEtcd35 ? snapshot.Metadata : null);
         if (backend is not null)
         {
             backend.MoveTo(_backend.PathOfReceived(id.Index)); // The current file is still needed until the state is saved.
@@ -227,7 +264,7 @@ public sealed class DataDirectory : IDisposable
         DiskLog.AdoptedSnapshot(_logger, id);
     }
 
-    /// <summary>Reads the v3 data from the backend. Call it after <see cref="Recover"/>.</summary>
+    /// <summary>Reads the v3 data from the backend. Call it after <see cref="Read"/>.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <returns>The consistent index. Later entries must be applied on top of the data.</returns>
@@ -238,8 +275,18 @@ public sealed class DataDirectory : IDisposable
             return 0;
         }
 
-        BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, visit);
-        return _backend.ReadConsistentIndex();
+        if (_backend.Exists)
+        {
+            // An older netcd may have run on a file without keys, and accepted writes that its users forbid.
+            if (_backend.HasUsersOfEtcd() && (IsFromEtcd || _takenOver.IsSet || _backend.HasV3Keys(hasLog: false)))
+            {
+                visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
+            }
+
+            BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, visit);
+        }
+
+        return _backendIndex;
     }
 
     /// <summary>Step two of taking a snapshot, on any thread: streams the data to the snapshot file. Durable on return.</summary>
@@ -342,7 +389,24 @@ public sealed class DataDirectory : IDisposable
     private void Inspect()
     {
         _segments.OpenAll(_logger);
-        _segments.RemoveTemporaries(_logger); // Only after taking the locks: a running etcd has such files too.
+        IsInitialized = _inspection.HasMember();
+        if (!IsInitialized)
+        {
+            _inspection.CheckWalIsNotMissing();
+        }
+
+        Dialect = IsInitialized ? _inspection.DetectDialect() : _inspection.ChooseDialect();
+        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched(hasServed: _hadV3Data.IsSet);
+        if (_backend.Exists && (_backend.HasV3Keys(IsInitialized) || _backend.HasV3Users()) && _leavesV3DataUntouched)
+        {
+            DiskLog.V3KeysKept(_logger, _backend.FilePath);
+        }
+    }
+
+    /// <summary>Call it only with the locks held: a running etcd has such files too.</summary>
+    private void RemoveTemporaries()
+    {
+        _segments.RemoveTemporaries(_logger);
         foreach (var name in _fileSystem.List(_layout.Snapshots))
         {
             if (name.StartsWith(SnapshotWriter.TemporaryPrefix, StringComparison.Ordinal))
@@ -351,16 +415,6 @@ public sealed class DataDirectory : IDisposable
                 DiskLog.RemovedTemporary(_logger, name);
             }
         }
-
-        IsInitialized = _inspection.HasMember();
-        if (!IsInitialized)
-        {
-            _inspection.CheckWalIsNotMissing();
-        }
-
-        Dialect = IsInitialized ? _inspection.DetectDialect() : _inspection.ChooseDialect();
-        _leavesV3DataUntouched = _inspection.LeavesV3DataUntouched();
-        _inspection.CheckV3Keys(IsInitialized, _leavesV3DataUntouched, _logger);
     }
 
     private void FinalizeDialect(bool isEtcd34)
@@ -381,56 +435,59 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
-    private void PrepareBackend(SnapshotFile? snapshot, WalContents contents)
+    /// <summary>Checks that the backend fits the log, and returns the last entry that it includes.</summary>
+    private ulong CheckBackend(ulong snapshotIndex, ulong lastIndex)
     {
-        var snapshotIndex = snapshot?.Metadata.Id.Index ?? 0;
-        _backend.EnsureConsistentIndex();
-        if (_inspection.IsUnstartedRestore(snapshot, contents) && _backend.IsLaggingCopy())
+        var index = _backend.FindConsistentIndex();
+        if (KeepsV3Data && index > lastIndex)
         {
-            DiskLog.RestoredFromLaggingBackend(_logger, _backend.FilePath);
+            // Only the index is ahead after a crash while adopting a snapshot without v3 data, and in etcd's backups.
+            return _hadV3Data.IsSet || _backend.HasV3Data() || _backend.IsCheckpoint()
+                ? throw DataDirectoryException.BackendAheadOfLog(_backend.FilePath, index, lastIndex)
+                : snapshotIndex;
         }
 
-        CheckBackendIsNotAhead(snapshotIndex, lastIndex: snapshotIndex + (ulong)contents.Entries.Count);
-        if (_backend.ReadConsistentIndex() < snapshotIndex)
+        if (index < snapshotIndex)
         {
             _backend.Adopt(snapshotIndex);
+            index = _backend.FindConsistentIndex();
         }
 
-        if (KeepsV3Data && _hadV3Data.IsSet && _backend.ReadConsistentIndex() < snapshotIndex)
+        if (KeepsV3Data && index < snapshotIndex && (_hadV3Data.IsSet || (_backend.Exists && _backend.HasV3Keys(hasLog: false))))
         {
             throw new DataDirectoryException(_backend.FilePath, "is missing or older than the snapshot beside it, and had v3 keys or users",
                 "Restore it from a backup or, to continue without them, start once with --allow-v3-keys. "
                     + "A member of a cluster would then differ from the others: start it with --rejoin instead.");
         }
 
-        if (KeepsV3Data && _inspection.IsRestored)
+        return Math.Max(index, snapshotIndex);
+    }
+
+    private void PrepareBackend(ulong snapshotIndex, WalContents contents)
+    {
+        _backend.EnsureConsistentIndex();
+        if (_inspection.IsUnstartedRestore(snapshotIndex, contents) && _backend.IsLaggingCopy())
         {
-            _backend.RenewCheckpoint(); // Once the log has grown, nothing else would show that netcd wrote these keys.
+            DiskLog.RestoredFromLaggingBackend(_logger, _backend.FilePath);
+        }
+
+        if (_backend.ReadConsistentIndex() > _backendIndex)
+        {
+            _backend.Rewind(_backendIndex);
         }
 
         _backend.RaiseConsistentIndex(snapshotIndex);
         MarkIfHasV3Data();
-        if (KeepsV3Data)
-        {
-            _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
-        }
-    }
-
-    private void CheckBackendIsNotAhead(ulong snapshotIndex, ulong lastIndex)
-    {
-        var index = _backend.ReadConsistentIndex();
-        if (index <= lastIndex || !KeepsV3Data)
+        if (!KeepsV3Data)
         {
             return;
         }
 
-        if (_hadV3Data.IsSet || _backend.HasV3Data() || _backend.IsCheckpoint())
+        _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
+        if (_backend.IsModified() && (_backend.HasV3Keys(hasLog: false) || (IsFromEtcd && _backend.HasUsersOfEtcd())))
         {
-            throw DataDirectoryException.BackendAheadOfLog(_backend.FilePath, index, lastIndex);
+            _takenOver.Set(value: true);
         }
-
-        // Only the index is ahead. That happens after a crash while adopting a snapshot without v3 data, and in etcd's backups.
-        _backend.Rewind(snapshotIndex);
     }
 
     private void MarkIfHasV3Data()

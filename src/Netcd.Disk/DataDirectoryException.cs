@@ -27,9 +27,10 @@ public sealed class DataDirectoryException(string path, string problem, string a
     /// <summary>The <c>db</c> includes entries that the log does not have, so new entries up to its index would be skipped.</summary>
     public static DataDirectoryException BackendAheadOfLog(string path, ulong backendIndex, ulong lastIndex) => new(
         path,
-        $"is ahead of the log: it has v3 data up to entry {backendIndex}, and the log ends at entry {lastIndex}",
+        $"is ahead of the log: it includes entry {backendIndex}, and the log ends at entry {lastIndex}",
         "If it was copied here, put the member's own file back, and restore the copy into a new directory with \"etcdctl snapshot "
-            + "restore\". Otherwise files of the log are missing: restore a backup.");
+            + "restore\". If an etcd was killed here, let it catch up with its cluster once, and stop it cleanly. "
+            + "Otherwise a part of the log is lost. Restore a backup.");
 
     internal static DataDirectoryException LockedElsewhere(string path, string flag) =>
         new(path, "is locked by another process", AdviceOn(DiskError.Locked, flag));

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
@@ -19,9 +17,6 @@ internal sealed class DirectoryInspector(
     BackendFile backend)
 {
     private const int RecordsToInspect = 16;
-
-    /// <summary>Whether <c>etcdctl snapshot restore</c> created the directory from a netcd file, and no server has run on it yet.</summary>
-    public bool IsRestored { get; private set; }
 
     /// <summary>
     /// Returns whether the directory holds a member's WAL. A first segment with only its header is left over from an interrupted
@@ -103,46 +98,14 @@ internal sealed class DirectoryInspector(
         }
     }
 
-    /// <summary>Whether the member leaves v3 data alone. Data that netcd wrote is always kept current, or it would be lost.</summary>
-    public bool LeavesV3DataUntouched() =>
-        options.LeavesV3DataUntouched && !(backend.Exists && backend.HasV3Data() && backend.IsCheckpoint());
-
-    public void CheckV3Keys(bool hasLog, bool areUntouched, ILogger logger)
-    {
-        var content = !backend.Exists ? null : backend.HasV3Keys(hasLog) ? "keys" : backend.HasV3Users() ? "users" : null;
-        if (content is null)
-        {
-            return;
-        }
-
-        if (areUntouched)
-        {
-            DiskLog.V3KeysKept(logger, backend.FilePath);
-        }
-        else if (!backend.IsCheckpoint() && !(IsRestored = IsRestoredCheckpoint()))
-        {
-            throw new DataDirectoryException(
-                backend.FilePath,
-                $"holds v3 {content} of etcd, which netcd takes over from version {StoredV3Data.EtcdImportVersion} on",
-                "Until then keep using etcd, or let netcd leave them untouched (--allow-v3-keys).");
-        }
-    }
+    /// <summary>Whether the member leaves v3 data alone. Data that netcd has served is always kept current, or it would be lost.</summary>
+    /// <param name="hasServed">Whether a netcd has run with the v3 data of this directory.</param>
+    public bool LeavesV3DataUntouched(bool hasServed) =>
+        options.LeavesV3DataUntouched && !(backend.Exists && backend.HasV3Data() && (hasServed || backend.IsCheckpoint()));
 
     /// <summary>Whether the log is as a restore leaves it. A server would have begun a second term and appended entries.</summary>
-    public bool IsUnstartedRestore(SnapshotFile? snapshot, WalContents contents) =>
-        contents.Entries.Count == 0 && contents.State.Term == 1 && snapshot?.Metadata.Id.Index == backend.ReadConsistentIndex();
-
-    private bool IsRestoredCheckpoint()
-    {
-        if (!backend.WasCheckpoint())
-        {
-            return false;
-        }
-
-        var reader = new RecoveryReader(fileSystem, layout.Snapshots, segments.Locked, NullLogger.Instance) { RenamesBroken = false };
-        var (snapshot, contents) = reader.Read();
-        return IsUnstartedRestore(snapshot, contents);
-    }
+    public bool IsUnstartedRestore(ulong snapshotIndex, WalContents contents) =>
+        contents.Entries.Count == 0 && contents.State.Term == 1 && snapshotIndex > 0 && snapshotIndex == backend.ReadConsistentIndex();
 
     /// <summary>Returns whether the WAL has padded frames. Only etcd 3.4 pads them, so in that case a missing backend was lost.</summary>
     private bool HasPaddedFrames()

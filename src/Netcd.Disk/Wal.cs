@@ -112,7 +112,8 @@ public sealed class Wal : IDisposable
     /// Whether this log's entry at that index was applied. A received snapshot may cover a different entry at that index, so the commit
     /// index must not advance before its file exists.
     /// </param>
-    internal void MarkSnapshot(EntryId id, bool isApplied)
+    /// <param name="members">The members to record, as etcd 3.5 does; null for none.</param>
+    internal void MarkSnapshot(EntryId id, bool isApplied, SnapshotMetadata? members = null)
     {
         ThrowIfFailed();
         CutIfFull();
@@ -125,7 +126,7 @@ public sealed class Wal : IDisposable
             _records.AddState(state);
         }
 
-        _records.AddSnapshotMarker(id);
+        _records.AddSnapshotMarker(id, members);
         Append();
         Sync();
         _state = state;

@@ -76,6 +76,15 @@ public class MvccReader
         return budget.IsExceeded ? result with { IsTooLarge = true } : result;
     }
 
+    /// <summary>Returns why a writing transaction would be rejected now, or null.</summary>
+    public V3Error? FindError(TxnRequest request)
+    {
+        var data = Data;
+        using var reading = data.Reads.Enter();
+        var view = MvccView.Of(data);
+        return view.FindAlarm(request, rules: default) ?? view.FindError(TxnPlan.Create(request, view.Evaluate));
+    }
+
     /// <summary>Whether the compares and deletes of a transaction, which every member executes, cover few enough keys.</summary>
     public bool IsWithinScanLimit(TxnRequest request) => new TxnBudget(Data.Index).TryChargeWrites(request);
 

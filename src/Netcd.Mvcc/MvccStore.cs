@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Leases;
@@ -67,17 +68,20 @@ public sealed class MvccStore : MvccReader
     /// <summary>Applies a request atomically.</summary>
     /// <param name="request">A range, put, delete or transaction.</param>
     /// <param name="hasWaiter">Whether a client waits for the result. If not, no range is read and no previous value is collected.</param>
-    public V3Result Apply(MvccRequest request, bool hasWaiter = true)
+    /// <param name="rules">The rules of the etcds that apply the same entry.</param>
+    public V3Result Apply(MvccRequest request, bool hasWaiter = true, ApplyRules rules = default)
     {
-        if (FindAlarm(request) is { } alarm)
+        if (WriteView.FindAlarm(request, rules) is { } alarm)
         {
             return new V3Result.Rejected(alarm);
         }
 
         var result = request switch
         {
-            PutRequest put => (FindMissingLease(put) ?? FindMissingKey(put)) is { } error ? new V3Result.Rejected(error) : Put(put),
-            TxnRequest txn => ApplyTxn(txn, hasWaiter),
+            PutRequest put => (WriteView.FindMissingLease(put) ?? WriteView.FindMissingKey(put)) is { } error
+                ? new V3Result.Rejected(error)
+                : Put(put),
+            TxnRequest txn => ApplyTxn(txn, hasWaiter, rules),
             _ => Execute(request, hasWaiter ? new TxnBudget(Data.Index) : null),
         };
         Commit();
@@ -195,32 +199,28 @@ public sealed class MvccStore : MvccReader
     /// <summary>Records a login or the renewal of a token.</summary>
     internal void AddToken(TokenRecord token) => Data.Tokens = Tokens.Apply(token);
 
-    private V3Error? FindAlarm(MvccRequest request) =>
-        Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt
-        : Alarms.Has(AlarmKind.NoSpace) && request is (PutRequest or TxnRequest { HasPuts: true }) ? V3Error.NoSpace
-        : null;
-
-    private V3Result ApplyTxn(TxnRequest request, bool hasWaiter)
+    private V3Result ApplyTxn(TxnRequest request, bool hasWaiter, ApplyRules rules)
     {
         var before = WriteView;
         var plan = TxnPlan.Create(request, before.Evaluate);
-        var error = plan.FindError(other => other is PutRequest put ? FindMissingKey(put) ?? FindMissingLease(put) : null)
-            ?? plan.FindError(before.FindError);
-        if (error is { } refused)
+        V3Error? skipped = null;
+        if (rules.HasFlag(ApplyRules.SkipsRangeErrors))
+        {
+            skipped = plan.Requests.Select(before.FindError).FirstOrDefault(static error => error is not null);
+            plan = skipped is null ? plan : plan with { Requests = plan.Requests.RemoveAll(static other => other is RangeRequest) };
+        }
+
+        if (before.FindError(plan) is { } refused)
         {
             return new V3Result.Rejected(refused);
         }
 
         var budget = hasWaiter ? new TxnBudget(Data.Index) : null;
         var result = plan.Run(operation => Execute(operation, budget), () => WriteView.Current);
-        return budget is { IsExceeded: true } ? result with { IsTooLarge = true } : result;
+        return skipped is not null ? result with { RangeError = skipped }
+            : budget is { IsExceeded: true } ? result with { IsTooLarge = true }
+            : result;
     }
-
-    private V3Error? FindMissingKey(PutRequest put) =>
-        (put.IgnoreValue || put.IgnoreLease) && !WriteView.TryFind(put.Key.Span, CurrentRevision, out _) ? V3Error.KeyNotFound : null;
-
-    private V3Error? FindMissingLease(PutRequest put) =>
-        put.Lease != 0 && !Leases.TryFind(put.Lease, out _) ? V3Error.LeaseNotFound : null;
 
     /// <summary>Executes one operation. Without a budget, no client waits for its result.</summary>
     private V3Result Execute(MvccRequest request, TxnBudget? budget)

@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
@@ -89,6 +91,26 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         RangeRequest range => FindError(range.Revision),
         _ => null,
     };
+
+    /// <summary>Returns why a transaction cannot be applied, or null if it can. As in etcd, puts are checked first.</summary>
+    public V3Error? FindError(TxnPlan plan)
+    {
+        var view = this;
+        return plan.FindError(other => other is PutRequest put ? view.FindMissingKey(put) ?? view.FindMissingLease(put) : null)
+            ?? plan.FindError(view.FindError);
+    }
+
+    public V3Error? FindAlarm(MvccRequest request, ApplyRules rules) =>
+        Data.Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt
+        : !Data.Alarms.Has(AlarmKind.NoSpace) ? null
+        : request is PutRequest || (request is TxnRequest txn && txn.HasPuts(rules.HasFlag(ApplyRules.RejectsNestedPuts))) ? V3Error.NoSpace
+        : null;
+
+    public V3Error? FindMissingKey(PutRequest put) =>
+        (put.IgnoreValue || put.IgnoreLease) && !TryFind(put.Key.Span, Current, out _) ? V3Error.KeyNotFound : null;
+
+    public V3Error? FindMissingLease(PutRequest put) =>
+        put.Lease != 0 && !Data.Leases.TryFind(put.Lease, out _) ? V3Error.LeaseNotFound : null;
 
     /// <summary>Evaluates a compare: every key of its range must satisfy it.</summary>
     public bool Evaluate(Compare compare)

@@ -41,6 +41,9 @@ public abstract record V3Result
     {
         /// <summary>Whether ranges were skipped because they read too many keys. All writes were applied.</summary>
         public bool IsTooLarge { get; init; }
+
+        /// <summary>Why a range could not be read, if so. All writes were applied, and the results lack the ranges.</summary>
+        public V3Error? RangeError { get; init; }
     }
 
     /// <summary>A lease was granted.</summary>

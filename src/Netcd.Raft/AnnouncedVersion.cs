@@ -8,7 +8,7 @@ public sealed record AnnouncedVersion
         Dialect = Dialect.Etcd23,
         Server = new Version(2, 3, 8),
         MinCluster = new Version(2, 2, 0),
-        MaxClusterTakenOver = new Version(2, 3, 0),
+        MaxCluster = new Version(2, 3, 0),
         NeedsSyncEntries = true,
     };
 
@@ -17,24 +17,30 @@ public sealed record AnnouncedVersion
         Dialect = Dialect.Etcd34,
         Server = new Version(3, 4, 23),
         MinCluster = new Version(3, 0, 0),
-        MaxClusterTakenOver = new Version(3, 5, 0), // For the v2 API, 3.5 writes the same as 3.4.
+        MaxCluster = new Version(3, 6, 0), // Once no etcd 3.6 runs.
         HasV3Api = true,
         HasLearners = true,
         HasReadIndex = true,
         ReportsCommitIndex = true,
     };
 
+    /// <summary>What a member tells its peers in a cluster of version 3.5, and its clients in every cluster of etcd 3.</summary>
+    public static AnnouncedVersion Etcd35 { get; } = Etcd3 with { Server = new Version(3, 5, 33) };
+
     /// <summary>The format that this release reads and writes.</summary>
     public required Dialect Dialect { get; init; }
 
-    /// <summary>The version in <c>/version</c>, <c>Status</c>, metrics and peer headers.</summary>
+    /// <summary>The version that peers are told. They derive the cluster version from it.</summary>
     public required Version Server { get; init; }
+
+    /// <summary>The version that clients are told. They choose features by it.</summary>
+    public Version ForClients => HasV3Api ? Etcd35.Server : Server;
 
     /// <summary>The lowest cluster version that it works with.</summary>
     public required Version MinCluster { get; init; }
 
     /// <summary>The highest cluster version whose log and snapshots it understands.</summary>
-    public required Version MaxClusterTakenOver { get; init; }
+    public required Version MaxCluster { get; init; }
 
     /// <summary>Whether the release has the v3 API, and its routes on the peer port.</summary>
     public bool HasV3Api { get; init; }
@@ -54,12 +60,12 @@ public sealed record AnnouncedVersion
     /// <summary>The version of a cluster whose members are all of this release.</summary>
     public Version Cluster => ClusterVersionOf(Server);
 
-    /// <summary>Returns what a member with this dialect announces.</summary>
+    /// <summary>Returns what a member with this dialect announces in a new cluster.</summary>
     public static AnnouncedVersion For(Dialect dialect) => dialect == Dialect.Etcd23 ? Etcd2 : Etcd3;
 
     /// <summary>Drops the patch level: <c>3.4.23</c> becomes <c>3.4.0</c>.</summary>
     public static Version ClusterVersionOf(Version member) => new(member.Major, member.Minor, 0);
 
     /// <summary>Whether a member may join a running cluster of this version.</summary>
-    public bool CanJoin(Version cluster) => cluster >= MinCluster && ClusterVersionOf(cluster) <= Cluster;
+    public bool CanJoin(Version cluster) => cluster >= MinCluster && ClusterVersionOf(cluster) <= MaxCluster;
 }

@@ -58,7 +58,7 @@ public sealed class Member : IAsyncDisposable
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start(logsLoweredDefault: V3.IsServed);
-        if (V3.IsServed)
+        if (parts.Directory.KeepsV3Data)
         {
             parts.PeerCapabilities.Start();
         }
@@ -296,7 +296,7 @@ public sealed class Member : IAsyncDisposable
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
         ObserveException(new ClusterVersionMonitor(
-            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
+            _parts.Membership, () => Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
             _parts.Logger).RunAsync());
     }
 

@@ -349,9 +349,23 @@ internal static partial class MemberLog
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
-        Message = "{File} holds v3 users or roles of an etcd. netcd keeps them for that etcd, but does not enforce them. "
-            + "To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
+        Message = "{File} holds v3 users or roles of an etcd, which an older netcd has ignored. netcd keeps them, but does not enforce "
+            + "them. To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
     public static partial void HasInactiveUsers(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 3220, Level = LogLevel.Warning,
+        Message = "applied entry {Index} of user \"{User}\" despite the error {Error}, as the etcd members do. "
+            + "The current release of etcd rejects more such requests")]
+    public static partial void ErrorWaived(ILogger logger, ulong index, string user, Mvcc.V3Error error);
+
+    [LoggerMessage(EventId = 3221, Level = LogLevel.Information,
+        Message = "took over the data directory of an etcd at v3 revision {Revision}")]
+    public static partial void TookOver(ILogger logger, long revision);
+
+    [LoggerMessage(EventId = 3222, Level = LogLevel.Error,
+        Message = "member {Member} is etcd {Release}, which crashes at a v2 request. netcd rejects v2 writes while it is a member. "
+            + "Mixed clusters need etcd 3.4 or 3.5: replace that member or this one")]
+    public static partial void PeerLacksV2(ILogger logger, MemberId member, Version release);
 
     [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
         Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Server.Apply;
 using Netcd.Server.Driver;
 using Netcd.Server.Instruments;
 using Netcd.Server.Membership;
@@ -18,6 +19,8 @@ namespace Netcd.Server;
 /// <remarks>Only the code that wires up a member takes this class. Each component gets only the dependencies it uses.</remarks>
 internal sealed class SharedComponents
 {
+    private readonly bool _announcesEtcd35;
+
     /// <param name="options">The member's settings.</param>
     /// <param name="directory">The data directory.</param>
     /// <param name="start">The state to start from.</param>
@@ -50,7 +53,9 @@ internal sealed class SharedComponents
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
-        Peers = connect(options.ForTransport(instruments, Version, start.Identity), Receiver);
+        _announcesEtcd35 = options.AnnouncesEtcd35 || start.IsReportedEtcd35;
+        Peers = connect(
+            options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
         Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
 
         var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout);
@@ -59,7 +64,9 @@ internal sealed class SharedComponents
         WriteSteps = new WriteTracer(Pending);
         Log = new RaftLogWriter(directory, Pending, WriteSteps, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
-        PeerCapabilities = new PeerCapabilities(Membership, State.Revisions, Peers, inquiry, directory, Inbox, Clock, Lifetime.Stopping);
+        EtcdReleases = new EtcdReleaseHistory(directory.EtcdReleases);
+        PeerCapabilities = new PeerCapabilities(
+            Membership, State.Revisions, Peers, inquiry, directory, EtcdReleases, Node, Inbox, Clock, logger, Lifetime.Stopping);
         Proposals = new Proposer(Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, Log, PeerCapabilities);
     }
 
@@ -69,7 +76,12 @@ internal sealed class SharedComponents
 
     public DataDirectory Directory { get; }
 
-    public AnnouncedVersion Version => AnnouncedVersion.For(Directory.Dialect);
+    /// <summary>Follows the cluster version: less would make an etcd 3.5 leader lower that, and more would raise it.</summary>
+    public AnnouncedVersion Version => Directory.Dialect == Dialect.Etcd34 && (_announcesEtcd35 || Membership.Current.IsEtcd35)
+        ? AnnouncedVersion.Etcd35
+        : AnnouncedVersion.For(Directory.Dialect);
+
+    public EtcdReleaseHistory EtcdReleases { get; }
 
     public ILogger Logger { get; }
 

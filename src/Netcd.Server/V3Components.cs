@@ -23,6 +23,7 @@ public sealed class V3Components
     private readonly DriverInbox _inbox;
     private readonly MemberLifetime _life;
     private readonly TaskCreationOptions _taskOptions;
+    private readonly EtcdReleaseHistory _etcdReleases;
 
     internal V3Components(SharedComponents shared)
     {
@@ -42,11 +43,23 @@ public sealed class V3Components
         LeaseTimes = new LeaseTtlService(
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
             options.RequestTimeout);
-        Applier = new V3Applier(shared.State, LeaseClocks, Hashes, MvccCounters, Quota, clock, options.ElectionTimeout);
+        Applier = new V3Applier(
+            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.EtcdReleases, clock, options.ElectionTimeout, shared.Logger);
+        _etcdReleases = shared.EtcdReleases;
         var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
         AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
     }
+
+    /// <summary>Raised on the driver thread with the user and the token's letters when a login at an etcd is applied.</summary>
+    public event Action<string, string>? LoggedInAtEtcd
+    {
+        add => Applier.LoggedInAtEtcd += value;
+        remove => Applier.LoggedInAtEtcd -= value;
+    }
+
+    /// <inheritdoc cref="EtcdReleaseHistory.Latest"/>
+    public Version? EtcdRelease => _etcdReleases.Latest;
 
     /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
     public bool IsServed { get; }
@@ -112,7 +125,7 @@ public sealed class V3Components
     public async Task<BackendImage> FreezeBackendAsync()
     {
         BackendImage? image = null;
-        _inbox.Post(() => image = BackendImage.Capture(_node.AppliedIndex, _state));
+        _inbox.Post(() => image = BackendImage.Capture(new(_node.TermAt(_node.AppliedIndex), _node.AppliedIndex), _state));
         await _life.DrainInboxAsync();
         return image ?? throw new IOException("the member stops");
     }

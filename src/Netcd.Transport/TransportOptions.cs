@@ -15,6 +15,12 @@ public sealed record TransportOptions
     /// <summary>The version that this member announces to its peers.</summary>
     public required AnnouncedVersion Version { get; init; }
 
+    /// <summary>Returns the announced release if it can rise while the member runs.</summary>
+    public Func<Version>? ReadServerVersion { get; init; }
+
+    /// <summary>The release that this member announces now.</summary>
+    public Version ServerVersion => ReadServerVersion?.Invoke() ?? Version.Server;
+
     /// <summary>Raft's election timeout. The dial timeout is 1 s plus a fifth of it.</summary>
     public required TimeSpan ElectionTimeout { get; init; }
 

@@ -113,7 +113,7 @@ public sealed class RoutingTests
 
         var response = await server.GetAsync("/version");
 
-        Assert.Equal("""{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}""", response.Body);
+        Assert.Equal("""{"etcdserver":"3.5.33","etcdcluster":"3.4.0"}""", response.Body);
         Assert.Equal("application/json", response["Content-Type"]);
     }
 

@@ -17,7 +17,7 @@ namespace Netcd.Api.V3.Auth;
 /// Logins and renewals go through the log, so every member accepts a token, also after a restart or a snapshot. A token in use is
 /// renewed once per quarter of its TTL, so it expires between 1 and 1.25 TTLs after its last use.
 /// </remarks>
-internal sealed class SimpleTokens(Member member, V3Options options)
+internal sealed class SimpleTokens
 {
     private const string Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private const int LetterCount = 16;
@@ -27,9 +27,17 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
     private readonly ConcurrentDictionary<string, CachedToken> _cache = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
+    private readonly Member _member;
+    private readonly V3Options _options;
     private volatile TokenTable _localTokens = TokenTable.Empty;
 
-    private long NowMs => member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+    public SimpleTokens(Member member, V3Options options)
+    {
+        (_member, _options) = (member, options);
+        member.V3.LoggedInAtEtcd += AcceptFromEtcd;
+    }
+
+    private long NowMs => _member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Issues a token for a user whose password was just verified.</summary>
     /// <param name="user">The user, with the hash that the password matched.</param>
@@ -38,12 +46,15 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     public async ValueTask<string> IssueAsync(AuthUser user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var (now, ttlMs) = (NowMs, (long)(isV3User ? options.TokenTtl : V2TokenTtl).TotalMilliseconds);
-        var record = new TokenRecord(DigestOf(letters), user.Name, DigestOf(user.PasswordHash), now, now + ttlMs + (ttlMs / 4));
-        switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), cancellationToken))
+        var record = CreateRecord(letters, user.Name, user.PasswordHash, isV3User ? _options.TokenTtl : V2TokenTtl);
+        var auth = _member.V3.Revisions.Auth;
+        var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
+        switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
-                return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index}");
+                // An etcd accepts only the number that its release would issue.
+                var isEtcd35 = _member.Cluster.IsEtcd35 || _member.V3.EtcdRelease?.Minor >= 5;
+                return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index - (isEtcd35 ? 1UL : 0)}");
             case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
             default:
@@ -62,11 +73,11 @@ internal sealed class SimpleTokens(Member member, V3Options options)
                 return null;
             }
 
-            cached = new CachedToken(DigestOf(letters));
+            cached = new CachedToken(TokenRecord.DigestOf(letters));
         }
 
         var now = NowMs;
-        var replicated = member.V3.Revisions.Tokens.Find(cached.Digest);
+        var replicated = _member.V3.Revisions.Tokens.Find(cached.Digest);
         if ((replicated ?? _localTokens.Find(cached.Digest)) is not { } record || cached.HasExpired(record, now)
             || users.PeekUser(cached.UserName ??= Encoding.UTF8.GetBytes(record.User))?.User is not { } user)
         {
@@ -75,7 +86,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
 
         if (!ReferenceEquals(cached.VerifiedHash, user.PasswordHash))
         {
-            if (DigestOf(user.PasswordHash) != record.PasswordDigest)
+            if (TokenRecord.DigestOf(user.PasswordHash) != record.PasswordDigest)
             {
                 return null;
             }
@@ -95,8 +106,8 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         return user;
     }
 
-    /// <summary>Whether a token names a login that this member has not applied yet.</summary>
-    public bool IsAheadOfLog(string token) => TryParse(token, out _, out var index) && index > member.Progress.AppliedIndex;
+    /// <summary>Whether this member may not have applied the login yet. The token of an etcd 3.5 names the index before it.</summary>
+    public bool IsAheadOfLog(string token) => TryParse(token, out _, out var index) && index >= _member.Progress.AppliedIndex;
 
     private static bool TryParse(string token, out string letters, out ulong index)
     {
@@ -105,7 +116,20 @@ internal sealed class SimpleTokens(Member member, V3Options options)
             && ulong.TryParse(token.AsSpan(LetterCount + 1), NumberStyles.None, CultureInfo.InvariantCulture, out index);
     }
 
-    private static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    private TokenRecord CreateRecord(string letters, string user, string passwordHash, TimeSpan ttl)
+    {
+        var (now, ttlMs) = (NowMs, (long)ttl.TotalMilliseconds);
+        return new TokenRecord(TokenRecord.DigestOf(letters), user, TokenRecord.DigestOf(passwordHash), now, now + ttlMs + (ttlMs / 4));
+    }
+
+    /// <summary>The entry of an etcd has no time, so each member times its token alone, as etcd does.</summary>
+    private void AcceptFromEtcd(string name, string letters)
+    {
+        if (_member.V3.Revisions.Auth is { IsEnabled: true } auth && auth.Users.TryGetValue(name, out var user))
+        {
+            ApplyLocally(CreateRecord(letters, name, user.PasswordHash, _options.TokenTtl));
+        }
+    }
 
     /// <summary>Never throws. If the proposal fails, the next use of the token tries again.</summary>
     private async Task RenewAsync(CachedToken token, TokenRecord renewal, bool isLocal)
@@ -116,14 +140,16 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         }
         else
         {
-            await ProposeAsync(renewal.EncodeEntry(letters: null), CancellationToken.None);
+            await ProposeAsync(renewal.EncodeEntry(letters: null), authRevision: 0, CancellationToken.None);
         }
 
         token.EndRenewal();
     }
 
-    private ValueTask<ProposalResult> ProposeAsync(byte[] body, CancellationToken cancellationToken) =>
-        member.Proposals.ProposeRequestAsync(EntryKind.Authenticate, body, options.RequestBytesMax, cancellationToken);
+    private ValueTask<ProposalResult> ProposeAsync(byte[] body, ulong authRevision, CancellationToken cancellationToken) =>
+        _member.Proposals.ProposeRequestAsync(
+            EntryKind.Authenticate, body, new(User: null, authRevision), _options.RequestBytesMax, completeInline: false,
+            cancellationToken);
 
     private void ApplyLocally(TokenRecord record)
     {

@@ -53,7 +53,12 @@ internal sealed class KvCalls(
         var result = request.IsReadOnly
             ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
             : await WriteAsync(request, composed, call);
-        return result is V3Result.Txn { IsTooLarge: true } ? throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly) : result;
+        return result switch
+        {
+            V3Result.Txn { IsTooLarge: true } => throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly),
+            V3Result.Txn { RangeError: { } error } => throw RpcErrors.TxnRangeSkipped(error),
+            _ => result,
+        };
 
         static bool IsSerializable(MvccRequest operation) => operation is RangeRequest { IsSerializable: true };
     }
@@ -62,6 +67,16 @@ internal sealed class KvCalls(
     {
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        if (request.ReadsAtRevision) // In the log, a range that fails would not stop the writes: etcd skips it where no client waits.
+        {
+            await raft.WaitForReadIndexAsync(call);
+            await KvWorkEstimate.ForRead(member.V3.Revisions, request);
+            if (member.V3.Revisions.FindError(request) is { } error)
+            {
+                throw RpcErrors.Of(error);
+            }
+        }
+
         return composed is null
             ? await raft.ProposeAsync(EntryKind.Txn, call)
             : await raft.ProposeAsync<V3Result>(EntryKind.Txn, composed, call);

@@ -19,8 +19,12 @@ internal static class KvWorkEstimate
     /// <summary>For a hash or a snapshot.</summary>
     public static LongWork ForFullScan(MvccReader store) => new(store.ReadSize().Bytes * StoredByteNs);
 
-    private static long CostNs(MvccReader store, MvccRequest request) =>
-        request is TxnRequest txn ? CostNs(store, txn) : CostNs(store, (RangeRequest)request);
+    private static long CostNs(MvccReader store, MvccRequest request) => request switch
+    {
+        TxnRequest txn => CostNs(store, txn),
+        RangeRequest range => CostNs(store, range),
+        _ => 0,
+    };
 
     private static long CostNs(MvccReader store, TxnRequest txn) =>
         txn.Compares.Sum(compare => store.CountAtMost(compare.Keys) * DecodedKeyNs)

@@ -140,6 +140,19 @@ internal static class RpcErrors
         StatusCode.ResourceExhausted,
         $"the ranges of the txn request read too many keys{(wasApplied ? "; its writes were applied" : "")}; read them separately");
 
+    public static RpcException TxnRangeSkipped(V3Error error) => New(
+        StatusCode.Unknown,
+        $"the writes of the txn request were applied, but a range in it failed: {Of(error).Status.Detail}; read the keys again");
+
+    public static RpcException NoDowngradeJob() => New(StatusCode.FailedPrecondition, "no inflight downgrade job");
+
+    public static RpcException WrongDowngradeVersionFormat() => New(StatusCode.InvalidArgument, "wrong downgrade target version format");
+
+    public static RpcException InvalidDowngradeTarget() => New(StatusCode.InvalidArgument, "invalid downgrade target version");
+
+    public static RpcException DowngradeNotSupported() =>
+        New(StatusCode.Unimplemented, "netcd does not lower the cluster version; restore a snapshot into a new cluster, which is at 3.4");
+
     public static RpcException TooManyAlarms() => New(StatusCode.ResourceExhausted, "too many alarms; disarm some first");
 
     public static RpcException EmptyKey() => New(StatusCode.InvalidArgument, "key is not provided");

@@ -12,9 +12,9 @@ namespace Netcd.Api.V3.Gateway;
 internal static class GatewayErrors
 {
     /// <summary>Writes the error that ends a response stream.</summary>
-    public static void WriteEnd(IBufferWriter<byte> output, Status status)
+    public static void WriteEnd(IBufferWriter<byte> output, Status status, bool isEtcd35)
     {
-        var httpStatus = HttpStatus.Of(status.StatusCode);
+        var httpStatus = HttpStatus.Of(status.StatusCode, isEtcd35);
         var json = new GoJsonWriter(output);
         json.Raw("{\"error\":{\"grpc_code\":"u8);
         json.Number((long)status.StatusCode);
@@ -31,16 +31,16 @@ internal static class GatewayErrors
     /// <summary>
     /// Responds with the error of a failed call. As in etcd, it includes the trailer of the gRPC server behind the gateway.
     /// </summary>
-    public static void PassOnRefusal(HttpExchange exchange, Status status)
+    public static void PassOnRefusal(HttpExchange exchange, Status status, bool isEtcd35)
     {
         exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
-        Refuse(exchange, status);
+        Refuse(exchange, status, isEtcd35);
     }
 
     /// <summary>Responds with an error of the gateway itself, such as a malformed request or an expired deadline.</summary>
-    public static void Refuse(HttpExchange exchange, Status status)
+    public static void Refuse(HttpExchange exchange, Status status, bool isEtcd35 = false)
     {
-        exchange.StatusCode = HttpStatus.Of(status.StatusCode);
+        exchange.StatusCode = HttpStatus.Of(status.StatusCode, isEtcd35);
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         WriteRefusal(exchange.Body, status);
     }

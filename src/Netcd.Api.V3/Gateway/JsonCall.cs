@@ -7,7 +7,7 @@ using Netcd.Http;
 namespace Netcd.Api.V3.Gateway;
 
 /// <summary>One call as a JSON POST. In a stream, each response is a line and an HTTP chunk of its own.</summary>
-internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRequests requests) : ICallTransport
+internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRequests requests, bool isEtcd35) : ICallTransport
 {
     private bool _hasHeaders;
     private bool _isInResponse;
@@ -38,7 +38,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (RpcException failure)
         {
-            GatewayErrors.PassOnRefusal(exchange, failure.Status);
+            GatewayErrors.PassOnRefusal(exchange, failure.Status, isEtcd35);
         }
     }
 
@@ -84,13 +84,13 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
         if (!_hasHeaders)
         {
-            exchange.StatusCode = HttpStatus.Of(error?.StatusCode ?? StatusCode.OK);
+            exchange.StatusCode = HttpStatus.Of(error?.StatusCode ?? StatusCode.OK, isEtcd35);
             exchange.AddHeader("Content-Type"u8, "application/json"u8);
         }
 
         if (error is { } status)
         {
-            GatewayErrors.WriteEnd(exchange.Body, status);
+            GatewayErrors.WriteEnd(exchange.Body, status, isEtcd35);
         }
 
         return exchange.FlushAsync();

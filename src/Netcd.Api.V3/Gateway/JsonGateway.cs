@@ -10,6 +10,7 @@ namespace Netcd.Api.V3.Gateway;
 /// <summary>Serves the calls of the v3 API as JSON over HTTP/1.1 and over WebSockets, as etcd's gateway does.</summary>
 internal sealed class JsonGateway : IHttpHandler
 {
+    private readonly Server.Member _member;
     private readonly CallDispatcher _dispatcher;
     private readonly int _messageBytesMax;
     private readonly int _bodyBytesMax;
@@ -18,8 +19,9 @@ internal sealed class JsonGateway : IHttpHandler
     /// <summary>Limits concurrent calls; null for no limit. In etcd all JSON calls share one gRPC connection, and thus its limit.</summary>
     private readonly SemaphoreSlim? _slots;
 
-    public JsonGateway(V3Handlers calls, V3Options options)
+    public JsonGateway(Server.Member member, V3Handlers calls, V3Options options)
     {
+        _member = member;
         (_dispatcher, _messageBytesMax) = (calls.Dispatcher, options.MessageBytesMax);
 
         // Bytes may come as a list of numbers; base64 adds only a third.
@@ -142,7 +144,7 @@ internal sealed class JsonGateway : IHttpHandler
             return;
         }
 
-        await new JsonCall(exchange, method, requests).RunAsync(_dispatcher, origin);
+        await new JsonCall(exchange, method, requests, _member.Cluster.IsEtcd35).RunAsync(_dispatcher, origin);
     }
 
     private readonly struct CallSlot(SemaphoreSlim? slots) : IDisposable

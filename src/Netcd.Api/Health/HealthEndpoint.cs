@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Store;
 
@@ -40,20 +42,24 @@ internal sealed class HealthEndpoint
             return;
         }
 
-        if (await IsHealthyAsync(ProbeQuery.Parse(exchange.RawQuery)))
+        var problem = await FindProblemAsync(ProbeQuery.Parse(exchange.RawQuery));
+        var reason = _member.Cluster.IsEtcd35 ? $",\"reason\":\"{problem}\"" : "";
+        var body = Encoding.ASCII.GetBytes($"{{\"health\":\"{(problem is null ? "true" : "false")}\"{reason}}}");
+        if (problem is null)
         {
             Interlocked.Increment(ref _successCount);
             exchange.AddSniffedTextType();
-            exchange.Write("{\"health\":\"true\"}"u8);
+            exchange.Write(body);
         }
         else
         {
             Interlocked.Increment(ref _failureCount);
-            TextPage.Write(exchange, statusCode: 503, "{\"health\":\"false\"}"u8);
+            TextPage.Write(exchange, statusCode: 503, body);
         }
     }
 
-    private async ValueTask<bool> IsHealthyAsync(ProbeQuery query)
+    /// <summary>Returns the reason in the words of etcd 3.5, or null if the member is healthy.</summary>
+    private async ValueTask<string?> FindProblemAsync(ProbeQuery query)
     {
         var alarm = _member.V3.AlarmNames.FirstOrDefault(name => !query.Excluded.Contains(name));
         var isHealthy = alarm is null
@@ -77,6 +83,11 @@ internal sealed class HealthEndpoint
         }
 
         _wasUnhealthy = !isHealthy || (_wasUnhealthy && query.IsSerializable); // A liveness probe says nothing about the quorum.
-        return isHealthy;
+        return isHealthy ? null
+            : alarm is not null ? $"ALARM {alarm}"
+            : _member.Progress.Leader == MemberId.None ? "RAFT NO LEADER"
+            : _member.IsLearner ? "LEARNER"
+            : _member.RejectsWrites ? "DISK FULL"
+            : "RANGE ERROR:context deadline exceeded";
     }
 }

@@ -45,6 +45,12 @@ internal static class ClusterStatusJson
             json.Raw(",\"v3LeasesGranted\":true"u8);
         }
 
+        if (status.EtcdRelease is { } release)
+        {
+            json.Raw(",\"etcdRelease\":"u8);
+            json.Text(release.ToString());
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

@@ -6,7 +6,9 @@ using Netcd.Server;
 namespace Netcd.Api.Versions;
 
 /// <summary>Serves <c>/version</c>: the etcd version that this member reports, and the cluster version.</summary>
-internal sealed class VersionEndpoint(Member member)
+/// <param name="member">The member.</param>
+/// <param name="isForPeers">Whether it is on the peer port.</param>
+internal sealed class VersionEndpoint(Member member, bool isForPeers)
 {
     public void Handle(HttpExchange exchange)
     {
@@ -19,7 +21,7 @@ internal sealed class VersionEndpoint(Member member)
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         var json = new GoJsonWriter(exchange.Body);
         json.Raw("{\"etcdserver\":"u8);
-        json.Text(member.Version.Server.ToString());
+        json.Text((isForPeers ? member.Version.Server : member.Version.ForClients).ToString());
         json.Raw(",\"etcdcluster\":"u8);
         json.Text(member.Cluster.Version ?? "not_decided");
         json.Raw("}"u8);

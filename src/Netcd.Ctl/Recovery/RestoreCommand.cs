@@ -120,10 +120,8 @@ internal static class RestoreCommand
         return revisions is not null || !(reader.HasV3Keys() || V3Entries.CreateData(stored.Content, after: 0))
             ? (stored.Content, revisions)
             : throw Error(
-                $"{source.Path} also has keys of the v3 API, which an etcd wrote and netcd takes over from version "
-                + $"{StoredV3Data.EtcdImportVersion} on. Add --without-v3 to do without them. To keep them, start an etcd 3 with a copy "
-                + $"of the directory and --force-new-cluster, and let the other "
-                + "members join it");
+                $"{source.Path} also has keys of the v3 API, which an etcd wrote and may still be writing. Add --without-v3 to do without "
+                + "them. To keep them, start netcd on a copy of the directory with --force-new-cluster, and let the others join it");
     }
 
     private static CommandException Error(string reason) =>

@@ -79,7 +79,7 @@ public static class BackendCheckpoint
         BinaryPrimitives.WriteUInt64BigEndian(marker, index);
         return
         [
-            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, marker, isCurrent) : bucket),
+            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, cluster, marker, isCurrent) : bucket),
             .. cluster.ToBuckets().Select(BucketSource.Of),
         ];
     }
@@ -114,8 +114,9 @@ public static class BackendCheckpoint
             }
         });
 
-    /// <summary>Adds the checkpoint marker to the meta bucket. The builder sorts this bucket.</summary>
-    private static BucketSource WithMarker(BucketSource meta, byte[] marker, bool isCurrent) => new(meta.Name, visit =>
+    /// <summary>Adds the checkpoint marker and etcd 3.5's keys to the meta bucket. The builder sorts this bucket.</summary>
+    private static BucketSource WithMarker(
+        BucketSource meta, BackendMembership cluster, byte[] marker, bool isCurrent) => new(meta.Name, visit =>
     {
         var (hasUsersMarker, hasPlainMarker) = (false, false);
         meta.Read((key, value) =>
@@ -128,12 +129,13 @@ public static class BackendCheckpoint
             {
                 hasPlainMarker = true;
             }
-            else if (!key.SequenceEqual(CurrentFlag.Key))
+            else if (!key.SequenceEqual(CurrentFlag.Key) && !cluster.Outdates(key))
             {
                 visit(key, value);
             }
         });
         visit(hasUsersMarker && !hasPlainMarker ? UsersMarker.Key : CheckpointKey, marker);
         visit(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
+        cluster.WriteMeta(visit);
     });
 }

@@ -100,18 +100,34 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public static bool IsCheckpoint(IFile file, BoltReader reader) =>
         FindMarkerOffset(reader) is { } mark && FindIndexOffset(reader) is { } index && ReadUInt64(file, mark) == ReadUInt64(file, index);
 
-    /// <summary>Returns whether the file was written as a checkpoint, even if another program has modified it since.</summary>
-    public bool WasCheckpoint()
+    /// <summary>Returns whether an etcd has written to the file.</summary>
+    public bool IsModified()
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
-        return FindMarkerOffset(new BoltReader(file)) is not null;
+        return !new BoltReader(file).IsUnmodified;
     }
 
-    /// <summary>Rewrites the file as a checkpoint, with its current index and v3 keys.</summary>
-    public void RenewCheckpoint()
+    /// <summary>Returns whether the file has users that an etcd wrote, and that no netcd has rewritten since.</summary>
+    public bool HasUsersOfEtcd()
     {
-        using var stored = StoredV3Data.Read(fileSystem.Open(_path, FileOpenMode.Read));
-        WriteCheckpoint(stored.Index, BackendMembership.Empty, stored.Buckets);
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
+        var reader = new BoltReader(file);
+        return !reader.IsUnmodified && UsersMarker.HasAuthState(file, reader);
+    }
+
+    /// <summary>Reads the consistent index. Returns 0 if the file is missing, or etcd has not written the index yet.</summary>
+    public ulong FindConsistentIndex()
+    {
+        if (!Exists)
+        {
+            return 0;
+        }
+
+        using var file = fileSystem.Open(_path, FileOpenMode.Read);
+        var reader = new BoltReader(file);
+        return FindIndexOffset(reader) is { } offset ? ReadUInt64(file, offset)
+            : reader.HasKeys(BoltLayout.KeyBucket) == true ? throw KeysWithoutIndex()
+            : 0UL;
     }
 
     /// <summary>Replaces the file with a checkpoint of a snapshot's v3 data, unless the file is newer. Durable on return.</summary>
@@ -153,8 +169,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
 
             if (reader.HasKeys(BoltLayout.KeyBucket) == true)
             {
-                throw new DataDirectoryException(_path, "has v3 keys but no consistent index, which etcd never leaves so",
-                    "Restore the directory from a backup.");
+                throw KeysWithoutIndex();
             }
 
             buckets = reader.ReadBuckets();
@@ -255,6 +270,9 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     private static bool IsFromBackup(BoltReader reader) =>
         reader.Buckets.Except(BackendMembership.Buckets).SequenceEqual([BoltLayout.MetaBucket])
         && reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is null;
+
+    private DataDirectoryException KeysWithoutIndex() =>
+        new(_path, "has v3 keys but no consistent index, which etcd never leaves so", "Restore the directory from a backup.");
 
     private void Replace(byte[] content)
     {

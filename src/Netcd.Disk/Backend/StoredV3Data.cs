@@ -9,9 +9,6 @@ namespace Netcd.Disk.Backend;
 /// </summary>
 public sealed class StoredV3Data : IDisposable
 {
-    /// <summary>The netcd version that will import an etcd's v3 keys, as error messages state.</summary>
-    public const string EtcdImportVersion = "0.2";
-
     private readonly IFile _file;
 
     private StoredV3Data(IFile file, ulong index, IReadOnlyList<BucketSource> buckets) => (_file, Index, Buckets) = (file, index, buckets);
@@ -25,15 +22,18 @@ public sealed class StoredV3Data : IDisposable
     public void Dispose() => _file.Dispose();
 
     /// <summary>Opens a file if netcd can serve its content.</summary>
+    /// <param name="fileSystem">The file system to read from.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="isTakenOver">Whether a netcd has taken the file over, so that no etcd writes to it.</param>
     /// <returns>Null if it has v3 keys written by an etcd, which may still be writing to it.</returns>
     /// <exception cref="DataDirectoryException">The file is corrupt.</exception>
-    public static StoredV3Data? TryOpen(IFileSystem fileSystem, string path)
+    public static StoredV3Data? TryOpen(IFileSystem fileSystem, string path, bool isTakenOver = false)
     {
         var file = fileSystem.Open(path, FileOpenMode.Observe);
         StoredV3Data? opened = null;
         try
         {
-            return opened = TryRead(file);
+            return opened = TryRead(file, isTakenOver);
         }
         finally
         {
@@ -51,7 +51,7 @@ public sealed class StoredV3Data : IDisposable
         return new StoredV3Data(file, BackendFile.ReadConsistentIndex(file), BucketsOf(reader));
     }
 
-    private static StoredV3Data? TryRead(IFile file)
+    private static StoredV3Data? TryRead(IFile file, bool isTakenOver)
     {
         var reader = new BoltReader(file);
         try
@@ -61,6 +61,13 @@ public sealed class StoredV3Data : IDisposable
             if (reader.IsUnmodified && BackendFile.IsCheckpoint(file, reader) && hasV3Data)
             {
                 return Read(file);
+            }
+
+            var hasAuthState = UsersMarker.HasAuthState(file, reader);
+            if (isTakenOver && !reader.IsUnmodified && (hasV3Data || hasAuthState))
+            {
+                return new StoredV3Data(
+                    file, IndexOf(file, reader), [.. BucketsOf(reader).Select(all => BackendCheckpoint.WithUsersMarker(all, hasAuthState))]);
             }
 
             if (reader.HasKeys(BoltLayout.KeyBucket) == true)

@@ -6,8 +6,8 @@ namespace Netcd.Disk.Backend;
 
 /// <summary>The name that the checkpoint marker has in a <c>db</c> whose v3 users and roles netcd enforces.</summary>
 /// <remarks>
-/// Users without it were left by an etcd, perhaps on some members only, and an older netcd has accepted writes that they forbid. They stay
-/// inactive. An older netcd does not find its marker in a file with this one, and so refuses the keys that it would serve to everybody.
+/// An older netcd ignored the users of an etcd, and accepted writes that they forbid. So in a file that netcd wrote, users without this
+/// marker stay inactive. An older netcd does not find its own marker here, and so refuses the keys that it would serve to everybody.
 /// </remarks>
 public static class UsersMarker
 {

@@ -67,13 +67,21 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     public (StoredMember Member, StoredV3Data? Revisions) ReadWithV3Data()
     {
         ulong? previousIndex = null;
+        var isTakenOver = new MarkerFile(fileSystem, _layout.Member, DataDirectory.TakenOverMarker).IsSet;
         while (true)
         {
             // Open this first, because the log holds what follows it.
-            var revisions = fileSystem.FileExists(Backend) ? StoredV3Data.TryOpen(fileSystem, Backend) : null;
+            var revisions = fileSystem.FileExists(Backend) ? StoredV3Data.TryOpen(fileSystem, Backend, isTakenOver) : null;
             try
             {
                 var member = Read();
+                if (isTakenOver && member.IsFromEtcd) // It was given back.
+                {
+                    revisions?.Dispose();
+                    isTakenOver = false;
+                    continue;
+                }
+
                 if (revisions is { Buckets.Count: > 0 } && revisions.Index > member.Content.LastIndex)
                 {
                     throw DataDirectoryException.BackendAheadOfLog(Backend, revisions.Index, member.Content.LastIndex);
@@ -201,7 +209,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 snapshot is null ? null : () => snapshot.ReadData(fileSystem),
                 contents.State,
                 contents.Entries);
-            return new StoredMember(recovery, repair);
+            return new StoredMember(recovery, repair) { IsFromEtcd = contents.IsFromEtcd };
         }
         finally
         {

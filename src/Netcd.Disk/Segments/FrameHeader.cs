@@ -8,6 +8,7 @@ namespace Netcd.Disk.Segments;
 internal readonly record struct FrameHeader(int RecordBytes, int PaddingBytes)
 {
     public const int Bytes = sizeof(ulong);
+    public const int Alignment = 8;
 
     /// <summary>Larger than any record that etcd or netcd writes: a request body is at most 10 MiB.</summary>
     public const int RecordBytesMax = 64 * 1024 * 1024;
@@ -15,7 +16,6 @@ internal readonly record struct FrameHeader(int RecordBytes, int PaddingBytes)
     private const int PaddingShift = 56;
     private const ulong LengthMask = (1UL << PaddingShift) - 1;
     private const ulong PaddedFlag = 0x80;
-    private const int Alignment = 8;
 
     public long FrameBytes => (long)Bytes + RecordBytes + PaddingBytes;
 

@@ -56,10 +56,10 @@ internal sealed class RecordWriter
         Add(RecordType.State, hasData: true);
     }
 
-    public void AddSnapshotMarker(EntryId id)
+    public void AddSnapshotMarker(EntryId id, SnapshotMetadata? members = null)
     {
         _data.ResetWrittenCount();
-        SnapshotMarkerCodec.Encode(_data, id);
+        SnapshotMarkerCodec.Encode(_data, id, members);
         Add(RecordType.SnapshotMarker, hasData: true);
     }
 

@@ -33,6 +33,9 @@ internal sealed class SegmentReader(IFile file, uint? crc)
     /// <summary>Whether any frame so far was padded, which only etcd 3.4 does.</summary>
     public bool HasPadding { get; private set; }
 
+    /// <summary>Whether the last frame that etcd 3 would pad was padded; null if there was none. netcd never pads.</summary>
+    public bool? EndsPadded { get; private set; }
+
     /// <summary>After <see cref="Next"/> has returned false: what is wrong at <see cref="Offset"/>, or null at a clean end.</summary>
     /// <remarks>A length field of zero counts as the end. This class does not check that only zeros follow.</remarks>
     public string? Problem { get; private set; }
@@ -64,6 +67,7 @@ internal sealed class SegmentReader(IFile file, uint? crc)
         }
 
         HasPadding |= header.PaddingBytes != 0;
+        EndsPadded = header.RecordBytes % FrameHeader.Alignment == 0 ? EndsPadded : header.PaddingBytes != 0;
         return Check(View(frameBytes).Slice(FrameHeader.Bytes, header.RecordBytes), frameBytes);
     }
 

@@ -1,5 +1,7 @@
 using System.Buffers;
+using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
 using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
@@ -7,11 +9,15 @@ namespace Netcd.Disk.Segments;
 /// <summary>Encodes and decodes a snapshot marker (walpb.Snapshot).</summary>
 internal static class SnapshotMarkerCodec
 {
-    public static void Encode(IBufferWriter<byte> output, EntryId id)
+    public static void Encode(IBufferWriter<byte> output, EntryId id, SnapshotMetadata? members = null)
     {
         var writer = new ProtoWriter(output);
         writer.Varint(1, id.Index);
         writer.Varint(2, id.Term);
+        if (members is not null)
+        {
+            writer.Bytes(3, SnapshotMetadataCodec.EncodeConfState(members, Dialect.Etcd34));
+        }
     }
 
     public static EntryId Decode(ReadOnlySpan<byte> input)

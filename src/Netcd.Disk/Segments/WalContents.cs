@@ -32,6 +32,9 @@ internal sealed class WalContents
     /// </summary>
     public List<(long Offset, FrameHeader Header)> LostHeaders { get; } = [];
 
+    /// <summary>Whether an etcd 3 wrote the end of the log.</summary>
+    public bool IsFromEtcd { get; set; }
+
     /// <summary>A description of the torn write after the last record; null if there is none.</summary>
     public string? TornTail { get; set; }
 }

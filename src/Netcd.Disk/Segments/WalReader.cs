@@ -68,6 +68,7 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         }
 
         _contents.LastSaveOffset = lastSave.Offset;
+        _contents.IsFromEtcd = reader.EndsPadded ?? _contents.IsFromEtcd;
 
         Finish(segment, reader, isNewest);
         return _contents.TailCrc;

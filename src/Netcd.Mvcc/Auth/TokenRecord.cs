@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Netcd.Wire;
 
@@ -12,6 +13,9 @@ namespace Netcd.Mvcc.Auth;
 public sealed record TokenRecord(string Digest, string User, string PasswordDigest, long ProposedAtMs, long ExpiresAtMs)
 {
     private const int RecordField = 100; // netcd's addition to etcd's InternalAuthenticateRequest, which etcd skips.
+
+    /// <summary>Returns the SHA-256 of a text, in hex.</summary>
+    public static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     /// <summary>Encodes the body of an Authenticate entry.</summary>
     /// <param name="letters">The token for an etcd that applies the entry. Null if etcd must ignore the entry.</param>
@@ -41,6 +45,30 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
         }
 
         return null;
+    }
+
+    /// <summary>Decodes the Authenticate entry of an etcd. Returns null if it has no simple token.</summary>
+    internal static (string User, string Letters)? DecodeEtcdLogin(ReadOnlySpan<byte> body)
+    {
+        var (user, letters) = ("", "");
+        var reader = new ProtoReader(body);
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    user = V3AuthCodec.Text(reader.Bytes());
+                    break;
+                case 3:
+                    letters = V3AuthCodec.Text(reader.Bytes());
+                    break;
+                default:
+                    reader.Skip();
+                    break;
+            }
+        }
+
+        return letters.Length == 0 ? null : (user, letters);
     }
 
     internal byte[] Encode() => V3AuthCodec.Message(writer =>

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Mvcc.Commands;
 using Netcd.Wire;
 
 namespace Netcd.Mvcc.Auth;
@@ -11,7 +12,9 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
     /// <param name="state">The current state.</param>
     /// <param name="change">The request.</param>
     /// <param name="hashPassword">Hashes a password that an etcd 3.4 proposed in clear text. It must be deterministic.</param>
-    public static V3AuthTransition Of(V3AuthState state, V3AuthChange change, Func<V3AuthChange, string> hashPassword)
+    /// <param name="rules">The rules of the etcds that apply the same entry.</param>
+    public static V3AuthTransition Of(
+        V3AuthState state, V3AuthChange change, Func<V3AuthChange, string> hashPassword, ApplyRules rules = default)
     {
         var start = new V3AuthTransition(state);
         return change.Kind switch
@@ -25,7 +28,7 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
             EntryKind.UserRevokeRole => start.RevokeRole(change.User, change.Role),
             EntryKind.RoleAdd => start.AddRole(change.Role),
             EntryKind.RoleDelete => start.DeleteRole(change.Role),
-            EntryKind.RoleGrantPermission => start.GrantPermission(change.Role, change.Permission),
+            EntryKind.RoleGrantPermission => start.GrantPermission(change.Role, change.Permission, rules),
             EntryKind.RoleRevokePermission => start.RevokePermission(change.Role, change.Permission.GetValueOrDefault()),
             _ => throw new ArgumentOutOfRangeException(nameof(change), change.Kind, "Not a change of users or roles."),
         };
@@ -82,14 +85,15 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
             .Where(user => user.Roles.Contains(name))
             .Aggregate(State.WithRole(name, role: null), (state, user) => WithoutRole(state, user, name)));
 
-    private V3AuthTransition GrantPermission(string name, V3Permission? permission)
+    private V3AuthTransition GrantPermission(string name, V3Permission? permission, ApplyRules rules)
     {
         if (permission is not { Keys: var keys } granted)
         {
             return Reject(V3Error.PermissionNotGiven);
         }
 
-        if (keys.Key.IsEmpty || !(keys.IsOneKey || keys.IsOpen || keys.Key.Span.SequenceCompareTo(keys.End.Span) < 0))
+        if (!rules.HasFlag(ApplyRules.StoresInvalidPermissions)
+            && (keys.Key.IsEmpty || !(keys.IsOneKey || keys.IsOpen || keys.Key.Span.SequenceCompareTo(keys.End.Span) < 0)))
         {
             return Reject(V3Error.InvalidAuthManagement);
         }

@@ -1,11 +1,12 @@
+using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Auth;
 
-/// <summary>Checks the permissions of one caller, by the strictest rule of any etcd release. Each check returns null to allow.</summary>
+/// <summary>Checks a caller's permissions, by default with the strictest rule of any etcd release. A check returns null to allow.</summary>
 /// <remarks>The same checks run before a proposal and when its entry is applied. While authentication is off, all of them pass.</remarks>
-public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Identity caller)
+public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Identity caller, ApplyRules rules = default)
 {
     /// <summary>Requires an authenticated caller.</summary>
     public V3Error? CheckUser() =>
@@ -30,7 +31,7 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
     /// <summary>Requires a permission on every key that is attached to a lease.</summary>
     public V3Error? CheckLease(long id, bool isWrite)
     {
-        if (CheckRoot() is null)
+        if (CheckRoot() is null && !(rules.HasFlag(ApplyRules.ChecksRootRevision) && caller.AuthRevision < auth.Revision))
         {
             return null;
         }
@@ -71,7 +72,12 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
 
         foreach (var operation in txn.Success.Concat(txn.Failure))
         {
-            error ??= Check(operation, checkedLeases);
+            error ??= operation switch
+            {
+                TxnRequest when rules.HasFlag(ApplyRules.SkipsNestedPermissions) => null,
+                PutRequest put when rules.HasFlag(ApplyRules.SkipsTxnPutPermissions) => CheckKeys(KeyRange.Of(put.Key), isWrite: true),
+                _ => Check(operation, checkedLeases),
+            };
         }
 
         return error;

@@ -2,17 +2,39 @@ using Netcd.Mvcc.Auth;
 
 namespace Netcd.Mvcc.Commands;
 
-/// <summary>Applies v3 commands from the Raft log to the store, as etcd 3.4 does. Driver thread only.</summary>
+/// <summary>Applies v3 commands from the Raft log to the store, as etcd does. Driver thread only.</summary>
 /// <param name="store">The MVCC store.</param>
 /// <param name="leaseTtlSecondsMin">The minimum lease TTL. It is derived from the election timeout, which all members share.</param>
 /// <param name="hashPassword">Hashes the clear text that an etcd 3.4 proposes, alike on all members. If null, none matches.</param>
 public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin, Func<V3AuthChange, string>? hashPassword = null)
 {
+    private const ApplyRules StricterRules = ApplyRules.ChecksRootRevision | ApplyRules.RejectsNestedPuts;
+
+    /// <summary>The error with which netcd's own rules would have rejected the last command, if it was applied nevertheless.</summary>
+    public V3Error? WaivedError { get; private set; }
+
     /// <param name="command">A committed command.</param>
     /// <param name="hasWaiter">Whether a client of this member waits for the result.</param>
-    public V3Result Apply(V3Command command, bool hasWaiter = true)
+    /// <param name="rules">The rules of the etcds that apply the same entry.</param>
+    public V3Result Apply(V3Command command, bool hasWaiter = true, ApplyRules rules = default)
     {
-        if (store.Auth.IsEnabled && FindDenial(command) is { } denial)
+        WaivedError = null;
+
+        // A rejection changes nothing, so the lenient rules get a second attempt. That shows when they matter.
+        var result = Execute(command, hasWaiter, rules & StricterRules);
+        if (result is not V3Result.Rejected rejected || (rules & ~StricterRules) == ApplyRules.None)
+        {
+            return result;
+        }
+
+        result = Execute(command, hasWaiter, rules);
+        WaivedError = result is V3Result.Rejected ? null : rejected.Error;
+        return result;
+    }
+
+    private V3Result Execute(V3Command command, bool hasWaiter, ApplyRules rules)
+    {
+        if (store.Auth.IsEnabled && FindDenial(command, rules) is { } denial)
         {
             return new V3Result.Rejected(denial);
         }
@@ -20,7 +42,7 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
         switch (command)
         {
             case V3Command.Keys keys:
-                return store.Apply(keys.Request, hasWaiter);
+                return store.Apply(keys.Request, hasWaiter, rules);
             case V3Command.Compaction compaction:
                 return store.Compact(compaction.Revision);
             case V3Command.Grant grant:
@@ -41,9 +63,9 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
             case V3Command.AlarmCommand { Action: AlarmAction.Deactivate, Alarm: var alarm }:
                 return new V3Result.Alarms(store.DeactivateAlarm(alarm) ? [alarm] : []);
             case V3Command.AuthChange auth:
-                return ChangeAuth(auth.Change);
+                return ChangeAuth(auth.Change, rules);
             case V3Command.Login { Token: { } token } login:
-                store.AddToken(token);
+                store.AddToken(BindToPassword(token, login.Caller.AuthRevision));
                 return new V3Result.LoggedIn(login.Index);
             case V3Command.Login or V3Command.Malformed:
                 return new V3Result.Done(store.CurrentRevision);
@@ -53,9 +75,9 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
     }
 
     /// <summary>The checks that etcd makes when it applies an entry. All others precede the proposal.</summary>
-    private V3Error? FindDenial(V3Command command)
+    private V3Error? FindDenial(V3Command command, ApplyRules rules)
     {
-        var authorizer = new V3Authorizer(store.Auth, store.Leases, command.Caller);
+        var authorizer = new V3Authorizer(store.Auth, store.Leases, command.Caller, rules);
         return command switch
         {
             V3Command.Keys keys => authorizer.Check(keys.Request),
@@ -65,9 +87,17 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
         };
     }
 
-    private V3Result ChangeAuth(V3AuthChange change)
+    /// <summary>Each etcd 3.4 salts a password itself, so its successors have different hashes of it.</summary>
+    /// <param name="token">The token, bound to the hash of the member that verified the password.</param>
+    /// <param name="verifiedAt">The auth revision at which that was the user's password.</param>
+    private TokenRecord BindToPassword(TokenRecord token, ulong verifiedAt) =>
+        verifiedAt == store.Auth.Revision && store.Auth.Users.TryGetValue(token.User, out var user)
+            ? token with { PasswordDigest = TokenRecord.DigestOf(user.PasswordHash) }
+            : token;
+
+    private V3Result ChangeAuth(V3AuthChange change, ApplyRules rules)
     {
-        var (next, error) = V3AuthTransition.Of(store.Auth, change, hashPassword ?? (static _ => ""));
+        var (next, error) = V3AuthTransition.Of(store.Auth, change, hashPassword ?? (static _ => ""), rules);
         if (error is { } rejection)
         {
             return new V3Result.Rejected(rejection);

@@ -19,6 +19,9 @@ public abstract record V3Command
     /// <summary>Whose permissions count when the command is applied.</summary>
     public V3Identity Caller { get; init; }
 
+    /// <summary>The rules that its proposer chose. Only transactions and revocations that a netcd proposed have some.</summary>
+    public ApplyRules Rules { get; init; }
+
     /// <summary>A range, put, delete or transaction.</summary>
     public sealed record Keys(MvccRequest Request) : V3Command;
 
@@ -44,6 +47,12 @@ public abstract record V3Command
     {
         /// <summary>The index of the entry, which is part of the token.</summary>
         public ulong Index { get; init; }
+
+        /// <summary>The user and the token's letters of a login at an etcd.</summary>
+        public (string User, string Letters)? AtEtcd { get; init; }
+
+        /// <summary>Leaves out the token.</summary>
+        public override string ToString() => $"Login {Index}";
     }
 
     /// <summary>A request of a known kind whose body cannot be decoded. It is never proposed, and is a no-op in an older log.</summary>

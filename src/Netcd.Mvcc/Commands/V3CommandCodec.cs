@@ -16,11 +16,13 @@ public static class V3CommandCodec
     /// <param name="field">The type of request.</param>
     /// <param name="request">The serialized v3 request.</param>
     /// <param name="caller">The authenticated user, if any.</param>
-    public static ReadOnlyMemory<byte> Encode(ulong requestId, EntryKind field, ReadOnlySpan<byte> request, V3Identity caller = default) =>
+    /// <param name="rules">The rules by which every netcd applies the entry.</param>
+    public static ReadOnlyMemory<byte> Encode(
+        ulong requestId, EntryKind field, ReadOnlySpan<byte> request, V3Identity caller = default, ApplyRules rules = default) =>
         EntryEnvelope.Encode(
             field,
             V3AuthCodec.MarkAsFromNetcd(field, request),
-            new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision));
+            new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision, (uint)rules));
 
     /// <summary>Encodes an entry that revokes a lease.</summary>
     public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease, V3Identity caller = default) =>
@@ -66,7 +68,12 @@ public static class V3CommandCodec
     /// <summary>Decodes the body of an entry. Returns null if it is not for this store. Never throws.</summary>
     public static V3Command? Decode(EntryEnvelope entry) =>
         entry.Kind is (>= EntryKind.Range and <= EntryKind.LeaseCheckpoint) or EntryKind.Authenticate || IsAuthChange(entry.Kind)
-            ? DecodeBody(entry.Kind, entry.Body) with { RequestId = entry.Header.RequestId, Caller = CallerOf(entry.Header) }
+            ? DecodeBody(entry.Kind, entry.Body) with
+            {
+                RequestId = entry.Header.RequestId,
+                Caller = CallerOf(entry.Header),
+                Rules = (ApplyRules)entry.Header.Rules,
+            }
             : null;
 
     /// <summary>Decodes the client's message. Never throws: the proposer and the applier both get the same verdict.</summary>
@@ -87,7 +94,9 @@ public static class V3CommandCodec
                 EntryKind.Alarm when ReadVarints(body.Span, fields: 3) is [var action, var member, var kind] =>
                     new V3Command.AlarmCommand((AlarmAction)action, new Alarm((ulong)member, (AlarmKind)kind)),
                 EntryKind.LeaseCheckpoint => new V3Command.Checkpoint(DecodeCheckpoints(body.Span)),
-                EntryKind.Authenticate => new V3Command.Login(TokenRecord.DecodeEntry(body.Span)),
+                EntryKind.Authenticate => TokenRecord.DecodeEntry(body.Span) is { } token
+                    ? new V3Command.Login(token)
+                    : new V3Command.Login(Token: null) { AtEtcd = TokenRecord.DecodeEtcdLogin(body.Span) },
                 _ when IsAuthChange(field) => new V3Command.AuthChange(V3AuthCodec.DecodeChange(field, body)),
                 _ => throw new ArgumentOutOfRangeException(nameof(field), field, "Not a request of the v3 store."),
             };

@@ -30,12 +30,16 @@ public readonly ref struct KeyValueFields
 
     /// <summary>The encoded length in bytes.</summary>
     internal int StoredBytes =>
-        BytesOf(KeyTag, Key) + BytesOf(CreateRevision) + BytesOf(ModRevision) + BytesOf(Version) + BytesOf(ValueTag, Value)
-        + BytesOf(Lease);
+        BytesOf(Key) + BytesOf(CreateRevision) + BytesOf(ModRevision) + BytesOf(Version) + BytesOf(Value) + BytesOf(Lease);
 
     /// <summary>Reads only the key from encoded fields.</summary>
     internal static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> stored)
     {
+        if (stored is not [KeyTag, ..])
+        {
+            return default; // A restore with --bump-revision adds a record without any field.
+        }
+
         var at = 1;
         var length = (int)Varint.Read(stored, ref at);
         return stored.Slice(at, length);
@@ -97,14 +101,13 @@ public readonly ref struct KeyValueFields
         Write(target, ref at, LeaseTag, Lease);
     }
 
-    private static int BytesOf(byte tag, ReadOnlySpan<byte> bytes) =>
-        bytes.IsEmpty && tag != KeyTag ? 0 : 1 + Varint.BytesOf(bytes.Length) + bytes.Length;
+    private static int BytesOf(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? 0 : 1 + Varint.BytesOf(bytes.Length) + bytes.Length;
 
     private static int BytesOf(long number) => number == 0 ? 0 : 1 + Varint.BytesOf(number);
 
     private static void Write(Span<byte> target, ref int at, byte tag, ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty && tag != KeyTag)
+        if (bytes.IsEmpty)
         {
             return;
         }

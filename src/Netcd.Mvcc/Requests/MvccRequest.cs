@@ -55,10 +55,16 @@ public sealed record TxnRequest(
     public bool IsReadOnly =>
         Success.All(static request => request is RangeRequest) && Failure.All(static request => request is RangeRequest);
 
-    /// <summary>Whether either list has a put. As in etcd, nested transactions are not inspected.</summary>
-    internal bool HasPuts =>
-        Success.Any(static request => request is PutRequest) || Failure.Any(static request => request is PutRequest);
+    /// <summary>Whether a range at any level names a revision, which may turn out to be compacted or in the future.</summary>
+    public bool ReadsAtRevision => Success.Any(NamesRevision) || Failure.Any(NamesRevision);
+
+    /// <summary>Whether either list has a put.</summary>
+    internal bool HasPuts(bool includesNested) =>
+        Success.Concat(Failure).Any(request => request is PutRequest || (includesNested && request is TxnRequest txn && txn.HasPuts(true)));
 
     internal static int CountOperations(ImmutableArray<MvccRequest> branch) =>
         branch.Length + branch.Sum(static request => (request as TxnRequest)?.OperationCount ?? 0);
+
+    private static bool NamesRevision(MvccRequest request) =>
+        request is RangeRequest { Revision: not 0 } or TxnRequest { ReadsAtRevision: true };
 }

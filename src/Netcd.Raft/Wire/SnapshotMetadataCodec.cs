@@ -12,7 +12,8 @@ public static class SnapshotMetadataCodec
     private const int LearnersField = 2;
     private const int AutoLeaveField = 5;
 
-    public static void Encode(IBufferWriter<byte> output, SnapshotMetadata metadata, Dialect dialect)
+    /// <summary>Encodes the members alone (raftpb.ConfState).</summary>
+    public static ReadOnlySpan<byte> EncodeConfState(SnapshotMetadata metadata, Dialect dialect)
     {
         var members = new ArrayBufferWriter<byte>();
         var memberWriter = new ProtoWriter(members);
@@ -31,8 +32,13 @@ public static class SnapshotMetadataCodec
             memberWriter.Bool(AutoLeaveField, value: false);
         }
 
+        return members.WrittenSpan;
+    }
+
+    public static void Encode(IBufferWriter<byte> output, SnapshotMetadata metadata, Dialect dialect)
+    {
         var writer = new ProtoWriter(output);
-        writer.Bytes(1, members.WrittenSpan);
+        writer.Bytes(1, EncodeConfState(metadata, dialect));
         writer.Varint(2, metadata.Id.Index);
         writer.Varint(3, metadata.Id.Term);
     }

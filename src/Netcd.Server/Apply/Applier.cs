@@ -125,7 +125,7 @@ internal sealed class Applier(
         }
 
         using var step = tracer.StartApply(index, command.RequestId);
-        pending.Complete(command.RequestId, applier.Apply(command, hasWaiter: pending.IsWaiting(command.RequestId)));
+        pending.Complete(command.RequestId, applier.Apply(command, index, hasWaiter: pending.IsWaiting(command.RequestId)));
     }
 
     private void SkipV3Write(EntryId entry, string error)

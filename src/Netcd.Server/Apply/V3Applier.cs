@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Auth;
@@ -12,8 +13,15 @@ namespace Netcd.Server.Apply;
 
 /// <summary>Applies v3 commands to the MVCC store. Driver thread only.</summary>
 internal sealed class V3Applier(
-    AppliedState state, LeaseClocks leases, KeyHashes hashes, MvccCounters counts, StorageQuota quota, TimeProvider time,
-    TimeSpan electionTimeout)
+    AppliedState state,
+    LeaseClocks leases,
+    KeyHashes hashes,
+    MvccCounters counts,
+    StorageQuota quota,
+    EtcdReleaseHistory etcdReleases,
+    TimeProvider time,
+    TimeSpan electionTimeout,
+    ILogger logger)
 {
     private readonly MvccCommandApplier _commands = new(
         state.Revisions,
@@ -22,13 +30,16 @@ internal sealed class V3Applier(
 
     private long? _compactingSince; // When the compaction was applied. Null once its memory is freed.
 
+    /// <inheritdoc cref="V3Components.LoggedInAtEtcd"/>
+    public event Action<string, string>? LoggedInAtEtcd;
+
     /// <summary>Whether the store already reflects an entry. It may have been loaded from a file that is ahead of the log.</summary>
     public bool HasApplied(ulong index) => index <= state.ConsistentIndex;
 
     /// <inheritdoc cref="AppliedState.HasInactiveUsers"/>
     public bool HasInactiveUsers => state.HasInactiveUsers;
 
-    public ProposalResult Apply(V3Command command, bool hasWaiter)
+    public ProposalResult Apply(V3Command command, ulong index, bool hasWaiter)
     {
         while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())
         {
@@ -38,7 +49,12 @@ internal sealed class V3Applier(
         var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.KeysOf(revoked.Lease).Count : 0;
         var compactedBefore = state.Revisions.CompactedRevision;
         var startedAt = time.GetTimestamp();
-        var result = _commands.Apply(command, hasWaiter);
+        var result = _commands.Apply(command, hasWaiter, command.Rules == ApplyRules.None ? etcdReleases.RulesAt(index) : command.Rules);
+        if (_commands.WaivedError is { } waived)
+        {
+            MemberLog.ErrorWaived(logger, index, command.Caller.User ?? "", waived);
+        }
+
         if (command is V3Command.Keys keys)
         {
             counts.Count(keys.Request, result);
@@ -54,6 +70,10 @@ internal sealed class V3Applier(
         {
             leases.Remove(revocation.Lease);
             counts.CountRevocation(leasedKeys);
+        }
+        else if (command is V3Command.Login { AtEtcd: var (user, letters) })
+        {
+            LoggedInAtEtcd?.Invoke(user, letters);
         }
         else if (result is V3Result.Compacted)
         {

@@ -14,7 +14,6 @@ internal sealed class DriverComponents
     private readonly MembershipLogger _membershipLog;
     private readonly PeerRoster _roster;
 
-    /// <exception cref="MemberStartException">The cluster has moved to a version that this member does not support.</exception>
     public DriverComponents(
         SharedComponents shared, StartupState start, MembershipChanges changes, LearnerPromotion promotion, V3Components v3)
     {
@@ -24,7 +23,6 @@ internal sealed class DriverComponents
         _membershipLog = new MembershipLogger(membership.ClusterId, start.LastLoggedIndex, logger);
         _roster = new PeerRoster(shared.Id, peers);
         var versions = new VersionGate(membership, shared.Version, _membershipLog);
-        versions.CheckCurrent();
 
         var transfers = new SnapshotTransfers(node, state, peers, shared.Receiver, shared.PeerCapabilities, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
@@ -40,7 +38,8 @@ internal sealed class DriverComponents
                 directory.KeepsV3Data ? v3.Applier : null,
                 membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _membershipLog, logger),
             new ReadIndexBatcher(
-                node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex),
+                node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex,
+                mayUseLog: () => !membership.Current.IsEtcd35),
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),

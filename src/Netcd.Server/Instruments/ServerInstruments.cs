@@ -30,7 +30,7 @@ internal static class ServerInstruments
             "Which version is running. 1 for 'cluster_version' label with current cluster version");
         AddInfoGauge("etcd_server_id", "server_id", member.Id.ToString,
             "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.");
-        AddInfoGauge("etcd_server_version", "server_version", member.Version.Server.ToString,
+        AddInfoGauge("etcd_server_version", "server_version", member.Version.ForClients.ToString,
             "Which version is running. 1 for 'server_version' label with current version.");
         meter.CreateObservableGauge(
             "netcd_build_info", () => new Measurement<long>(1, new("commit", member.Build.Commit), new("version", member.Build.Version)),

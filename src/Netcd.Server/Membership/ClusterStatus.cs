@@ -28,6 +28,9 @@ public sealed record ClusterStatus
     /// <summary>Whether v3 authentication is on. Null if the reporting member keeps no v3 data, and so no users.</summary>
     public bool? IsV3AuthEnabled { get; init; }
 
+    /// <inheritdoc cref="V3Components.EtcdRelease"/>
+    public Version? EtcdRelease { get; init; }
+
     /// <summary>Sorted by ID.</summary>
     public required ImmutableArray<MemberStatus> Members { get; init; }
 

@@ -62,6 +62,7 @@ internal sealed class ClusterStatusReader(
             CommitIndex = node.CommitIndex,
             V3Revision = v3?.Revisions.CurrentRevision,
             IsV3AuthEnabled = v3?.Revisions.Auth.IsEnabled,
+            EtcdRelease = v3?.EtcdRelease,
             V3LeasesGranted = v3 is { Revisions.CurrentRevision: 1 }
                 && (v3.MvccCounters.GrantedLeases > 0 || v3.Revisions.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(

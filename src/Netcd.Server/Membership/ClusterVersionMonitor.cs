@@ -13,7 +13,7 @@ namespace Netcd.Server.Membership;
 /// <remarks>The cluster version is never lowered. A single-member cluster sets it when the member publishes its attributes.</remarks>
 internal sealed class ClusterVersionMonitor(
     ClusterMembership membership,
-    AnnouncedVersion announced,
+    Func<AnnouncedVersion> announced,
     Proposer proposals,
     LeaderObserver leaders,
     MemberLifetime life,
@@ -46,7 +46,7 @@ internal sealed class ClusterVersionMonitor(
         var current = membership.Current.Version;
         if (current is null)
         {
-            var first = decided ?? announced.MinCluster;
+            var first = decided ?? announced().MinCluster;
             var formatted = Format(first);
             MemberLog.SetsInitialVersion(logger, formatted);
             await ProposeAsync(first);
@@ -62,7 +62,7 @@ internal sealed class ClusterVersionMonitor(
     /// <summary>Returns the lowest version of all members, or null if one does not report its version.</summary>
     private async Task<Version?> DecideAsync()
     {
-        var own = announced.Server;
+        var own = announced().Server;
         var others = membership.Current.Members.Values.Where(other => other.Id != membership.Id).ToArray();
         var versions = await Task.WhenAll(others.Select(FetchVersionAsync));
         var lowest = own;
@@ -73,7 +73,7 @@ internal sealed class ClusterVersionMonitor(
                 return null;
             }
 
-            if (version > own)
+            if (AnnouncedVersion.ClusterVersionOf(version) > AnnouncedVersion.ClusterVersionOf(announced().ForClients))
             {
                 MemberLog.NotUpToDate(logger, own.ToString());
                 MemberLog.HasHigherVersion(logger, others[i].Id, version.ToString());

@@ -1,8 +1,9 @@
-using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
+using Netcd.Server.Apply;
 using Netcd.Server.Driver;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
@@ -13,7 +14,7 @@ namespace Netcd.Server.Membership;
 
 /// <summary>
 /// Blocks the first v3 write until every member is known to keep v3 data, and the first v3 user or role until every member is known to
-/// enforce them: any other member would stop at that entry. Thread-safe.
+/// enforce them: an older netcd would stop at that entry. Tracks the releases of the etcds among the members. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result is kept
@@ -25,8 +26,11 @@ internal sealed class PeerCapabilities(
     IPeerTransport transport,
     IClusterInquiry inquiry,
     DataDirectory directory,
+    EtcdReleaseHistory etcdReleases,
+    RaftNode node,
     DriverInbox inbox,
     TimeProvider time,
+    ILogger logger,
     CancellationToken stopping)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
@@ -35,6 +39,8 @@ internal sealed class PeerCapabilities(
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, Peer> _peers = [];
     private bool _isStarted;
+    private volatile ApplyRules _proposalRules = ApplyRules.SkipsRangeErrors;
+    private volatile ProposalResult.Failed? _v2Obstacle;
 
     private enum Support
     {
@@ -44,6 +50,12 @@ internal sealed class PeerCapabilities(
         NetcdWithoutV3,
         Etcd,
     }
+
+    /// <summary>The rules for an entry that this member proposes: those of the etcds, if there may be any.</summary>
+    public ApplyRules ProposalRules => IsAlone ? ApplyRules.SkipsRangeErrors : _proposalRules;
+
+    /// <summary>Why no v2 request of a client may be proposed, or null.</summary>
+    public ProposalResult.Failed? V2Obstacle => IsAlone ? null : _v2Obstacle;
 
     private bool IsAlone => membership.Current.Members.Count <= 1;
 
@@ -67,9 +79,12 @@ internal sealed class PeerCapabilities(
 
         lock (_gate)
         {
-            foreach (var peer in UpdatePeers())
+            var peers = UpdatePeers();
+            Summarize(peers);
+            foreach (var peer in peers)
             {
-                var isInDoubt = HasKeys ? peer.Support == Support.Unknown : !KeepsV3(peer.Support);
+                // A netcd that is too busy to report its status looks like an etcd.
+                var isInDoubt = peer.Support is Support.Unknown or Support.Etcd || (!HasKeys && !KeepsV3(peer.Support));
                 var isRetryDue = isInDoubt && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
                 if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
                     || (peer.Record.HasPublished && !peer.HadPublished))
@@ -93,7 +108,7 @@ internal sealed class PeerCapabilities(
             lock (_gate)
             {
                 var unconfirmed = UpdatePeers().FindAll(
-                    peer => !Accepts(peer.Support, kind) || HasReconnected(peer) || !peer.Probe.IsCompleted);
+                    peer => !Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer) || !peer.Probe.IsCompleted);
                 isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
                 probes = Task.WhenAll(unconfirmed.Select(Probe));
             }
@@ -143,7 +158,7 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers;
+    private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers or Support.Etcd;
 
     private static ProposalResult.Failed NotCapable(Peer peer, EntryKind kind)
     {
@@ -151,14 +166,13 @@ internal sealed class PeerCapabilities(
         {
             Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (an older one, or one with --allow-v3-keys)",
             Support.KeepsV3 => "is an older netcd that knows no v3 users",
-            Support.Etcd => "is an etcd",
-            _ => "has not responded yet, or is an etcd",
+            _ => "has not responded yet",
         };
         return new ProposalResult.Failed(
             $"etcdserver: not capable: member {peer.Record.Id} at {string.Join(',', peer.Record.PeerUrls)} {problem}; "
             + (V3CommandCodec.IsAuthChange(kind)
-                ? "before the first v3 user or role every member must have run as a netcd that enforces them"
-                : "before the first write of the v3 API every member must have run as a netcd that keeps v3 data"));
+                ? "before the first v3 user or role every member must have run as an etcd or a netcd that enforces them"
+                : "before the first write of the v3 API every member must have run as an etcd or a netcd that keeps v3 data"));
     }
 
     /// <summary>Once the store has a key or a user, it is too late to protect a member from another one.</summary>
@@ -166,8 +180,8 @@ internal sealed class PeerCapabilities(
         ? !revisions.Auth.IsUsed
         : !HasKeys && !(kind == EntryKind.Authenticate && revisions.Auth.IsUsed));
 
-    private bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
-        ? support == Support.KeepsV3AndUsers || (support == Support.Etcd && HasKeys)
+    private static bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
+        ? support is Support.KeepsV3AndUsers or Support.Etcd
         : KeepsV3(support);
 
     private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
@@ -205,54 +219,75 @@ internal sealed class PeerCapabilities(
     private async Task ProbeAsync(Peer peer)
     {
         (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
-        foreach (var url in peer.Record.PeerUrls)
+        if (await QueryAsync(peer.Record, isConnected: peer.ProbedConnection is not null) is not { } program)
         {
-            if (await QuerySupportAsync(url, isConnected: peer.ProbedConnection is not null) is not Support.Unknown and var support)
-            {
-                lock (_gate)
-                {
-                    peer.Support = support;
-                    Persist(peer.Record.Id, support);
-                }
+            return;
+        }
 
-                return;
+        lock (_gate)
+        {
+            if (program.LacksV2 && peer.Program?.Release != program.Release)
+            {
+                MemberLog.PeerLacksV2(logger, program.Id, program.Release);
             }
+
+            peer.Program = program;
+            peer.Support = program.Status switch
+            {
+                null => Support.Etcd,
+                { KeepsV3: false } => Support.NetcdWithoutV3,
+                { KeepsUsers: false } => Support.KeepsV3,
+                _ => Support.KeepsV3AndUsers,
+            };
+            Persist(peer.Record.Id, peer.Support);
+            Summarize(UpdatePeers());
         }
     }
 
-    private async Task<Support> QuerySupportAsync(string url, bool isConnected)
+    private async Task<PeerProgram?> QueryAsync(MemberRecord member, bool isConnected)
     {
         try
         {
-            // An etcd has a version but no status. The status is read again in case the peer has only just come up.
-            var status = await inquiry.GetStatusAsync(url, ProbeTimeout, stopping);
-            if (status is null && (!isConnected || await inquiry.GetVersionAsync(url, ProbeTimeout, stopping) is null))
-            {
-                return Support.Unknown;
-            }
-
-            if ((status ?? await inquiry.GetStatusAsync(url, ProbeTimeout, stopping)) is not { } json)
-            {
-                return Support.Etcd;
-            }
-
-            using var document = JsonDocument.Parse(json);
-            return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("v3Revision", out _)
-                ? root.TryGetProperty("v3AuthEnabled", out _) ? Support.KeepsV3AndUsers : Support.KeepsV3
-                : Support.NetcdWithoutV3;
+            // An etcd has a version but no status. A netcd that has not connected yet may have missed the second request.
+            return await PeerProgram.QueryAsync(member, inquiry, ProbeTimeout, stopping) is { } program
+                && (program.Status is not null || isConnected)
+                ? program
+                : null;
         }
-        catch (Exception failure) when (failure is JsonException or OperationCanceledException)
+        catch (OperationCanceledException)
         {
-            return Support.Unknown;
+            return null;
         }
     }
 
-    private void Persist(MemberId peer, Support support) => inbox.Post(() =>
+    /// <summary>Draws the conclusions from the releases of the etcds.</summary>
+    private void Summarize(List<Peer> peers)
+    {
+        var etcds = peers.Select(static peer => peer.Program).OfType<PeerProgram>().Where(static program => program.IsEtcd3).ToList();
+        var release = EtcdReleaseHistory.Prevailing(etcds.Select(static etcd => etcd.Release));
+        if (release is not null && release != etcdReleases.Latest)
+        {
+            PostWrite(() => etcdReleases.Follow(node.AppliedIndex + 1, release));
+        }
+
+        release ??= peers.Exists(static peer => peer.Program is null) ? etcdReleases.Latest : null;
+        _proposalRules = release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
+        _v2Obstacle = etcds.Find(static etcd => etcd.LacksV2) is { } newer
+            ? new ProposalResult.Failed($"etcdserver: not capable: member {newer.Id} is etcd {newer.Release}, which has no v2 API")
+            : null;
+    }
+
+    private void Persist(MemberId peer, Support support) => PostWrite(() =>
+    {
+        directory.SetV3AuthPeer(peer, support is Support.KeepsV3AndUsers or Support.Etcd);
+        directory.SetV3Peer(peer, KeepsV3(support));
+    });
+
+    private void PostWrite(Action write) => inbox.Post(() =>
     {
         try
         {
-            directory.SetV3AuthPeer(peer, support == Support.KeepsV3AndUsers);
-            directory.SetV3Peer(peer, KeepsV3(support));
+            write();
         }
         catch (IOException)
         {
@@ -265,6 +300,9 @@ internal sealed class PeerCapabilities(
         public required MemberRecord Record { get; set; }
 
         public Support Support { get; set; }
+
+        /// <summary>What it said in this run; null until then.</summary>
+        public PeerProgram? Program { get; set; }
 
         public bool HadPublished { get; set; }
 

@@ -13,23 +13,15 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
     public void Check(byte[] version)
     {
         var next = Encoding.UTF8.GetString(version);
-        Check(next);
+        Check(next, announced);
         news.LogVersion(membership.Current.Version, next);
     }
 
-    /// <summary>Checks the cluster version that was read from a snapshot.</summary>
+    /// <summary>Checks a cluster version from a snapshot or the log.</summary>
     /// <exception cref="MemberStartException">The version is too high.</exception>
-    public void CheckCurrent()
+    public static void Check(string? version, AnnouncedVersion announced)
     {
-        if (membership.Current.Version is { } version)
-        {
-            Check(version);
-        }
-    }
-
-    private void Check(string version)
-    {
-        var highest = announced.MaxClusterTakenOver;
+        var highest = announced.MaxCluster;
         if (!EtcdVersion.TryParse(version, out var cluster) || AnnouncedVersion.ClusterVersionOf(cluster) <= highest)
         {
             return;
@@ -40,7 +32,7 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
             : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from, and "
                 + "copy the keys to a new cluster.";
         throw new MemberStartException(
-            $"cluster cannot be downgraded (current version: {announced.Server} is lower than determined cluster "
+            $"cluster cannot be downgraded (current version: {announced.ForClients} is lower than determined cluster "
             + $"version: {cluster.ToString(2)}). {advice}");
     }
 }

@@ -70,6 +70,12 @@ public sealed class Proposer
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
+        if (_capabilities.V2Obstacle is { } obstacle && command.Path != ClusterKeys.Version
+            && !ClusterKeys.TryParseAttributes(command.Path, out _))
+        {
+            return _pending.Reject(obstacle);
+        }
+
         using var span = ServerActivitySource.Source.StartActivity("propose");
         var requestId = _requestIds.Next();
         var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
@@ -123,7 +129,8 @@ public sealed class Proposer
         }
 
         var requestId = _requestIds.Next();
-        var data = V3CommandCodec.Encode(requestId, field, request.Span, caller);
+        var rules = field is EntryKind.Txn or EntryKind.LeaseRevoke ? _capabilities.ProposalRules : ApplyRules.None; // Others need none.
+        var data = V3CommandCodec.Encode(requestId, field, request.Span, caller, rules);
         if (data.Length > bytesMax)
         {
             return _pending.Reject(ProposalResult.TooLarge);

@@ -21,8 +21,10 @@ namespace Netcd.Server.Reads;
 /// <param name="requestIds">Generates request IDs that are unique across members.</param>
 /// <param name="fallbackTicks">How long to wait for the leader before falling back to the log.</param>
 /// <param name="startsWithLogFallback">Whether to assume that a new leader lacks read index until it responds.</param>
+/// <param name="mayUseLog">Whether no member can be an etcd 3.6, which panics at the fallback entry.</param>
 internal sealed class ReadIndexBatcher(
-    RaftNode node, PendingProposals pending, RequestIdSequence requestIds, int fallbackTicks, bool startsWithLogFallback)
+    RaftNode node, PendingProposals pending, RequestIdSequence requestIds, int fallbackTicks, bool startsWithLogFallback,
+    Func<bool> mayUseLog)
 {
     private List<ulong> _waiting = [];
     private List<ulong> _batch = []; // The readers of the round in flight.
@@ -97,7 +99,7 @@ internal sealed class ReadIndexBatcher(
         }
         else if (node.Leader != MemberId.None && ++_ticksWaited >= fallbackTicks)
         {
-            (_usesLogFallback, _ticksWaited) = (true, 0);
+            (_usesLogFallback, _ticksWaited) = (mayUseLog(), 0);
             SendRequest();
         }
         else if (node.Leader != MemberId.None && !_usesLogFallback && _ticksWaited > 1)

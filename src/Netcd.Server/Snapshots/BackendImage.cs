@@ -1,6 +1,7 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
+using Netcd.Raft.Log;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
 
@@ -17,8 +18,8 @@ public sealed class BackendImage
         (_index, _cluster, _state) = (index, cluster, state);
 
     /// <summary>Captures the current state. Driver thread only.</summary>
-    internal static BackendImage Capture(ulong appliedIndex, AppliedState state) =>
-        new(appliedIndex, ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze());
+    internal static BackendImage Capture(EntryId applied, AppliedState state) =>
+        new(applied.Index, ClusterViewReader.Read(state.Keys).ToBackend(applied.Term), state.Freeze());
 
     /// <summary>Writes the file without the tokens: a restore must not revive them.</summary>
     public void Write(IBufferWriter<byte> output) =>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Raft.Log;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
 
@@ -39,14 +40,15 @@ internal sealed class Checkpointer(DataDirectory directory, AppliedState state, 
     }
 
     /// <summary>Freezes the state and returns the job that writes it, for any thread.</summary>
-    /// <param name="appliedIndex">The last entry in the state.</param>
+    /// <param name="applied">The last entry in the state.</param>
     /// <param name="isFinal">Whether the member stops, so that the file will stay current.</param>
-    public Action Prepare(ulong appliedIndex, bool isFinal)
+    public Action Prepare(EntryId applied, bool isFinal)
     {
         directory.Wal.SyncCommitIndex(); // After a power failure, db must not be ahead of the commit index.
         Reset();
-        var (cluster, buckets, lastV3Index) = (ClusterViewReader.Read(state.Keys).ToBackend(), state.Freeze().Buckets, _lastV3Index);
-        return () => Write(appliedIndex, lastV3Index, cluster, buckets, isFinal);
+        var cluster = ClusterViewReader.Read(state.Keys).ToBackend(applied.Term);
+        var (buckets, lastV3Index) = (state.Freeze().Buckets, _lastV3Index);
+        return () => Write(applied.Index, lastV3Index, cluster, buckets, isFinal);
     }
 
     private void Write(ulong appliedIndex, ulong lastV3Index, BackendMembership cluster, IReadOnlyList<BucketSource> buckets, bool isFinal)

@@ -36,7 +36,7 @@ internal sealed class SnapshotInstaller(
         var file = _offered!.File; // Checked just above.
         Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
         _isAccepted = true;
-        directory.InstallSnapshot(file, _offered.Backend, ClusterViewReader.Read(_offered.State.Keys).ToBackend(), state);
+        directory.InstallSnapshot(file, _offered.Backend, ClusterViewReader.Read(_offered.State.Keys).ToBackend(metadata.Id.Term), state);
     }
 
     /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>

@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Snapshots;
 using Netcd.Mvcc.Persistence;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
@@ -51,7 +52,7 @@ internal sealed class SnapshotReceiver(
                 bytes += await CopyAsync(readBackend, backend.Data);
             }
 
-            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id.Index, bytes));
+            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes));
         }
         catch
         {
@@ -80,19 +81,19 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, ulong snapshotIndex, long bytes)
+    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, EntryId snapshot, long bytes)
     {
         try
         {
             var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish);
-            if (backend is not null && state.ConsistentIndex != snapshotIndex)
+            if (backend is not null && state.ConsistentIndex != snapshot.Index)
             {
                 throw new IOException(
-                    $"the v3 keys sent with the snapshot are at index {state.ConsistentIndex}, not {snapshotIndex}");
+                    $"the v3 keys sent with the snapshot are at index {state.ConsistentIndex}, not {snapshot.Index}");
             }
 
             var cluster = ClusterViewReader.Read(state.Keys); // Reject a bad member here, before the driver depends on it.
-            backend?.ConvertToCheckpoint(cluster.ToBackend());
+            backend?.ConvertToCheckpoint(cluster.ToBackend(snapshot.Term));
             return state;
         }
         catch (OutOfMemoryException)

@@ -67,7 +67,7 @@ internal sealed class SnapshotTransfers(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        var cluster = ClusterViewReader.Read(state.Keys).ToBackend();
+        var cluster = ClusterViewReader.Read(state.Keys).ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
         _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
         MemberLog.SendsSnapshot(logger, index, message.To);

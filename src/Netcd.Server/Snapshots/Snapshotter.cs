@@ -69,7 +69,7 @@ internal sealed class Snapshotter(
     /// </summary>
     public void Take()
     {
-        var id = new EntryId(node.TermAt(node.AppliedIndex), node.AppliedIndex);
+        var id = Applied;
         MemberLog.SnapshotStarts(logger, id.Index, _lastSnapshot.Index);
         var metadata = new SnapshotMetadata
         {
@@ -77,12 +77,12 @@ internal sealed class Snapshotter(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        directory.MarkSnapshot(id);
+        var cluster = ClusterViewReader.Read(state.Keys).ToBackend(id.Term);
+        directory.MarkSnapshot(id, cluster.IsEtcd35 ? metadata : null);
         var frozen = state.Freeze();
         _checkpointer.Reset();
         StartFrom(id);
         _lastV3Bytes = state.Revisions.ReadSize().Bytes;
-        var cluster = ClusterViewReader.Read(state.Keys).ToBackend();
         _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
     }
 
@@ -94,7 +94,7 @@ internal sealed class Snapshotter(
     {
         if (directory.KeepsV3Data && _checkpointer.IsDue(time) && _saving.IsCompleted)
         {
-            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: false));
+            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(Applied, isFinal: false));
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class Snapshotter(
     {
         if (directory.KeepsV3Data)
         {
-            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(node.AppliedIndex, isFinal: true));
+            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(Applied, isFinal: true));
         }
     }
 
@@ -112,6 +112,8 @@ internal sealed class Snapshotter(
 
     /// <summary>Completes when no snapshot is being written.</summary>
     public Task Saving => _saving;
+
+    private EntryId Applied => new(node.TermAt(node.AppliedIndex), node.AppliedIndex);
 
     private async Task RunAfterAsync(Task previous, Action job)
     {

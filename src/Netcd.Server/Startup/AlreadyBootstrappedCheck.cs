@@ -1,3 +1,5 @@
+using Netcd.Raft;
+using Netcd.Server.Membership;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -8,12 +10,15 @@ internal sealed class AlreadyBootstrappedCheck(IClusterInquiry inquiry)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
+    /// <returns>The other members that responded.</returns>
     /// <exception cref="MemberStartException">Another initial member reports that this member has run before.</exception>
-    public async Task CheckAsync(ClusterBootstrap bootstrap, MemberOptions options, CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<MemberRecord>> CheckAsync(
+        ClusterBootstrap bootstrap, MemberOptions options, CancellationToken cancellationToken)
     {
         var self = bootstrap.Identity.Member;
-        foreach (var url in bootstrap.InitialMembers.Where(founder => founder.Id != self)
-            .SelectMany(founder => founder.PeerUrls).Order(StringComparer.Ordinal))
+        var running = new Dictionary<MemberId, MemberRecord>();
+        foreach (var (founder, url) in bootstrap.InitialMembers.Where(founder => founder.Id != self)
+            .SelectMany(founder => founder.PeerUrls, (founder, url) => (founder, url)).OrderBy(pair => pair.url, StringComparer.Ordinal))
         {
             var cluster = await inquiry.GetMembersAsync(url, Timeout, cancellationToken);
             if (cluster?.Members.Any(member => member.Id == self && !member.ClientUrls.IsEmpty) == true) // null: probably not started yet.
@@ -23,6 +28,13 @@ internal sealed class AlreadyBootstrappedCheck(IClusterInquiry inquiry)
                     + $"{options.DataDirectory} is empty. Start it with the data directory that it had; if that is lost, "
                     + "start it once with --rejoin, which removes the member and adds it again.");
             }
+
+            if (cluster is not null)
+            {
+                running[founder.Id] = founder;
+            }
         }
+
+        return running.Values;
     }
 }

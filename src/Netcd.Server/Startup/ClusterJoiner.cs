@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
-using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Transport.Inquiry;
 
@@ -20,13 +19,14 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
         var members = AssignIds(remote);
         var self = members.Single(member => member.Name == own.Name);
         var others = members.Remove(self);
-        var dialect = await new ClusterCompatibility(options, inquiry, logger).ChooseDialectAsync(others, cancellationToken);
-        if (AnnouncedVersion.For(dialect).HasV3Api && !options.AllowV3Keys)
+        var survey = await PeerSurvey.TakeAsync(others, inquiry, Timeout, cancellationToken);
+        foreach (var silent in others.Where(other => survey.Peers.All(peer => peer.Id != other.Id)))
         {
-            await V3WriteCheck.CheckClusterAsync(others, inquiry, cancellationToken);
+            MemberLog.NoVersion(logger, silent.Id);
         }
 
-        return new JoinedCluster(new WalMetadata(self.Id, remote.Id), dialect, members);
+        var dialect = ClusterCompatibility.ChooseDialect(survey.ClusterVersions, options.Dialect);
+        return new JoinedCluster(new WalMetadata(self.Id, remote.Id), dialect, members, survey);
     }
 
     private async Task<RemoteCluster> FetchAsync(InitialMember own, CancellationToken cancellationToken)

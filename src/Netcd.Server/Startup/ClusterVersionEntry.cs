@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Raft.Log;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
@@ -9,21 +10,26 @@ namespace Netcd.Server.Startup;
 internal static class ClusterVersionEntry
 {
     /// <summary>Whether the entry sets a 3.x version, with which etcd 2.3 refuses to start.</summary>
-    public static bool SetsVersion3(Entry entry)
-    {
-        if (entry.Type != EntryType.Normal || entry.Data.Span.IndexOf(ClusterKeys.Version.Span) < 0)
-        {
-            return false; // Cheaper than decoding each entry.
-        }
+    public static bool SetsVersion3(Entry entry) => Read(entry)?.StartsWith("3.", StringComparison.Ordinal) == true;
 
+    /// <summary>Returns the version that an entry sets, or null.</summary>
+    public static string? Read(Entry entry)
+    {
         try
         {
-            return V2CommandCodec.Decode(entry.Data) is { Method: V2Method.Put } command
-                && command.Path == ClusterKeys.Version && command.Value.AsSpan().StartsWith("3."u8);
+            var envelope = entry.Type == EntryType.Normal ? EntryEnvelope.Decode(entry.Data) : default;
+            if (envelope.Kind == EntryKind.V2 && envelope.Body.Span.IndexOf(ClusterKeys.Version.Span) < 0)
+            {
+                return null; // Cheaper than decoding each entry.
+            }
+
+            return V2CommandCodec.Decode(envelope) is { Method: V2Method.Put } command && command.Path == ClusterKeys.Version
+                ? Encoding.UTF8.GetString(command.Value)
+                : null;
         }
         catch (WireFormatException)
         {
-            return false; // Reported when the entry is applied.
+            return null; // Reported when the entry is applied.
         }
     }
 }

@@ -9,4 +9,5 @@ namespace Netcd.Server.Startup;
 /// <param name="Identity">The member ID and cluster ID.</param>
 /// <param name="Dialect">The dialect of its members.</param>
 /// <param name="Members">All members, including this one.</param>
-internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members);
+/// <param name="Survey">What the others say about their versions.</param>
+internal sealed record JoinedCluster(WalMetadata Identity, Dialect Dialect, ImmutableArray<MemberRecord> Members, PeerSurvey Survey);

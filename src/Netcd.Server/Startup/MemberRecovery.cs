@@ -9,12 +9,12 @@ using Netcd.Store.Persistence;
 
 namespace Netcd.Server.Startup;
 
-/// <summary>Recovers a member from its data directory: the store from the snapshot, the Raft state from the WAL.</summary>
+/// <summary>Reads a member from its data directory, without changing it: the stores, and the Raft state from the WAL.</summary>
 internal static class MemberRecovery
 {
     public static (WalMetadata Identity, PersistedRaftState State, AppliedState Applied) Recover(DataDirectory directory)
     {
-        var recovery = directory.Recover(ClusterVersionEntry.SetsVersion3);
+        var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
         var applied = Load(directory, recovery);
         ClusterMembership.CountRecoveryReads(applied.Keys);
@@ -26,7 +26,7 @@ internal static class MemberRecovery
                 Voters = [.. snapshot?.Voters ?? []],
                 Learners = [.. snapshot?.Learners ?? []],
             },
-            HardState = ValidateHardState(recovery),
+            HardState = ValidateHardState(recovery, applied.ConsistentIndex),
             Entries = recovery.Entries,
         };
         return (recovery.Metadata, state, applied);
@@ -52,7 +52,7 @@ internal static class MemberRecovery
     }
 
     /// <summary>Returns the hard state, whose commit index must lie between the snapshot and the end of the log.</summary>
-    private static HardState ValidateHardState(RecoveredState recovery)
+    private static HardState ValidateHardState(RecoveredState recovery, ulong backendIndex)
     {
         var snapshot = recovery.Snapshot?.Id ?? EntryId.Zero;
         var last = recovery.Entries.Count > 0 ? recovery.Entries[^1].Id : snapshot;
@@ -64,7 +64,7 @@ internal static class MemberRecovery
                 + "replaced; restore the whole data directory from a backup.");
         }
 
-        // A snapshot proves that its entries were committed, even if a crash lost the hard state that recorded it.
-        return recovery.State with { Commit = Math.Max(recovery.State.Commit, snapshot.Index) };
+        // A snapshot or a backend proves that its entries were committed, even if a crash lost the hard state that recorded it.
+        return recovery.State with { Commit = Math.Max(recovery.State.Commit, Math.Max(snapshot.Index, backendIndex)) };
     }
 }

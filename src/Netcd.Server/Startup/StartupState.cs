@@ -19,6 +19,9 @@ internal sealed record StartupState
     /// <summary>The last entry whose changes an earlier run has already logged; 0 for a new member.</summary>
     public ulong LastLoggedIndex { get; init; }
 
+    /// <summary>Whether a peer has reported a cluster version of 3.5 or later.</summary>
+    public bool IsReportedEtcd35 { get; init; }
+
     /// <summary>The members reported by the cluster being joined; empty unless this member is joining.</summary>
     public ImmutableArray<MemberRecord> JoinedMembers { get; init; } = [];
 }

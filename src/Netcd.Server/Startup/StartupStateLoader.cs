@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft;
+using Netcd.Server.Apply;
+using Netcd.Server.Membership;
 using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
 
@@ -10,6 +13,8 @@ namespace Netcd.Server.Startup;
 internal sealed class StartupStateLoader(
     MemberOptions options, DataDirectory directory, IClusterInquiry inquiry, ILogger logger)
 {
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
+
     public Task<StartupState> LoadAsync(CancellationToken cancellationToken) =>
         directory.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
 
@@ -20,24 +25,29 @@ internal sealed class StartupStateLoader(
         {
             var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
             directory.CreateIn(joining.Dialect, joining.Identity);
+            Follow(joining.Survey.EtcdRelease, from: 1);
             start = new StartupState
             {
                 Identity = joining.Identity,
                 State = new PersistedRaftState(),
                 Applied = new AppliedState(),
                 JoinedMembers = joining.Members,
+                IsReportedEtcd35 = joining.Survey.IsEtcd35,
             };
         }
         else
         {
             var bootstrap = ClusterBootstrap.Plan(options);
-            await new AlreadyBootstrappedCheck(inquiry).CheckAsync(bootstrap, options, cancellationToken);
+            var running = await new AlreadyBootstrappedCheck(inquiry).CheckAsync(bootstrap, options, cancellationToken);
+            var survey = await PeerSurvey.TakeAsync(running, inquiry, SurveyTimeout, cancellationToken);
             directory.Create(bootstrap.Identity);
+            Follow(survey.EtcdRelease, from: 1);
             start = new StartupState
             {
                 Identity = bootstrap.Identity,
                 State = bootstrap.Write(directory),
                 Applied = new AppliedState(),
+                IsReportedEtcd35 = survey.IsEtcd35,
             };
         }
 
@@ -52,6 +62,23 @@ internal sealed class StartupStateLoader(
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
             : state.Entries;
         V3WriteCheck.CheckLog(entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
+        var recovered = RecoveredMembership.Of(state, applied.Keys);
+        foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
+        {
+            VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
+            recovered = recovered with { View = recovered.View with { Version = version } };
+        }
+
+        var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
+        directory.BeginWriting(); // Every check has passed.
+        if (directory.IsFromEtcd)
+        {
+            // The members that applied the end of this log were etcds, also if none runs any more.
+            var hasPeers = recovered.View.Members.Count > 1;
+            Follow(survey.EtcdRelease ?? (hasPeers ? EtcdApplyRules.Closest : null), from: applied.ConsistentIndex + 1);
+            MemberLog.TookOver(logger, applied.Revisions.CurrentRevision);
+        }
+
         if (applied.HasInactiveUsers)
         {
             MemberLog.HasInactiveUsers(logger, directory.BackendPath);
@@ -63,8 +90,8 @@ internal sealed class StartupStateLoader(
             State = state,
             Applied = applied,
             LastLoggedIndex = state.HardState.Commit,
+            IsReportedEtcd35 = survey.IsEtcd35,
         };
-        var recovered = RecoveredMembership.Of(state, applied.Keys);
         if (state.Snapshot.Index > 0)
         {
             MemberLog.Recovered(logger, state.Snapshot.Index);
@@ -72,12 +99,6 @@ internal sealed class StartupStateLoader(
 
         if (options.ForceNewCluster)
         {
-            if (!options.ForceDespiteQuorum)
-            {
-                await new ForceNewClusterGuard(options, inquiry).CheckAsync(
-                    identity, recovered.View, directory.WasForced, cancellationToken);
-            }
-
             var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
             directory.WasForced = true;
             return start with { State = forced };
@@ -97,6 +118,33 @@ internal sealed class StartupStateLoader(
         return start;
     }
 
+    /// <summary>Asks the other members what must be known before a restart. That of a netcd in a 3.4 cluster needs nothing.</summary>
+    private async Task<PeerSurvey> CheckPeersAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
+    {
+        if (options.ForceNewCluster)
+        {
+            if (!options.ForceDespiteQuorum)
+            {
+                await new ForceNewClusterGuard(options, inquiry).CheckAsync(identity, view, directory.WasForced, cancellationToken);
+            }
+
+            return PeerSurvey.None;
+        }
+
+        var mayBeEtcd35 = view.IsEtcd35 || directory.IsFromEtcd || directory.EtcdReleases.Read() is [.., (_, { Minor: >= 5 })];
+        return mayBeEtcd35
+            ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
+            : PeerSurvey.None;
+    }
+
+    private void Follow(Version? etcdRelease, ulong from)
+    {
+        if (etcdRelease is not null && directory.KeepsV3Data)
+        {
+            new EtcdReleaseHistory(directory.EtcdReleases).Follow(from, etcdRelease);
+        }
+    }
+
     /// <summary>Resumes a first start that was interrupted before anything was acknowledged.</summary>
     private async Task<StartupState> ResumeFirstStartAsync(StartupState interrupted, CancellationToken cancellationToken)
     {
@@ -110,8 +158,9 @@ internal sealed class StartupStateLoader(
         }
 
         var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
+        Follow(joining.Survey.EtcdRelease, from: 1);
         return joining.Identity == interrupted.Identity
-            ? interrupted with { JoinedMembers = joining.Members }
+            ? interrupted with { JoinedMembers = joining.Members, IsReportedEtcd35 = joining.Survey.IsEtcd35 }
             : throw ClusterBootstrap.IdentityMismatch(options, interrupted.Identity, joining.Identity);
     }
 }

@@ -1,9 +1,6 @@
-using Netcd.Disk.Backend;
 using Netcd.Raft.Log;
-using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
-using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
@@ -13,8 +10,6 @@ namespace Netcd.Server.Startup;
 /// </summary>
 internal static class V3WriteCheck
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-
     /// <summary>Checks all entries, since uncommitted ones will most likely be committed.</summary>
     /// <exception cref="MemberStartException">The log has such a write.</exception>
     public static void CheckLog(IEnumerable<Entry> entries, AppliedState applied, bool keepsV3Data, bool allowV3)
@@ -26,25 +21,6 @@ internal static class V3WriteCheck
                 throw new MemberStartException(
                     $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: {error}");
             }
-        }
-    }
-
-    /// <summary>Checks the cluster that this member is joining. Skips members that do not report their v3 state.</summary>
-    /// <param name="others">The cluster's members.</param>
-    /// <param name="inquiry">Queries them.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="MemberStartException">An etcd in the cluster holds v3 keys.</exception>
-    public static async Task CheckClusterAsync(
-        IReadOnlyCollection<MemberRecord> others, IClusterInquiry inquiry, CancellationToken cancellationToken)
-    {
-        var responses = await Task.WhenAll(others.SelectMany(other => other.PeerUrls).Select(
-            async url => (Url: url, State: await inquiry.GetV3StateAsync(url, Timeout, cancellationToken))));
-        if (responses.FirstOrDefault(response => response.State is { WasWritten: true }) is { State: { } state, Url: var source })
-        {
-            throw new MemberStartException(
-                $"the cluster holds keys of the v3 API (revision {state.Revision}, says {source}), which a netcd shares with etcds from "
-                    + $"version {StoredV3Data.EtcdImportVersion} on; "
-                + "until then start with --allow-v3-keys to ignore them, or use etcd for this member");
         }
     }
 

@@ -15,9 +15,6 @@ internal sealed class SkipBootstrapCheckInquiry(IClusterInquiry inner) : ICluste
     public Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.GetVersionAsync(peerUrl, timeout, cancellationToken);
 
-    public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        inner.GetV3StateAsync(peerUrl, timeout, cancellationToken);
-
     public Task<RemoteHash?> GetHashAsync(
         string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
         inner.GetHashAsync(peerUrl, cluster, revision, timeout, cancellationToken);

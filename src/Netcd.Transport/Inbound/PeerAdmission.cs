@@ -13,7 +13,6 @@ internal sealed class PeerAdmission(TransportOptions local, LogThrottle throttle
     private static readonly Version DefaultVersion = new(2, 0);
 
     private readonly byte[] _clusterId = Encoding.ASCII.GetBytes(local.ClusterId.ToString());
-    private readonly byte[] _version = Encoding.ASCII.GetBytes(local.Version.Server.ToString());
 
     /// <summary>Validates a POST and starts its response. Returns false if it was rejected and the error has been written.</summary>
     public bool TryAdmitPost(HttpExchange exchange)
@@ -38,7 +37,8 @@ internal sealed class PeerAdmission(TransportOptions local, LogThrottle throttle
             return false;
         }
 
-        exchange.AddHeader("X-Server-Version"u8, _version); // Without this header the dialer assumes version 2.0.
+        // Without this header the dialer assumes version 2.0.
+        exchange.AddHeader("X-Server-Version"u8, Encoding.ASCII.GetBytes(local.ServerVersion.ToString()));
         return TryAdmit(exchange);
     }
 
@@ -75,14 +75,14 @@ internal sealed class PeerAdmission(TransportOptions local, LogThrottle throttle
         if (server < MajorMinor(local.Version.MinCluster))
         {
             Reject(exchange, "incompatible version"u8, $"remote version is too low: {server}, the local version is "
-                + $"{local.Version.Server}; use the same dialect on all members");
+                + $"{local.ServerVersion}; use the same dialect on all members");
             return false;
         }
 
-        if (minimum > MajorMinor(local.Version.Server))
+        if (minimum > MajorMinor(local.ServerVersion))
         {
             Reject(exchange, "incompatible version"u8, $"local version is too low: the peer requires {minimum}, the local version is "
-                + $"{local.Version.Server}; use the same dialect on all members");
+                + $"{local.ServerVersion}; use the same dialect on all members");
             return false;
         }
 

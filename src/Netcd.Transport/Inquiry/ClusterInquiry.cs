@@ -36,11 +36,6 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(peerUrl, HttpMethod.Get, "/version", content: null, ReadVersion, timeout, cancellationToken);
 
-    public Task<RemoteV3State?> GetV3StateAsync(
-        string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        QueryAsync(
-            peerUrl, HttpMethod.Get, "/members/hashkv", new StringContent("""{"revision":0}"""), ReadV3State, timeout, cancellationToken);
-
     public Task<RemoteHash?> GetHashAsync(
         string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(
@@ -185,17 +180,6 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
         return new RemoteCluster(
             new ClusterId(ulong.Parse(clusterId, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
             [.. json.RootElement.EnumerateArray().Select(ReadMember).OrderBy(member => member.Id)]);
-    }
-
-    private static RemoteV3State? ReadV3State(HttpResponseMessage response, byte[] body)
-    {
-        if (response.StatusCode != HttpStatusCode.OK)
-        {
-            return null;
-        }
-
-        using var json = JsonDocument.Parse(body);
-        return new RemoteV3State(json.RootElement.GetProperty("header").GetProperty("revision").GetInt64());
     }
 
     /// <summary>etcd 3.4 ignores the cluster ID of the request, so check that of the response. Go omits fields that are zero.</summary>

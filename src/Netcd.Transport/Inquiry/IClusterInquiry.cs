@@ -12,11 +12,6 @@ public interface IClusterInquiry
     /// <summary>Gets the versions of the member at <paramref name="peerUrl"/> (<c>GET /version</c>).</summary>
     Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Gets the v3 revision of the etcd at <paramref name="peerUrl"/> (<c>GET /members/hashkv</c>). netcd does not serve this.
-    /// </summary>
-    Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken);
-
     /// <summary>Gets a member's hash of its v3 keys (<c>GET /members/hashkv</c>).</summary>
     /// <param name="peerUrl">The member's peer URL.</param>
     /// <param name="cluster">This member's cluster. A member of another one gives no hash.</param>

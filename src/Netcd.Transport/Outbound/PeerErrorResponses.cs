@@ -72,7 +72,7 @@ internal static class PeerErrorResponses
                 return new PeerFailure(
                     "version",
                     $"request sent was ignored by peer {member} (server version incompatible)",
-                    $"the peer's version is {theirVersion} and the local one is {local.Version.Server}: "
+                    $"the peer's version is {theirVersion} and the local one is {local.ServerVersion}: "
                         + "use the same dialect on all members");
             case "cluster ID mismatch":
                 return new PeerFailure(

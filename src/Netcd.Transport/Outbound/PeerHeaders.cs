@@ -15,7 +15,7 @@ internal static class PeerHeaders
     public static void Add(HttpRequestMessage request, TransportOptions local)
     {
         request.Headers.TryAddWithoutValidation(From, local.Id.ToString());
-        request.Headers.TryAddWithoutValidation(Version, local.Version.Server.ToString());
+        request.Headers.TryAddWithoutValidation(Version, local.ServerVersion.ToString());
         request.Headers.TryAddWithoutValidation(MinClusterVersion, local.Version.MinCluster.ToString());
         request.Headers.TryAddWithoutValidation(ClusterId, local.ClusterId.ToString());
         request.Headers.TryAddWithoutValidation(PeerUrls, string.Join(',', local.PeerUrls));

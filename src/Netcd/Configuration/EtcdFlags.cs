@@ -152,12 +152,12 @@ internal static class EtcdFlags
         "Audit log file, with one JSON line per request: user, operation and result. Default: no audit log.");
 
     public static readonly Flag<string> Dialect = new(
-        "dialect", "", FlagReaders.OneOf("", "3.4", "2.3"),
-        "The etcd version whose formats netcd uses: 3.4 or 2.3. Default: that of the data directory, or 3.4 for a new one.");
+        "dialect", "", FlagReaders.OneOf("", "3.5", "3.4", "2.3"),
+        "The etcd version of a new cluster: 3.5, 3.4 or 2.3. It also raises an existing one for good. Default: keep it, or 3.4.");
 
     public static readonly Flag<bool> AllowV3Keys = new(
         "allow-v3-keys", "false", FlagReaders.Boolean,
-        "Open a data directory that has v3 keys written by etcd. They are left untouched, and the v3 API is disabled.");
+        "Leave the v3 data of an etcd untouched instead of taking it over, and disable the v3 API.");
 
     public static readonly Flag<int> WatchHistory = new(
         "watch-history", "1000", FlagReaders.Count,

@@ -54,6 +54,7 @@ internal static class MemberOptionsFactory
             "2.3" => Dialect.Etcd23,
             _ => Dialect.Etcd34,
         },
+        AnnouncesEtcd35 = settings.Dialect == "3.5",
         AllowV3Keys = settings.AllowV3Keys,
         ServesV3 = settings.V3 is not null,
         QuotaBytes = settings.V3?.QuotaBytes ?? 0,

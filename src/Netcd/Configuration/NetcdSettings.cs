@@ -101,7 +101,7 @@ internal sealed record NetcdSettings
     /// <summary>The allowed Host header values for plain HTTP requests; "*" allows all.</summary>
     public required IReadOnlyList<string> HostWhitelist { get; init; }
 
-    /// <summary>"3.4", "2.3", or null to use the data directory's dialect.</summary>
+    /// <summary>"3.5", "3.4", "2.3", or null to use the data directory's dialect.</summary>
     public required string? Dialect { get; init; }
 
     public required bool ServesV2 { get; init; }

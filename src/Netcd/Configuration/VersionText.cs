@@ -7,8 +7,8 @@ namespace Netcd.Configuration;
 /// <summary>The version of netcd, and the etcd version that it is compatible with.</summary>
 internal static class VersionText
 {
-    /// <summary>The etcd release whose responses and files netcd reproduces in the 3.4 dialect.</summary>
-    public static string EtcdVersion { get; } = AnnouncedVersion.Etcd3.Server.ToString();
+    /// <summary>The etcd release that clients are told.</summary>
+    public static string EtcdVersion { get; } = AnnouncedVersion.Etcd3.ForClients.ToString();
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
 

@@ -51,7 +51,7 @@ public sealed class V2KeysFuzzTests
         }
 
         Assert.Equal(200, (await server.GetAsync("/v2/members/leader")).Status);
-        Assert.Equal("""{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}""", (await server.GetAsync("/version")).Body);
+        Assert.Equal("""{"etcdserver":"3.5.33","etcdcluster":"3.4.0"}""", (await server.GetAsync("/version")).Body);
     }
 
     private static string Form(Random random)

@@ -40,7 +40,7 @@ public sealed class MetricsEndpointTests
         Assert.Contains("etcd_http_successful_duration_seconds_bucket{method=\"PUT\",le=\"+Inf\"} 1", lines);
         Assert.Contains("etcd_debugging_store_writes_total{action=\"set\"} 3", lines);
         Assert.Contains("etcd_cluster_version{cluster_version=\"3.4\"} 1", lines);
-        Assert.Contains("etcd_server_version{server_version=\"3.4.23\"} 1", lines);
+        Assert.Contains("etcd_server_version{server_version=\"3.5.33\"} 1", lines);
         Assert.Contains("etcd_server_has_leader 1", lines);
     }
 

@@ -147,7 +147,7 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
         var revision = (await _client.PutAsync("s", "in the snapshot")).Header.Revision;
         var member = Assert.Single((await _client.MemberListAsync(new MemberListRequest())).Members);
         var status = await _client.StatusAsync(new StatusRequest());
-        Assert.Equal((member.ID, "3.4.23"), (status.Leader, status.Version));
+        Assert.Equal((member.ID, "3.5.33"), (status.Leader, status.Version));
         using var timeout = new CancellationTokenSource(TestTimeout);
         using var backup = new MemoryStream();
         await _client.Snapshot(new SnapshotRequest(), part => part.Blob.WriteTo(backup), timeout.Token);

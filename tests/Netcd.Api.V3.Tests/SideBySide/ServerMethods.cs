@@ -42,6 +42,7 @@ internal static class ServerMethods
         StatusRequest => "/v3/maintenance/status",
         DefragmentRequest => "/v3/maintenance/defragment",
         MoveLeaderRequest => "/v3/maintenance/transfer-leadership",
+        DowngradeRequest => "/v3/maintenance/downgrade",
         HashKVRequest => "/v3/maintenance/hashkv",
         HashRequest => "/v3/maintenance/hash",
         SnapshotRequest => "/v3/maintenance/snapshot",

@@ -106,6 +106,7 @@ internal static class PermissionCases
         new(Roots, new HashRequest()),
         new(Roots, new HashKVRequest()),
         new(Roots, new MoveLeaderRequest { TargetID = 5 }) { Error = "FailedPrecondition etcdserver: bad leader transferee" },
+        new(Roots, new DowngradeRequest { Version = "2.0" }) { Error = "InvalidArgument etcdserver: invalid downgrade target version" },
         new(Roots, new SnapshotRequest()),
         new(Everyone, new HealthCheckRequest()),
         new(Everyone, new HealthCheckRequest()) { Method = HealthReflection.Descriptor.Services[0].FindMethodByName("Watch") },

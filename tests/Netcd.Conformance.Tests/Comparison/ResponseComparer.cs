@@ -40,6 +40,9 @@ internal sealed class ResponseComparer(bool raftIndexDrifts)
             yield return "ending";
         }
 
+        // netcd tells clients that it is a late 3.5.
+        const string Release = "{\"etcdserver\":\"";
+        subject = subject with { Body = subject.Body.Replace($"{Release}3.5.33", $"{Release}3.4.23", StringComparison.Ordinal) };
         var body = sorted
             ? TimeTolerantComparer.Difference(reference.Body, subject.Body)
             : TimeTolerantComparer.Difference(NodeOrder.Sort(reference.Body), NodeOrder.Sort(subject.Body));

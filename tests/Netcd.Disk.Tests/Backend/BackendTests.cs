@@ -202,17 +202,15 @@ public class BackendTests
     }
 
     [Fact]
-    public void A_directory_with_v3_keys_opens_only_if_allowed_and_keeps_them()
+    public void The_v3_keys_of_an_etcd_can_be_left_untouched()
     {
         var (disk, backend) = NewBackend();
         TestDirectory.Bootstrap(disk, TestDirectory.Options(dialect: null)).CloseCleanly();
         disk.WriteAll(backend.FilePath, Unpack(V3KeysFixture));
-        var refused = Assert.Throws<DataDirectoryException>(() => TestDirectory.Open(disk, TestDirectory.Options(dialect: null)));
-        Assert.Contains("v3 keys", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(backend.FilePath, refused.Path);
 
         using var directory = TestDirectory.Open(disk, TestDirectory.Options(dialect: null) with { LeavesV3DataUntouched = true });
         directory.Recover();
+        Assert.False(directory.KeepsV3Data);
         Assert.True(backend.HasV3Keys(hasLog: true));
     }
 

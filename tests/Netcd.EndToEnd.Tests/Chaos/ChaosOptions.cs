@@ -17,6 +17,9 @@ internal sealed record ChaosOptions
     /// <summary>The number of members that run a real etcd.</summary>
     public required int Etcds { get; init; }
 
+    /// <summary>Whether those are etcd 3.5 rather than 3.4. Odd seeds choose it.</summary>
+    public bool HasEtcd35 => Seed % 2 != 0;
+
     /// <summary>How long faults are injected, excluding setup and verification.</summary>
     public TimeSpan Duration { get; } =
         TimeSpan.FromSeconds(ReadInt("NETCD_CHAOS_SECONDS") ?? LongRun.Choose(SecondsInCi, SecondsInLongRun));

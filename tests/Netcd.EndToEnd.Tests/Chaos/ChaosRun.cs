@@ -53,7 +53,7 @@ internal sealed class ChaosRun : IAsyncDisposable
             {
                 Programs =
                 [
-                    .. Enumerable.Repeat(TestServers.Etcd, options.Etcds),
+                    .. Enumerable.Repeat(options.HasEtcd35 ? ServerProgram.Etcd35 : TestServers.Etcd, options.Etcds),
                     .. Enumerable.Repeat(TestServers.Netcd, options.Members - options.Etcds),
                 ],
                 HasCuttableLinks = true,
@@ -94,7 +94,7 @@ internal sealed class ChaosRun : IAsyncDisposable
     public async Task VerifyAsync()
     {
         ObservedHistory v2History;
-        ObservedHistory? v3History;
+        ObservedHistory v3History;
         try
         {
             var stored = await ReadEverywhereAsync(await _load.StopAsync(RecoveryTimeout));
@@ -106,7 +106,7 @@ internal sealed class ChaosRun : IAsyncDisposable
                 Expiries = [.. _load.Expiries],
                 RestartCount = _load.Watchers.Sum(watcher => watcher.RestartCount),
             };
-            v3History = _load.V3 is { } load ? await load.FinishAsync(RecoveryTimeout) : null;
+            v3History = await _load.V3.FinishAsync(RecoveryTimeout);
         }
         catch (Exception failure) when (failure is not ChaosException)
         {
@@ -119,8 +119,8 @@ internal sealed class ChaosRun : IAsyncDisposable
         [
             .. v2History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // etcd expires keys by its own clock.
             .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, v2History.Operations)),
-            .. v3History?.Check(MaxHeartbeatDelay) ?? [],
-            _load.V3?.Locks.Check() ?? Verdict.Good,
+            .. v3History.Check(MaxHeartbeatDelay),
+            _load.V3.Locks.Check(),
         ];
         if (verdicts.FirstOrDefault(verdict => verdict.Violation is not null) is { } bad)
         {
@@ -241,7 +241,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    private void Report(ObservedHistory v2History, ObservedHistory? v3History)
+    private void Report(ObservedHistory v2History, ObservedHistory v3History)
     {
         var acknowledged = v2History.Operations.Where(operation => operation.IsAcknowledgedWrite)
             .OrderBy(operation => operation.ReturnedAt).ToArray();
@@ -250,7 +250,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
             + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
         _report($"{v2History}; at most {longestMs} ms without an acknowledged write");
-        _report(v3History is null ? "no v3 keys, for an etcd is among the members" : $"v3: {v3History}; {_load.V3?.Locks}");
+        _report($"v3: {v3History}; {_load.V3.Locks}");
         _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 

@@ -12,7 +12,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     // Seed, member count, etcd count. CI always injects the same faults. The long run uses random seeds.
     private static readonly (int Seed, int Members, int Etcds)[] InCi = [(1, 3, 0), (2, 3, 1)];
 
-    private static readonly (int Members, int Etcds)[] InLongRun = [(3, 0), (5, 0), (3, 1), (5, 2)];
+    private static readonly (int Members, int Etcds)[] InLongRun = [(3, 0), (5, 0), (3, 1), (3, 2), (5, 2)];
 
     public static TheoryData<int, int, int> Runs()
     {

@@ -38,6 +38,7 @@ internal static class SnapshotCatchUp
     /// <summary>Checks that the member caught up from a snapshot, not from log entries. Both servers log that.</summary>
     public static void AssertGotSnapshot(ProcessMember member) =>
         Assert.True(
-            member.Log.Contains("incoming snapshot", StringComparison.Ordinal),
+            member.Log.Contains("incoming snapshot", StringComparison.Ordinal)
+                || member.Log.Contains("applied snapshot", StringComparison.Ordinal), // etcd 3.5
             $"{member.Name} does not speak of an incoming snapshot.\n{member.LogTail()}");
 }

@@ -68,7 +68,7 @@ public sealed class LogTests
     /// The .NET console emits escape codes even if it is only written to, and they would end up in every log captured from a terminal.
     /// </summary>
     [Theory]
-    [InlineData("--version", "etcd Version: 3.4.23")]
+    [InlineData("--version", "etcd Version: 3.5.33")]
     [InlineData("--no-such-flag", "flag provided but not defined: -no-such-flag")]
     [InlineData("", "ready to serve client requests")]
     public async Task A_terminal_gets_no_escape_codes(string argument, string expected)

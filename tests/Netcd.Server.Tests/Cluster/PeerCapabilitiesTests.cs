@@ -46,23 +46,38 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
         Assert.Equal(before, _cluster.Network.StatusRequests);
     }
 
-    [Theory]
-    [InlineData("{}", "is a netcd that keeps no v3 data")]
-    [InlineData(null, "is an etcd")]
-    public async Task It_is_rejected_when_a_member_comes_back_as_another_program(string? status, string reason)
+    [Fact]
+    public async Task It_is_rejected_when_a_member_comes_back_as_an_older_netcd()
     {
         var leader = await _cluster.LeaderAsync();
         var name = _cluster["a"] == leader ? "b" : "a";
         await _cluster.StopAsync(name);
         await _cluster.TickAsync(count: 2);
-        _cluster.Network.Status = status is null ? null : System.Text.Encoding.UTF8.GetBytes(status);
+        _cluster.Network.Status = "{}"u8.ToArray();
         var other = await _cluster.RestartAsync(name);
 
         var rejected = Assert.IsType<ProposalResult.Failed>(await _cluster.TickUntilDoneAsync(PutAsync(leader)));
 
-        var expected = $"etcdserver: not capable: member {other.Id} at {RunningCluster.UrlOf(name)} {reason}";
+        var expected = $"etcdserver: not capable: member {other.Id} at {RunningCluster.UrlOf(name)} is a netcd that keeps no v3 data";
         Assert.StartsWith(expected, rejected.Cause, StringComparison.Ordinal);
         Assert.Equal(1, leader.V3.Revisions.CurrentRevision);
+    }
+
+    [Fact]
+    public async Task Beside_a_member_that_comes_back_as_etcd_3_6_only_v2_writes_are_rejected()
+    {
+        var leader = await _cluster.LeaderAsync();
+        var name = _cluster["a"] == leader ? "b" : "a";
+        await _cluster.StopAsync(name);
+        await _cluster.TickAsync(count: 2);
+        var other = await _cluster.RestartAsync(name);
+        _cluster.Network.Status = null;
+        _cluster.Network.SetResponses(RunningCluster.UrlOf(name), () => InquiryResponses.MembersOf(other), () => new("3.6.4", "3.4.0"));
+
+        Assert.IsType<ProposalResult.V3Applied>(await _cluster.TickUntilDoneAsync(PutAsync(leader)));
+        var rejected = Assert.IsType<ProposalResult.Failed>(await leader.Proposals.ProposeAsync(RunningMember.Put("/k", "v"), default));
+
+        Assert.Equal($"etcdserver: not capable: member {other.Id} is etcd 3.6.4, which has no v2 API", rejected.Cause);
     }
 
     private static Task<ProposalResult> PutAsync(Member member) =>

@@ -21,7 +21,7 @@ public sealed class CarriedBucketsTests
     private static readonly (string Bucket, string Key, string Value)[] Carried =
     [
         ("auth", "authEnabled", "\u0001"), ("authRoles", "r", "\n\u0001r"), ("authUsers", "root", "\n\u0004root"),
-        ("meta", "confState", "x"),
+        ("meta", "unknown", "x"),
     ];
 
     [Fact]

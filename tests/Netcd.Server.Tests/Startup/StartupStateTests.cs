@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Server.Startup;
+using Netcd.Server.Tests.Faults;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -91,8 +93,8 @@ public class StartupStateTests
     }
 
     [Theory]
-    [InlineData("3.5.0")]
-    [InlineData("3.5.0-rc.1")]
+    [InlineData("3.7.0")]
+    [InlineData("3.7.0-rc.1")]
     [InlineData("2.0.0")]
     [InlineData("not_decided")]
     public async Task Joining_a_cluster_of_an_incompatible_version_fails(string version)
@@ -104,19 +106,32 @@ public class StartupStateTests
         Assert.StartsWith("incompatible with current running cluster: ", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Joining_an_etcd_cluster_with_v3_keys_fails()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Joining_or_founding_a_cluster_with_an_etcd_3_6_fails(bool joins)
     {
-        StubPeer("http://10.0.0.2:2380", "3.4.0", Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380"));
-        _network.V3State = new RemoteV3State(Revision: 2);
+        StubEtcd36();
 
-        var text = await StartErrorAsync(Options() with { JoinsExisting = true });
+        var text = await StartErrorAsync(Options() with { JoinsExisting = joins });
 
-        Assert.Equal(
-            "the cluster holds keys of the v3 API (revision 2, says http://10.0.0.2:2380), which a netcd shares with etcds from version "
-                + "0.2 on; "
-            + "until then start with --allow-v3-keys to ignore them, or use etcd for this member",
-            text);
+        Assert.Contains("is etcd 3.6.4, and netcd runs beside etcd 3.5 at most. Stop all members", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restart_beside_an_etcd_3_6_fails_before_anything_is_written_or_sent()
+    {
+        var disk = new MemoryFileSystem();
+        await (await StartAsync(Options(), disk, _network.Connect)).DisposeAsync();
+        disk.Open("/data/member/etcd-1-3.5.30", FileOpenMode.CreatePrivate).Dispose();
+        var before = MemberFiles.All(disk).Select(disk.ReadAll).ToList();
+        StubEtcd36();
+
+        var refusal = await Assert.ThrowsAsync<MemberStartException>(
+            () => StartAsync(Options(), disk, static (_, _) => throw new InvalidOperationException("connected")));
+
+        Assert.Contains("is etcd 3.6.4", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, MemberFiles.All(disk).Select(disk.ReadAll));
     }
 
     [Theory]
@@ -145,8 +160,14 @@ public class StartupStateTests
     private void StubPeer(string url, string version, params ImmutableArray<RemoteMember> members) => _network.SetResponses(
         url, () => new RemoteCluster(new ClusterId(0x99), members), () => new RemoteVersion("3.4.23", version));
 
+    private void StubEtcd36() => _network.SetResponses(
+        "http://10.0.0.2:2380",
+        static () => new RemoteCluster(new ClusterId(0x99), [Remote(1, "http://10.0.0.1:2380"), Remote(2, "http://10.0.0.2:2380")]),
+        static () => new RemoteVersion("3.6.4", "3.5.0"));
+
+    private Task<Member> StartAsync(MemberOptions options, MemoryFileSystem disk, PeerTransportFactory connect) => Member.StartAsync(
+        options, disk, new TestClock(DateTimeOffset.UnixEpoch), NullLoggerFactory.Instance, connect, _network, CancellationToken.None);
+
     private async Task<string> StartErrorAsync(MemberOptions options) =>
-        (await Assert.ThrowsAsync<MemberStartException>(() => Member.StartAsync(
-            options, new MemoryFileSystem(), TimeProvider.System, NullLoggerFactory.Instance, _network.Connect, _network,
-            CancellationToken.None))).Message;
+        (await Assert.ThrowsAsync<MemberStartException>(() => StartAsync(options, new MemoryFileSystem(), _network.Connect))).Message;
 }

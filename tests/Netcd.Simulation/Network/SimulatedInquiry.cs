@@ -20,9 +20,6 @@ internal sealed class SimulatedInquiry(
     public Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(peerUrl, timeout, InquiryResponses.VersionOf);
 
-    public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<RemoteV3State?>(null); // All members are netcd.
-
     public Task<RemoteHash?> GetHashAsync(
         string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult<RemoteHash?>(null); // The simulator compares the stores itself.

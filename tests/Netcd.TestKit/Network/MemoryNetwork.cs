@@ -53,9 +53,6 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         set => Volatile.Write(ref _transform, value);
     }
 
-    /// <summary>The v3 state that every peer reports. Default: none, as with netcd members.</summary>
-    public RemoteV3State? V3State { get; set; }
-
     /// <summary>The cluster status that every peer reports, as JSON. Default: none.</summary>
     public byte[]? Status { get; set; }
 
@@ -128,9 +125,6 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
 
     public Task<RemoteVersion?> GetVersionAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(ResponderAt(peerUrl)?.Version());
-
-    public Task<RemoteV3State?> GetV3StateAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(V3State);
 
     public Task<RemoteHash?> GetHashAsync(
         string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -35,21 +35,21 @@ internal sealed class ChaosLoad : IAsyncDisposable
         _clients = [.. Enumerable.Range(0, ClientCount).Select(number =>
             new V2ChaosClient(cluster, _history, ObservedIndexes, Microseconds, $"c{number}", seed + number))];
         _watchers = [.. cluster.Members.Select(member => new MemberWatcher(member, RootKey))];
-        V3 = cluster.Members.All(member => member.Program == TestServers.Netcd) ? new V3ChaosLoad(cluster, seed, Microseconds) : null;
+        V3 = new V3ChaosLoad(cluster, seed, Microseconds);
         _watching = Task.WhenAll(
         [
             .. _watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(_stopWatching.Token))),
-            V3?.WatchAsync(_stopWatching.Token) ?? Task.CompletedTask,
+            V3.WatchAsync(_stopWatching.Token),
         ]);
         _working = Task.WhenAll(
         [
             .. _clients.Select(client => Task.Run(() => client.RunAsync(Interval, _stopWorking.Token))),
-            V3?.RunAsync(Interval, _stopWorking.Token) ?? Task.CompletedTask,
+            V3.RunAsync(Interval, _stopWorking.Token),
         ]);
     }
 
-    /// <summary>The v3 workload, or null if a member does not serve the v3 API.</summary>
-    public V3ChaosLoad? V3 { get; }
+    /// <summary>The v3 workload.</summary>
+    public V3ChaosLoad V3 { get; }
 
     /// <summary>The clients' operations so far. Times are in microseconds since the start.</summary>
     public IReadOnlyList<Operation> History => _history.ToHistory();
@@ -96,7 +96,7 @@ internal sealed class ChaosLoad : IAsyncDisposable
                 deadline);
         }
 
-        await (V3?.WriteFinalAsync(() => IsFaulted, deadline) ?? Task.CompletedTask);
+        await V3.WriteFinalAsync(() => IsFaulted, deadline);
         await _stopWatching.CancelAsync();
         await _watching;
         return last.Index;
@@ -108,13 +108,13 @@ internal sealed class ChaosLoad : IAsyncDisposable
         await _stopWatching.CancelAsync();
         await Task.WhenAll(_working, _watching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Array.ForEach(_clients, client => client.Dispose());
-        V3?.Dispose();
+        V3.Dispose();
         _stopWorking.Dispose();
         _stopWatching.Dispose();
     }
 
     private bool HasWrittenSince(long time) =>
-        History.Any(operation => operation.IsAcknowledgedWrite && operation.InvokedAt > time) && V3?.HasWrittenSince(time) != false;
+        History.Any(operation => operation.IsAcknowledgedWrite && operation.InvokedAt > time) && V3.HasWrittenSince(time);
 
     private long Microseconds(long timestamp) => (long)Stopwatch.GetElapsedTime(_start, timestamp).TotalMicroseconds;
 

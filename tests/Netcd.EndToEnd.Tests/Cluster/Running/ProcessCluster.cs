@@ -137,6 +137,13 @@ internal sealed class ProcessCluster : IAsyncDisposable
         return member;
     }
 
+    /// <summary>Starts a member that has been created and added.</summary>
+    public void Join(ProcessMember member)
+    {
+        member.Options = member.Options with { InitialCluster = InitialCluster(), JoinsExisting = true };
+        member.Launch();
+    }
+
     /// <summary>Adds a removed member again, with the same name and URLs and an empty data directory.</summary>
     public async Task AddAgainAsync(ProcessMember removed, TimeSpan deadline)
     {
@@ -249,8 +256,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         member.Id = response.Status == 409 // An earlier attempt succeeded, but its response was lost.
             ? await FindIdAsync(PeerUrl(member))
             : $"{JsonNode.Parse(response.Body)?["id"]}";
-        member.Options = member.Options with { InitialCluster = InitialCluster(), JoinsExisting = true };
-        member.Launch();
+        Join(member);
     }
 
     private async Task<string> FindIdAsync(string peerUrl)

@@ -23,6 +23,8 @@ internal sealed class V3ChaosClient(
     private long _lease;
     private int _count;
 
+    public required bool UsesLeases { get; init; }
+
     /// <summary>Runs until canceled, starting at most one operation per <paramref name="interval"/>.</summary>
     public async Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
@@ -35,7 +37,7 @@ internal sealed class V3ChaosClient(
                 < 18 => PutAsync(V3ChaosKeys.Pick(_random), lease: 0),
                 < 26 => TransactAsync(),
                 < 30 => DeleteAsync(V3ChaosKeys.Pick(_random)),
-                < 32 => GrantAsync(),
+                < 32 when UsesLeases => GrantAsync(),
                 < 35 when _lease != 0 => RenewAsync(),
                 < 39 when _lease != 0 => PutAsync(V3ChaosKeys.PickWithLease(_random), _lease),
                 _ => CompactAsync(),

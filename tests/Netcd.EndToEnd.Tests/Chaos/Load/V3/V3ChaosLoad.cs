@@ -8,7 +8,7 @@ using Netcd.TestKit.RawHttp;
 namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 
 /// <summary>The v3 workload of a chaos run: clients on all members and a watch on each.</summary>
-/// <param name="cluster">A cluster of netcds only. A mixed cluster cannot have v3 keys yet.</param>
+/// <param name="cluster">The cluster.</param>
 /// <param name="seed">Determines the clients' operations.</param>
 /// <param name="microseconds">Converts a Stopwatch timestamp to the history's time.</param>
 internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, long> microseconds) : IDisposable
@@ -24,9 +24,11 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, l
 
     public Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
+        // An etcd that was paused as the leader revokes leases early, and 3.4 grants a lock to a waiter whose lease has ended.
+        var usesLeases = cluster.Members.All(static member => member.Program == TestServers.Netcd);
         _clients = [.. Enumerable.Range(0, ClientCount).Select(
-            number => new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number))];
-        var contenders = Enumerable.Range(ClientCount, ClientCount).Select(number => Task.Run(
+            number => new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number) { UsesLeases = usesLeases })];
+        var contenders = Enumerable.Range(ClientCount, usesLeases ? ClientCount : 0).Select(number => Task.Run(
             () => new V3ChaosLocker(cluster, Locks, seed + number).RunAsync(stop), CancellationToken.None));
         return Task.WhenAll(
             _clients.Select(client => Task.Run(() => client.RunAsync(interval, stop), CancellationToken.None)).Concat(contenders));

@@ -1,0 +1,49 @@
+using System.Globalization;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk;
+
+/// <summary>
+/// Records from which log index on a member has shared its log with which etcd release, as empty files such as <c>etcd-17-3.4.23</c>.
+/// </summary>
+public sealed class EtcdReleaseMarkers
+{
+    private const string Prefix = "etcd";
+
+    private readonly IFileSystem _fileSystem;
+    private readonly string _directory;
+
+    internal EtcdReleaseMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
+
+    /// <summary>Reads all markers, ordered by index.</summary>
+    public IReadOnlyList<(ulong From, Version Release)> Read()
+    {
+        var found = new List<(ulong From, Version Release)>();
+        foreach (var name in _fileSystem.List(_directory))
+        {
+            if (name.Split('-') is [Prefix, var index, var version]
+                && ulong.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var from)
+                && Version.TryParse(version, out var release))
+            {
+                found.Add((from, release));
+            }
+        }
+
+        found.Sort();
+        return found;
+    }
+
+    /// <summary>Adds a marker, and removes those that it supersedes. Durable on return.</summary>
+    public void Add(ulong from, Version release)
+    {
+        foreach (var later in Read().Where(marker => marker.From >= from))
+        {
+            Marker(later.From, later.Release).Set(value: false);
+        }
+
+        Marker(from, release).Set(value: true);
+    }
+
+    private MarkerFile Marker(ulong from, Version release) =>
+        new(_fileSystem, _directory, string.Create(CultureInfo.InvariantCulture, $"{Prefix}-{from}-{release}"));
+}

@@ -1,0 +1,27 @@
+namespace Netcd.Mvcc.Commands;
+
+/// <summary>The ways in which an etcd release applies an entry otherwise than netcd does on its own.</summary>
+/// <remarks>The values are stored in log entries.</remarks>
+[Flags]
+public enum ApplyRules
+{
+    None = 0,
+
+    /// <summary>A writing transaction is applied even if a top-level range is at a compacted or future revision.</summary>
+    SkipsRangeErrors = 1,
+
+    /// <summary>A nested transaction needs no permission.</summary>
+    SkipsNestedPermissions = 2,
+
+    /// <summary>A put in a transaction needs no permission for <c>prev_kv</c>, or on the keys of its lease.</summary>
+    SkipsTxnPutPermissions = 4,
+
+    /// <summary>A permission with an empty key or an empty range is stored.</summary>
+    StoresInvalidPermissions = 8,
+
+    /// <summary>Root may not revoke a lease with keys at an old auth revision.</summary>
+    ChecksRootRevision = 16,
+
+    /// <summary>A put in a nested transaction fails under the NOSPACE alarm.</summary>
+    RejectsNestedPuts = 32,
+}

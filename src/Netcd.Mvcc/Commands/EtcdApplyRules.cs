@@ -1,0 +1,28 @@
+namespace Netcd.Mvcc.Commands;
+
+/// <summary>Knows which patch release of etcd changed which of the <see cref="ApplyRules"/>.</summary>
+public static class EtcdApplyRules
+{
+    /// <summary>The release whose rules are closest to netcd's own. It stands for an etcd whose release is unknown.</summary>
+    public static Version Closest { get; } = new(3, 5, 30);
+
+    /// <summary>Returns the rules of a member of this release that has no waiting client.</summary>
+    public static ApplyRules Of(Version release)
+    {
+        return ApplyRules.SkipsRangeErrors
+            | (IsBefore(in34: 42, in35: 28, in36: 9) ? ApplyRules.SkipsNestedPermissions : 0)
+            | (IsBefore(in34: 44, in35: 30, in36: 11) ? ApplyRules.SkipsTxnPutPermissions : 0)
+            | (IsBefore(in34: 25, in35: 8, in36: 0) ? ApplyRules.StoresInvalidPermissions : 0)
+            | (IsBefore(in34: 27, in35: 10, in36: 0) ? ApplyRules.ChecksRootRevision : 0)
+            | (IsBefore(in34: int.MaxValue, in35: 33, in36: 14) ? 0 : ApplyRules.RejectsNestedPuts);
+
+        bool IsBefore(int in34, int in35, int in36) => release.Minor switch
+        {
+            < 4 => true,
+            4 => release.Build < in34,
+            5 => release.Build < in35,
+            6 => release.Build < in36,
+            _ => false,
+        };
+    }
+}

@@ -6,8 +6,8 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && mkdir --mode 700 /var/lib/etcd
 COPY netcd netcdctl healthy /usr/local/bin/
-# Compose files and manifests that run etcd, or check its health with etcdctl, keep working.
-RUN ln -s netcd /usr/local/bin/etcd && ln -s netcdctl /usr/local/bin/etcdctl
+# Compose files and manifests that run etcd, etcdctl or etcdutl keep working.
+RUN ln -s netcd /usr/local/bin/etcd && ln -s netcdctl /usr/local/bin/etcdctl && ln -s netcdctl /usr/local/bin/etcdutl
 ENV ETCD_DATA_DIR=/var/lib/etcd \
     ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
     ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379

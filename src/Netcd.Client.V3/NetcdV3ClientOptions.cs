@@ -50,11 +50,14 @@ public sealed record NetcdV3ClientOptions
     /// <summary>How long to wait for the response to a ping before the connection is closed. At least 1 s; default 6 s.</summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>The HTTP proxy to tunnel through; null for none. Proxy environment variables are ignored.</summary>
+    /// <summary>The HTTP proxy to tunnel HTTPS through; null for none. Proxy environment variables are ignored.</summary>
     public IWebProxy? Proxy { get; init; }
 
     /// <summary>The clock for request timeouts, backoff and lease renewals. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Called when an attempt fails at an unavailable endpoint, whether or not it is retried. Null for none.</summary>
+    public Action<NetcdV3Exception>? OnTransientFailure { get; init; }
 
     /// <summary>Wraps the HTTP handler of each endpoint, for example to count or trace requests. Null for none.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }

@@ -8,6 +8,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Recovery;
 using Netcd.Ctl.Subtrees;
 using Netcd.Ctl.Users;
+using Netcd.Ctl.V3;
 using Netcd.Ctl.Watching;
 
 namespace Netcd.Ctl;
@@ -15,7 +16,7 @@ namespace Netcd.Ctl;
 /// <summary>The entry point of netcdctl.</summary>
 internal static class Program
 {
-    /// <summary>The etcdctl release whose commands are implemented.</summary>
+    /// <summary>The etcdctl release whose v2 commands are implemented.</summary>
     private const string EtcdctlVersion = "3.4.23";
 
     private static readonly Command[] Commands =
@@ -23,7 +24,6 @@ internal static class Program
         RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
         MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        HealthCommand.EndpointGroup,
     ];
 
     private static async Task<int> Main(string[] args)
@@ -32,8 +32,10 @@ internal static class Program
         ProcessCommandLine.HidePasswords();
         using var console = Terminal.OfProcess();
 
-        // The program may be invoked through a link named etcdctl.
-        var name = Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()) == "etcdctl" ? "etcdctl" : "netcdctl";
+        // The program may be invoked through a link named etcdctl or etcdutl.
+        var name = Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()) is ("etcdctl" or "etcdutl") and var link
+            ? link
+            : "netcdctl";
         return await RunAsync(name, arguments, console, Variables()).ConfigureAwait(false);
     }
 
@@ -41,13 +43,9 @@ internal static class Program
     internal static async Task<int> RunAsync(
         string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
-        var version = name == "etcdctl" ? EtcdctlVersion : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
         try
         {
-            var tool = new CommandLineTool(
-                name, version, [.. Commands, CompletionCommand.For(Commands, [.. GlobalFlags.All, .. GlobalFlags.Extra])],
-                GlobalFlags.All, GlobalFlags.Extra);
-            return await tool.RunAsync(arguments, console, variables).ConfigureAwait(false);
+            return await DispatchAsync(name, arguments, console, variables).ConfigureAwait(false);
         }
         catch (CommandException problem)
         {
@@ -56,6 +54,43 @@ internal static class Program
             return problem.ExitCode;
         }
     }
+
+    private static Task<int> DispatchAsync(
+        string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
+    {
+        if (name == "etcdutl")
+        {
+            return new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables);
+        }
+
+        Command[] v2 = [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
+        var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
+        var (command, isV3) = new ApiSelector(v2, v3).Select(arguments, variables.GetValueOrDefault("ETCDCTL_API", ""));
+        if (isV3)
+        {
+            return new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
+        }
+
+        var isOwn = command is { IsEtcdctlCommand: false };
+        if (isOwn && variables.TryGetValue("ETCDCTL_USER", out var user) && !variables.ContainsKey("ETCDCTL_USERNAME"))
+        {
+            variables = new Dictionary<string, string>(variables) { ["ETCDCTL_USERNAME"] = user };
+        }
+
+        var version = name == "etcdctl" ? EtcdctlVersion : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
+        var tool = new CommandLineTool(name, version, v2, GlobalFlags.All, GlobalFlags.Extra)
+        {
+            Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
+            V3Commands = v3.Subcommands,
+        };
+        return tool.RunAsync(arguments, console, variables);
+    }
+
+    /// <summary>Merges both tables for shell completion.</summary>
+    private static Command AllCommands(string name) => CompletionCommand.Merge(
+        new Command(name, "") { Flags = GlobalFlags.All, ExtraFlags = GlobalFlags.Extra, Subcommands = Commands },
+        V3Commands.Etcdctl(name, () => AllCommands(name)),
+        inherited: []);
 
     private static Dictionary<string, string> Variables() =>
         Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(

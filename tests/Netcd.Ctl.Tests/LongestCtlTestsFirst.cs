@@ -8,7 +8,7 @@ namespace Netcd.Ctl.Tests;
 /// <summary>Runs the slowest test classes first, so that none is left running alone at the end.</summary>
 public sealed class LongestCtlTestsFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Longest = [nameof(SameAsEtcdctlTests)];
+    private static readonly string[] Longest = [nameof(SameAsEtcdctlTests), nameof(SameAsEtcdctl35Tests)];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections.OrderByDescending(

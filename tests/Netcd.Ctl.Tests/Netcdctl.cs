@@ -18,12 +18,16 @@ internal static class Netcdctl
     public static Task<CtlResult> RunAtAsync(string endpoints, params string[] arguments) =>
         RunAsync("netcdctl", ["--endpoints", endpoints, .. TimeoutFlags, .. arguments], input: "");
 
-    public static async Task<CtlResult> RunAsync(string name, IEnumerable<string> arguments, string input)
+    public static Task<CtlResult> RunAsync(string name, IEnumerable<string> arguments, string input) =>
+        RunAsync(name, arguments, input, new Dictionary<string, string>());
+
+    public static async Task<CtlResult> RunAsync(
+        string name, IEnumerable<string> arguments, string input, IReadOnlyDictionary<string, string> variables)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var errors = new StringWriter { NewLine = "\n" };
         using var console = new Terminal(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, errors);
-        var exitCode = await Program.RunAsync(name, [.. arguments], console, new Dictionary<string, string>());
+        var exitCode = await Program.RunAsync(name, [.. arguments], console, variables);
         return new CtlResult(exitCode, output.ToString(), errors.ToString());
     }
 }

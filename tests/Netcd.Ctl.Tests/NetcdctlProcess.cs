@@ -1,3 +1,4 @@
+using System.Reflection;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests;
@@ -9,7 +10,8 @@ internal static class NetcdctlProcess
 {
     public static string Program { get; } = Environment.GetEnvironmentVariable("NETCDCTL_PROGRAM") is { Length: > 0 } shipped
         ? Path.GetFullPath(shipped)
-        : Path.Combine(AppContext.BaseDirectory, "netcdctl");
+        : Path.GetFullPath(typeof(NetcdctlProcess).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(data => data.Key == "NetcdctlProgram").Value!); // The copy beside the tests lacks what ASP.NET Core gives them.
 
     public static ChildProcess Start(params IEnumerable<string> arguments) =>
         ChildProcess.Start(Program, arguments, new Dictionary<string, string>());

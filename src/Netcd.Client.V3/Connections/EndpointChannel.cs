@@ -18,7 +18,8 @@ internal sealed class EndpointChannel : IDisposable
     {
         if (endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" or "unix" or "unixs" })
         {
-            throw new ArgumentException($"The endpoint {endpoint} must start with http://, https://, unix:// or unixs://.", nameof(options));
+            throw new ArgumentException(
+                $"The endpoint {endpoint} must start with http://, https://, unix:// or unixs://.", nameof(options));
         }
 
         Endpoint = endpoint;
@@ -43,7 +44,7 @@ internal sealed class EndpointChannel : IDisposable
         var usesTls = endpoint.Scheme is "https" or "unixs";
         var handler = new SocketsHttpHandler
         {
-            UseProxy = options.Proxy is not null && path is null,
+            UseProxy = options.Proxy is not null && endpoint.Scheme == "https",
             Proxy = options.Proxy,
             UseCookies = false,
             AllowAutoRedirect = false,

@@ -71,7 +71,7 @@ internal sealed class FailoverInvoker : IDisposable
             ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdV3Client));
             Rotate(history.Channel);
             var reason = history.LastFailure is { } last ? $"; last failure at {last.Endpoint?.OriginalString}: {last.Message}" : "";
-            throw new NetcdV3Exception(
+            var failure = new NetcdV3Exception(
                 StatusCode.DeadlineExceeded,
                 string.Create(CultureInfo.InvariantCulture, $"no response within {limit.TotalSeconds:0.###} s{reason}"),
                 history.LastFailure)
@@ -79,6 +79,12 @@ internal sealed class FailoverInvoker : IDisposable
                 Endpoint = _channels[history.Channel].Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
             };
+            if (failure.MayHaveBeenApplied)
+            {
+                Options.OnTransientFailure?.Invoke(failure);
+            }
+
+            throw failure;
         }
     }
 
@@ -143,6 +149,7 @@ internal sealed class FailoverInvoker : IDisposable
             };
             if (isTransient)
             {
+                Options.OnTransientFailure?.Invoke(history.LastFailure);
                 Rotate(history.Channel);
             }
 

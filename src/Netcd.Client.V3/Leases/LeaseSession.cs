@@ -5,6 +5,8 @@ namespace Netcd.Client.V3.Leases;
 /// <summary>A lease that is renewed in the background until it is disposed or lost.</summary>
 public sealed class LeaseSession : IAsyncDisposable
 {
+    private static readonly TimeSpan RevokeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly V3LeasesClient _leases;
     private readonly CancellationTokenSource _lost = new();
     private readonly Task _renewing;
@@ -27,18 +29,19 @@ public sealed class LeaseSession : IAsyncDisposable
     /// <summary>Stops the renewals and revokes the lease. If that fails, the lease expires after its TTL.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1 || Lost.IsCancellationRequested)
         {
             return;
         }
 
         await _lost.CancelAsync().ConfigureAwait(false);
         await _renewing.ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(RevokeTimeout);
         try
         {
-            await _leases.RevokeAsync(new LeaseRevokeRequest { ID = Id }, CancellationToken.None).ConfigureAwait(false);
+            await _leases.RevokeAsync(new LeaseRevokeRequest { ID = Id }, timeout.Token).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is NetcdV3Exception or ObjectDisposedException)
+        catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException or ObjectDisposedException)
         {
         }
     }

@@ -27,6 +27,9 @@ internal sealed record Command(string Name, string Usage)
     /// <summary>Whether etcdctl has this command too. Other commands are not listed when netcdctl is invoked as etcdctl.</summary>
     public bool IsEtcdctlCommand { get; init; } = true;
 
+    /// <summary>Whether the help of etcdutl omits it.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>Returns whether a word on the command line names this command.</summary>
     public bool Matches(string word) => word == Name || (Name == "help" && word == "h");
 }

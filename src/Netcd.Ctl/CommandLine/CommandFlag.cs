@@ -12,5 +12,8 @@ internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, st
     /// <summary>The allowed values; empty if they cannot be enumerated.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
+    /// <summary>Whether the command refuses to run without it. Only etcdutl has such flags.</summary>
+    public bool IsRequired { get; init; }
+
     public IReadOnlyList<string> AllNames { get; } = Names.Split(", ");
 }

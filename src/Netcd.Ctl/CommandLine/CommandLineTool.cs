@@ -20,13 +20,19 @@ internal sealed class CommandLineTool(
 
     private readonly CommandFlag[] _globalFlags = [.. flags, .. extraFlags, Help, Version];
 
+    /// <summary>Further names of global flags.</summary>
+    public IReadOnlyDictionary<string, string> Aliases { get; init; } = ParsedFlags.NoAliases;
+
+    /// <summary>The commands of the v3 table, which netcdctl's help lists too.</summary>
+    public IReadOnlyList<Command> V3Commands { get; init; } = [];
+
     private bool IsEtcdctl => name == "etcdctl";
 
     /// <summary>Runs a command line and returns the exit code.</summary>
     public async Task<int> RunAsync(
         IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
-        var global = new ParsedFlags(_globalFlags);
+        var global = new ParsedFlags(_globalFlags) { Aliases = Aliases };
         if (FlagParser.Parse(arguments, global) is { } problem)
         {
             return UsageError(console, $"Incorrect Usage. {problem}\n\n{ProgramPage()}", problem);
@@ -177,8 +183,10 @@ internal sealed class CommandLineTool(
     private string ProgramPage()
     {
         var listed = commands.Where(command => command.IsEtcdctlCommand || !IsEtcdctl);
+        var v3Only = V3Commands.Where(v3 => !IsEtcdctl && v3.Name != "help" && commands.All(v2 => v2.Name != v3.Name))
+            .Select(v3 => v3 with { Usage = $"v3: {v3.Usage}" });
         return HelpPages.OfProgram(
-            name, name, Usage, version, [.. listed, HelpCommand], IsEtcdctl ? _globalFlags.Except(extraFlags) : _globalFlags);
+            name, name, Usage, version, [.. listed, .. v3Only, HelpCommand], IsEtcdctl ? _globalFlags.Except(extraFlags) : _globalFlags);
     }
 
     private int ShowTopic(IReadOnlyList<Command> candidates, string path, string topic, Terminal console)

@@ -7,19 +7,56 @@ internal static class CompletionCommand
 
     private static readonly string[] Shells = ["bash", "zsh", "fish", "powershell"];
 
-    /// <summary>Creates the command for a program with these commands and global flags.</summary>
-    public static Command For(IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags) =>
-        new(Name, "print a shell completion script")
+    /// <summary>Creates the command of the v2 table.</summary>
+    /// <param name="program">Returns the program's name, global flags and commands.</param>
+    public static Command ForV2(Func<Command> program) => new(Name, "print a shell completion script")
+    {
+        Arguments = string.Join('|', Shells),
+        IsEtcdctlCommand = false,
+        Run = call => Print(call, call.Argument(index: 0, $"name a shell: {string.Join(", ", Shells)}"), program()),
+    };
+
+    /// <summary>Creates the group that etcdctl 3.5 and etcdutl have.</summary>
+    public static Command ForV3(string name, Func<Command> program) =>
+        new(Name, "Generate the autocompletion script for the specified shell")
         {
-            Arguments = string.Join('|', Shells),
-            IsEtcdctlCommand = false,
-            Run = call => RunAsync(call, commands, flags),
+            Description = $"Generate the autocompletion script for {name} for the specified shell.\n"
+                + "See each sub-command's help for details on how to use the generated script.",
+            Subcommands =
+            [
+                .. Shells.Select(shell => new Command(shell, $"Generate the autocompletion script for {shell}")
+                {
+                    Run = call => Print(call, shell, program()),
+                }),
+            ],
         };
 
-    private static Task<int> RunAsync(Invocation call, IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags)
+    /// <summary>Merges a v2 and a v3 command of the same name. One that only v3 has also offers the global flags.</summary>
+    public static Command Merge(Command v2, Command v3, IReadOnlyList<CommandFlag> inherited) => v2 with
     {
+        Flags = [.. FlagsOf(v2).Concat(v3.Flags).DistinctBy(flag => flag.Name)],
+        ExtraFlags = [],
+        Subcommands =
+        [
+            .. v2.Subcommands.Select(command => v3.Subcommands.FirstOrDefault(other => other.Name == command.Name) is { } same
+                ? Merge(command, same, [.. inherited, .. v3.Flags])
+                : command),
+            .. v3.Subcommands.ExceptBy(v2.Subcommands.Select(command => command.Name), command => command.Name)
+                .Select(command => WithInherited(command, [.. inherited, .. v3.Flags])),
+        ],
+    };
+
+    private static Command WithInherited(Command command, IReadOnlyList<CommandFlag> inherited) => command with
+    {
+        Flags = [.. command.Flags, .. inherited],
+        Subcommands = [.. command.Subcommands.Select(inner => WithInherited(inner, [.. command.Flags, .. inherited]))],
+    };
+
+    private static Task<int> Print(Invocation call, string shell, Command program)
+    {
+        var (commands, flags) = (program.Subcommands.Where(command => command.Name is not (Name or "help")).ToArray(), program.Flags);
         var table = TableOf(commands, flags);
-        var script = call.Argument(index: 0, $"name a shell: {string.Join(", ", Shells)}") switch
+        var script = shell switch
         {
             "bash" => CompletionScript.Bash(table),
             "zsh" => CompletionScript.Zsh(table),
@@ -28,7 +65,7 @@ internal static class CompletionCommand
             var other => throw new CommandException(
                 ExitCode.BadArguments, $"Error:  there is no completion for {other}; name one of {string.Join(", ", Shells)}"),
         };
-        call.Console.Output.Write(script);
+        call.Console.Output.Write(script.Replace("netcdctl", program.Name, StringComparison.Ordinal));
         return Task.FromResult(ExitCode.Success);
     }
 
@@ -36,7 +73,7 @@ internal static class CompletionCommand
     /// Builds the completion table. It maps the commands typed so far to what can follow, and each flag that takes a value to its
     /// allowed values. Those are empty if the value can be anything, such as a file.
     /// </summary>
-    private static List<(string Typed, string Next)> TableOf(IReadOnlyList<Command> commands, IReadOnlyList<CommandFlag> flags)
+    private static List<(string Typed, string Next)> TableOf(Command[] commands, IReadOnlyList<CommandFlag> flags)
     {
         var names = string.Join(' ', commands.Select(command => command.Name).Append(Name));
         var table = new List<(string Typed, string Next)>
@@ -52,8 +89,9 @@ internal static class CompletionCommand
             table.AddRange(command.Subcommands.Select(inner => ($"{command.Name} {inner.Name}", Names(FlagsOf(inner)))));
         }
 
+        // A name may be a switch in one command and take a value in another, as --prefix does.
         var withValue = commands.Concat(commands.SelectMany(command => command.Subcommands)).SelectMany(FlagsOf).Concat(flags)
-            .Where(flag => flag.Kind != FlagKind.Switch).DistinctBy(flag => flag.Name);
+            .GroupBy(flag => flag.Name).Where(same => same.All(flag => flag.Kind != FlagKind.Switch)).Select(same => same.First());
         table.AddRange(withValue.Select(flag => (WithDashes(flag), string.Join(' ', flag.Choices))));
         return table;
     }

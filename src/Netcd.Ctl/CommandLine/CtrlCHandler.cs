@@ -7,16 +7,20 @@ internal sealed class CtrlCHandler : IDisposable
 {
     private readonly CancellationTokenSource _interrupted;
     private readonly PosixSignalRegistration _signal;
+    private readonly PosixSignalRegistration? _sigterm;
 
     /// <param name="other">A token whose cancellation has the same effect as Ctrl-C.</param>
     public CtrlCHandler(CancellationToken other = default)
     {
         _interrupted = CancellationTokenSource.CreateLinkedTokenSource(other);
-        _signal = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
-        {
-            signal.Cancel = true;
-            _interrupted.Cancel();
-        });
+        _signal = PosixSignalRegistration.Create(PosixSignal.SIGINT, Cancel);
+    }
+
+    /// <summary>Whether SIGTERM has the same effect as Ctrl-C.</summary>
+    public bool HandlesSigterm
+    {
+        get => _sigterm is not null;
+        init => _sigterm = value ? PosixSignalRegistration.Create(PosixSignal.SIGTERM, Cancel) : null;
     }
 
     /// <summary>Canceled by Ctrl-C.</summary>
@@ -25,6 +29,13 @@ internal sealed class CtrlCHandler : IDisposable
     public void Dispose()
     {
         _signal.Dispose();
+        _sigterm?.Dispose();
         _interrupted.Dispose();
+    }
+
+    private void Cancel(PosixSignalContext signal)
+    {
+        signal.Cancel = true;
+        _interrupted.Cancel();
     }
 }

@@ -7,6 +7,7 @@ internal enum FlagKind
     Switch,
     Text,
     Number,
+    Unsigned,
     Duration,
 
     /// <summary>A string that may be given several times.</summary>

@@ -10,7 +10,17 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
     private readonly Dictionary<CommandFlag, List<string>> _given = [];
     private readonly HashSet<string> _names = [];
 
+    public static IReadOnlyDictionary<string, string> NoAliases { get; } = new Dictionary<string, string>();
+
+    public IReadOnlyList<CommandFlag> Definitions => flags;
+
+    /// <summary>Further names that are accepted for flags, but not listed in the help.</summary>
+    public IReadOnlyDictionary<string, string> Aliases { get; init; } = NoAliases;
+
     public IReadOnlyList<string> Arguments { get; set; } = [];
+
+    /// <summary>The number of arguments before <c>--</c> in a v3 command; null if there is no <c>--</c>.</summary>
+    public int? ArgumentsBeforeDashes { get; set; }
 
     /// <summary>The global flags, if they may be mixed with these; otherwise null.</summary>
     public ParsedFlags? Global { get; init; }
@@ -31,6 +41,12 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
         {
             FlagKind.Switch when !GoParsing.TryParseBool(Encoding.UTF8.GetBytes(value), out _) => "parse error",
             FlagKind.Number => GoSigned.Validate(value),
+            FlagKind.Unsigned => GoUnsigned.Parse(value, out _) switch
+            {
+                GoUnsigned.ParseStatus.Ok => null,
+                GoUnsigned.ParseStatus.Malformed => "parse error",
+                _ => "value out of range",
+            },
             FlagKind.Duration when !GoDuration.TryParse(value, out _) => "parse error",
             _ => null,
         };
@@ -56,6 +72,8 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
 
     public long Number(string name) => GoSigned.ParseValidated(Text(name));
 
+    public ulong Unsigned(string name) => GoUnsigned.Parse(Text(name), out var value) == GoUnsigned.ParseStatus.Ok ? value : 0;
+
     public TimeSpan Duration(string name) =>
         GoDuration.TryParse(Text(name), out var value)
             ? value
@@ -63,7 +81,8 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
 
     public IReadOnlyList<string> List(string name) => _given.GetValueOrDefault(GetFlag(name), []);
 
-    private CommandFlag? FindOwn(string name) => flags.FirstOrDefault(flag => flag.AllNames.Contains(name));
+    private CommandFlag? FindOwn(string name) =>
+        flags.FirstOrDefault(flag => flag.AllNames.Contains(name)) ?? (Aliases.TryGetValue(name, out var other) ? FindOwn(other) : null);
 
     private CommandFlag GetFlag(string name) =>
         FindOwn(name) ?? throw new ArgumentException(string.Create(CultureInfo.InvariantCulture, $"No flag --{name}."), nameof(name));

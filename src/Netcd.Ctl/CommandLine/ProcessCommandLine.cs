@@ -9,7 +9,8 @@ internal static class ProcessCommandLine
     private const string CommandLineFile = "/proc/self/cmdline";
     private const int ArgStartField = 48; // The 1-based position of arg_start in /proc/self/stat; see proc(5).
 
-    private static readonly string[] FlagsWithPassword = ["username", "u", "to-username"];
+    private static readonly string[] FlagsWithPassword = ["username", "u", "to-username", "user", "dest-user"];
+    private static readonly string[] PasswordFlags = ["password", "dest-password", "new-user-password"];
 
     /// <summary>Returns the name that the program was invoked as, with its path.</summary>
     public static string InvokedAs() => File.Exists(CommandLineFile)
@@ -68,7 +69,7 @@ internal static class ProcessCommandLine
         }
     }
 
-    /// <summary>Finds the passwords: the text after the colon in the value of a name:password flag, or in the name of a new user.</summary>
+    /// <summary>Finds the passwords: the values of password flags, and what follows the colon in a user flag or a new user.</summary>
     internal static IEnumerable<Range> PasswordsIn(byte[] line)
     {
         var (begin, previous) = (0, "");
@@ -80,7 +81,11 @@ internal static class ProcessCommandLine
             var equals = word.StartsWith('-') ? word.IndexOf('=', StringComparison.Ordinal) : -1;
             var isValue = IsFlagWithPassword(previous) || (equals > 0 && IsFlagWithPassword(word[..equals])) || previous == "add";
             var colon = isValue ? word.IndexOf(':', Math.Max(equals, 0)) : -1;
-            if (colon >= 0)
+            if (IsOneOf(PasswordFlags, previous) || (equals > 0 && IsOneOf(PasswordFlags, word[..equals])))
+            {
+                yield return (begin + (IsOneOf(PasswordFlags, previous) ? 0 : equals + 1))..end;
+            }
+            else if (colon >= 0)
             {
                 yield return (begin + colon + 1)..end;
             }
@@ -89,6 +94,7 @@ internal static class ProcessCommandLine
         }
     }
 
-    private static bool IsFlagWithPassword(string word) =>
-        word.StartsWith('-') && FlagsWithPassword.Contains(word.TrimStart('-'));
+    private static bool IsFlagWithPassword(string word) => IsOneOf(FlagsWithPassword, word);
+
+    private static bool IsOneOf(string[] flags, string word) => word.StartsWith('-') && flags.Contains(word.TrimStart('-'));
 }

@@ -16,13 +16,18 @@ internal static class CertificateFlags
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)
     {
         var caFile = FileOf(call, "ca-file", "cacert");
-        var certificate = FileOf(call, "cert-file", "cert");
-        var key = FileOf(call, "key-file", "key");
         if (caFile.Length > 0)
         {
             SystemTrustStore.Disable();
         }
 
+        return Load(options, caFile, FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));
+    }
+
+    /// <summary>Loads the files whose paths are not empty.</summary>
+    /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
+    public static NetcdClientOptions Load(NetcdClientOptions options, string caFile, string certificate, string key)
+    {
         if (certificate.Length > 0 != key.Length > 0)
         {
             throw new CommandException(

@@ -11,14 +11,18 @@ internal sealed class ClusterSession : IDisposable
     private readonly Invocation _call;
     private readonly CancellationTokenSource _totalTimeout;
 
-    private ClusterSession(Invocation call, NetcdClient client)
+    private ClusterSession(Invocation call, NetcdClientOptions options)
     {
         _call = call;
-        Client = client;
+        Options = options;
+        Client = new NetcdClient(options);
         _totalTimeout = new CancellationTokenSource(TotalTimeout(call), call.Clock);
     }
 
     public NetcdClient Client { get; }
+
+    /// <summary>The options from the flags, for further clients.</summary>
+    public NetcdClientOptions Options { get; }
 
     /// <summary>Canceled when <c>--total-timeout</c> expires.</summary>
     public CancellationToken TimeoutToken => _totalTimeout.Token;
@@ -48,7 +52,7 @@ internal sealed class ClusterSession : IDisposable
     }
 
     /// <summary>Creates a client that keeps the URLs it was given.</summary>
-    public static ClusterSession OpenWithoutSync(Invocation call) => new(call, new NetcdClient(OptionsOf(call)));
+    public static ClusterSession OpenWithoutSync(Invocation call) => new(call, OptionsOf(call));
 
     /// <summary>Builds the client options from the flags. To reach a single member, replace the endpoints.</summary>
     public static NetcdClientOptions OptionsOf(Invocation call)

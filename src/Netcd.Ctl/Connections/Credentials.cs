@@ -12,7 +12,9 @@ internal static class Credentials
     public static (string Name, string Password)? OfCommand(Invocation call)
     {
         var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : ReadVariable(call, "ETCDCTL_USERNAME");
-        return user.Length == 0 ? null : Of(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
+        return user.Length == 0 ? null
+            : call.Global.Text("password") is { Length: > 0 } password ? (user, RequireUtf8(password, "The password"))
+            : Of(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
     }
 
     /// <summary>Takes the password from the text, the file, the environment variable or a prompt, in that order.</summary>
@@ -58,11 +60,11 @@ internal static class Credentials
     }
 
     /// <summary>The runtime has already replaced invalid bytes in a variable, so that different passwords may have become one.</summary>
-    private static string ReadVariable(Invocation call, string name) => call.Variable(name).Contains('\ufffd', StringComparison.Ordinal)
+    public static string ReadVariable(Invocation call, string name) => call.Variable(name).Contains('\ufffd', StringComparison.Ordinal)
         ? throw new CommandException(ExitCode.BadArguments, $"{name} is not UTF-8. Set it in UTF-8, or use a password file.")
         : call.Variable(name);
 
-    private static string RequireUtf8(string text, string source) => ArgumentBytes.Encode(text) is var bytes && Utf8.IsValid(bytes)
+    public static string RequireUtf8(string text, string source) => ArgumentBytes.Encode(text) is var bytes && Utf8.IsValid(bytes)
         ? text
         : throw new CommandException(
             ExitCode.BadArguments, $"{source} is not UTF-8; it looks like {TextDecoder.GuessEncoding(bytes)}. Set the terminal to UTF-8.");

@@ -34,6 +34,7 @@ internal static class GlobalFlags
     public static IReadOnlyList<CommandFlag> Extra { get; } =
     [
         new(FlagKind.Text, "password-file", "read the password of --username from this `file`"),
+        new(FlagKind.Text, "password", "the password of --username, which may then contain a colon"),
         new(FlagKind.Text, "cacert", "--ca-file, as etcdctl's v3 commands call it"),
         new(FlagKind.Text, "cert", "--cert-file, as etcdctl's v3 commands call it"),
         new(FlagKind.Text, "key", "--key-file, as etcdctl's v3 commands call it"),

@@ -23,15 +23,22 @@ internal static class SrvEndpoints
     /// Returns the HTTPS endpoints, then the HTTP ones, each ordered by priority and weight. Empty if no domain is specified.
     /// </summary>
     /// <exception cref="CommandException">The domain has no records, or only insecure ones that are not allowed.</exception>
-    public static Uri[] Find(Invocation call, Func<ILookupClient> resolver)
+    public static Uri[] Find(Invocation call, Func<ILookupClient> resolver) => Find(
+        call,
+        resolver,
+        DomainOf(call),
+        call.Variable(NameVariable),
+        call.Global.Switch("insecure-discovery") || call.Variable("ETCDCTL_INSECURE_DISCOVERY").Length > 0);
+
+    /// <inheritdoc cref="Find(Invocation, Func{ILookupClient})"/>
+    public static Uri[] Find(Invocation call, Func<ILookupClient> resolver, string domain, string serviceName, bool acceptsHttp)
     {
-        var domain = DomainOf(call);
         if (domain.Length == 0)
         {
             return [];
         }
 
-        var name = call.Variable(NameVariable) is { Length: > 0 } suffix ? $"-{suffix}" : "";
+        var name = serviceName.Length > 0 ? $"-{serviceName}" : "";
         var dns = resolver();
         var problems = new List<string>();
         var secure = Lookup(dns, $"_etcd-client-ssl{name}._tcp.{domain}", "https", problems);
@@ -42,7 +49,7 @@ internal static class SrvEndpoints
                 ExitCode.BadArguments, $"dns lookup errors: {string.Join(" and ", problems)}. --endpoints does without DNS.");
         }
 
-        if (call.Global.Switch("insecure-discovery") || call.Variable("ETCDCTL_INSECURE_DISCOVERY").Length > 0)
+        if (acceptsHttp)
         {
             return [.. secure, .. insecure];
         }

@@ -4,7 +4,7 @@ using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
-/// <summary>Creates v3 clients from the global flags of either command table.</summary>
+/// <summary>Creates v3 clients for the commands of the v2 table. Those of the v3 table use <see cref="V3Session"/>.</summary>
 internal static class V3Clients
 {
     /// <summary>Creates a client for the cluster that the flags name. It connects at its first request.</summary>

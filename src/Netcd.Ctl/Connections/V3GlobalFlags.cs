@@ -35,4 +35,7 @@ internal static class V3GlobalFlags
         new(FlagKind.Text, "discovery-srv, d", "domain name to query for SRV records describing cluster endpoints"),
         new(FlagKind.Text, "discovery-srv-name", "service name to query when using DNS discovery"),
     ];
+
+    /// <summary>The flags that etcdctl does not have, and that the help does not list.</summary>
+    public static IReadOnlyList<CommandFlag> Extra { get; } = [new(FlagKind.Text, "password-file", "read the password from this file")];
 }

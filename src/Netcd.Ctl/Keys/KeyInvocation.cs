@@ -43,7 +43,8 @@ internal static class KeyInvocation
 
     /// <summary>Sends one request and returns its response.</summary>
     /// <exception cref="CommandException">The request failed.</exception>
-    public static async Task<KeyAnswer> SendAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send)
+    public static async Task<KeyAnswer> SendAsync(
+        Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send, bool hintsAtV3 = false)
     {
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         try
@@ -52,7 +53,10 @@ internal static class KeyInvocation
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            var hint = hintsAtV3 && problem is NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound }
+                ? await V3KeyHint.FindAsync(call, cluster).ConfigureAwait(false)
+                : "";
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem) + hint);
         }
     }
 }

@@ -10,7 +10,7 @@ internal static class KeyReadCommands
     public static async Task<int> GetAsync(Invocation call)
     {
         var key = KeyInvocation.KeyOf(call);
-        var response = await ReadAsync(call, key, recursive: false, call.Flags.Switch("sort")).ConfigureAwait(false);
+        var response = await ReadAsync(call, key, recursive: false, call.Flags.Switch("sort"), hintsAtV3: true).ConfigureAwait(false);
         if (response.Node.IsDirectory)
         {
             throw new CommandException(ExitCode.BadArguments, $"{response.Node.Key}: is a directory");
@@ -25,7 +25,8 @@ internal static class KeyReadCommands
         var key = call.Arguments.Count > 0 ? KeyInvocation.KeyOf(call) : "/";
         var isTree = call.Flags.Switch("tree");
         var response = await ReadAsync(
-            call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort")).ConfigureAwait(false);
+            call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort"), hintsAtV3: false)
+            .ConfigureAwait(false);
         if (isTree && call.Format == "simple")
         {
             call.Console.Output.WriteLine(response.Node.Key);
@@ -60,7 +61,7 @@ internal static class KeyReadCommands
         }
     }
 
-    private static Task<KeyAnswer> ReadAsync(Invocation call, string key, bool recursive, bool isSorted)
+    private static Task<KeyAnswer> ReadAsync(Invocation call, string key, bool recursive, bool isSorted, bool hintsAtV3)
     {
         var options = new ReadOptions
         {
@@ -68,7 +69,7 @@ internal static class KeyReadCommands
             Sorted = isSorted,
             Quorum = call.Flags.Switch("quorum"),
         };
-        return KeyInvocation.SendAsync(call, (keys, token) => keys.GetAsync(key, options, token));
+        return KeyInvocation.SendAsync(call, (keys, token) => keys.GetAsync(key, options, token), hintsAtV3);
     }
 
     private static void PrintAll(Invocation call, IReadOnlyList<KeyNode> nodes)

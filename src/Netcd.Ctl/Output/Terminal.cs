@@ -45,6 +45,23 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
     public string Colorize(string text, TerminalColor color) =>
         UsesColor && color != TerminalColor.Plain ? $"\u001b[{(int)color}m{text}\u001b[0m" : text;
 
+    /// <summary>Writes bytes that need not be UTF-8 to standard output, and flushes it.</summary>
+    public void WriteBytes(ReadOnlySpan<byte> bytes)
+    {
+        output.Flush();
+        if (output is StreamWriter writer)
+        {
+            writer.BaseStream.Write(bytes);
+        }
+        else
+        {
+            output.Write(ArgumentBytes.Decode(bytes));
+        }
+    }
+
+    /// <summary>Reads a line from standard input, and nothing beyond it.</summary>
+    public string ReadInputLine() => ReadLine(input);
+
     /// <summary>Prompts for a password without echoing it.</summary>
     public string PromptForPassword(string prompt)
     {

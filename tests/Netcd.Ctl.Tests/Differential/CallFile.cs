@@ -44,7 +44,7 @@ internal sealed record CallFile(string Stage, IReadOnlyList<CallFile.Call> Calls
         return new CallFile(stage, calls);
     }
 
-    private static IEnumerable<string> SplitWords(string line)
+    public static IEnumerable<string> SplitWords(string line)
     {
         var (word, quote, inWord) = (new StringBuilder(), '\0', false);
         foreach (var character in line)

@@ -10,13 +10,17 @@ public sealed class CompletionTests
     public static TheoryData<string, string> Completions => new()
     {
         { "mem", "member" },
-        { "member ", "add list remove update" },
-        { "--endpoints http://127.0.0.1:1 user gr", "grant" },
+        { "member ", "add list promote remove update" },
+        { "--endpoints http://127.0.0.1:1 user gr", "grant grant-role" },
         { "--output ", "extended json simple" },
         { "ls -", "--quorum --recursive --sort --tree -p" },
         { "exec-watch --q", "--queue" },
-        { "get /a --", "--quorum --sort" },
-        { "get member --s", "--sort" }, // A key may have the same name as a command.
+        { "get /a --pr", "--prefix --print-value-only" },
+        { "get /a --prefix --q", "--quorum" },
+        { "snapshot ", "restore save status" },
+        { "endpoint status --c", "--cacert --cert --cluster --command-timeout" },
+        { "put a b --write-out ", "fields json protobuf simple table" },
+        { "get member --s", "--sort --sort-by" }, // A key may have the same name as a command.
         { "user list --", "" },
         { "completion po", "powershell" },
         { "help mem", "member" },

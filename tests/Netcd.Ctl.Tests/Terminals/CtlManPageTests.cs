@@ -16,6 +16,7 @@ public sealed class CtlManPageTests
 
         var commands = help[help.IndexOf("COMMANDS:", StringComparison.Ordinal)..help.IndexOf("GLOBAL OPTIONS:", StringComparison.Ordinal)]
             .Split('\n').Skip(1).Select(line => line.Trim().Split([' ', '\t', ','])[0]).Where(name => name.Length > 0 && name != "help");
+        Assert.Contains("make-mirror", commands);
         Assert.All(commands, command => Assert.Contains(command, page, StringComparison.Ordinal));
     }
 }

@@ -32,6 +32,9 @@ curl --silent --show-error http://127.0.0.1:2379/v2/keys/message -XPUT -d value=
 engine healthcheck run netcd
 engine exec netcd etcd --version
 engine exec netcd etcdctl endpoint health
+engine exec netcd etcdctl snapshot save /var/lib/etcd/snapshot.db
+engine exec netcd etcdutl --write-out=table snapshot status /var/lib/etcd/snapshot.db
+engine exec netcd rm /var/lib/etcd/snapshot.db
 
 # A new container goes on with the volume.
 engine stop netcd

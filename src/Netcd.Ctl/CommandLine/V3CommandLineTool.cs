@@ -1,0 +1,109 @@
+using Netcd.Client.V3;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.CommandLine;
+
+/// <summary>Parses a command line as etcdctl's v3 commands and etcdutl do, and dispatches to the command that it names.</summary>
+/// <param name="root">The program, with its global flags and commands.</param>
+internal sealed class V3CommandLineTool(Command root)
+{
+    private const int SuggestionDistanceMax = 2;
+
+    public static Command HelpCommand { get; } = new("help", "Help about any command") { Arguments = "[command]" };
+
+    private bool IsEtcdutl => root.Name == "etcdutl";
+
+    private IReadOnlyDictionary<string, string> Aliases => IsEtcdutl ? ParsedFlags.NoAliases : FlagAliases.OfV3Commands;
+
+    /// <summary>Runs a command line and returns the exit code.</summary>
+    public async Task<int> RunAsync(IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
+    {
+        List<string> words = [.. arguments];
+        var path = CommandPath.Resolve(root, words, Aliases);
+        if (path.IsRoot && path.IndexOfArgument(words, Aliases) is >= 0 and var index)
+        {
+            var unknown = $"unknown command {GoStrings.Quote(words[index])} for \"{root.Name}\"{Suggestions(words[index])}";
+            console.Errors.Write($"Error: {unknown}\nRun '{root.Name} --help' for usage.\n");
+            throw V3Exit.Error(V3Exit.Failure, unknown);
+        }
+
+        var global = new ParsedFlags([.. path.InheritedFlags, .. IsEtcdutl ? [] : V3GlobalFlags.Extra]) { Aliases = Aliases };
+        var values = new ParsedFlags(path.OwnFlags) { Global = global };
+        if ((PosixFlagParser.Parse(words, values) ?? MissingFlags(path.Command, values)) is { } problem)
+        {
+            console.Errors.WriteLine($"Error: {problem}");
+            (IsEtcdutl ? console.Errors : console.Output).Write(PageOf(path));
+            console.Errors.WriteLine();
+            throw V3Exit.Error(V3Exit.Failure, problem);
+        }
+
+        if (values.Switch("help") || path.Command.Subcommands.Count > 0 || ReferenceEquals(path.Command, HelpCommand))
+        {
+            return PrintHelp(path, values, console);
+        }
+
+        try
+        {
+            var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
+            return await path.Command.Run(call).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw V3Exit.Error(V3Exit.Failure, V3Session.Describe(failure));
+        }
+    }
+
+    private int PrintHelp(CommandPath path, ParsedFlags values, Terminal console)
+    {
+        if (ReferenceEquals(path.Command, HelpCommand) && !values.Switch("help"))
+        {
+            path = CommandPath.Resolve(root, [.. values.Arguments], Aliases);
+            if (path.IsRoot && values.Arguments.Count > 0)
+            {
+                console.Errors.WriteLine($"Unknown help topic [{string.Join(' ', values.Arguments.Select(word => $"`{word}`"))}]");
+            }
+        }
+        else if (root.Name == "netcdctl" && !values.Switch("help") && values.Arguments is [var typo, ..])
+        {
+            // etcdctl exits with 0 here, so a script would miss that nothing was done.
+            throw V3Exit.Error(
+                V3Exit.Failure, $"unknown command {GoStrings.Quote(typo)} for \"{path.Words}\"; {path.Words} --help lists the commands");
+        }
+
+        console.Output.Write(PageOf(path));
+        return ExitCode.Success;
+    }
+
+    private string PageOf(CommandPath path) => IsEtcdutl ? V3HelpPages.OfEtcdutl(path) : V3HelpPages.OfEtcdctl(path);
+
+    private static string? MissingFlags(Command command, ParsedFlags values) =>
+        command.Flags.Where(flag => flag.IsRequired && !values.IsGiven(flag.Name)).Select(flag => $"\"{flag.Name}\"")
+            .Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } missing && !values.Switch("help")
+            ? $"required flag(s) {string.Join(", ", missing)} not set"
+            : null;
+
+    private string Suggestions(string word)
+    {
+        var similar = root.Subcommands.Where(command => !ReferenceEquals(command, HelpCommand)).Select(command => command.Name).Where(
+            name => name.StartsWith(word, StringComparison.OrdinalIgnoreCase)
+                || EditDistance(name, word.ToLowerInvariant()) <= SuggestionDistanceMax);
+        return string.Concat(similar.Select(name => $"\t{name}\n")) is { Length: > 0 } list ? $"\n\nDid you mean this?\n{list}" : "";
+    }
+
+    private static int EditDistance(string left, string right)
+    {
+        var row = Enumerable.Range(0, right.Length + 1).ToArray();
+        foreach (var letter in left)
+        {
+            var diagonal = row[0]++;
+            for (var column = 1; column < row.Length; column++)
+            {
+                var replaced = diagonal + (letter == right[column - 1] ? 0 : 1);
+                (diagonal, row[column]) = (row[column], Math.Min(replaced, Math.Min(row[column], row[column - 1]) + 1));
+            }
+        }
+
+        return row[^1];
+    }
+}

@@ -1,0 +1,222 @@
+using System.Globalization;
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Keys;
+
+namespace Netcd.Ctl.V3.Cluster;
+
+/// <summary>The commands <c>check perf</c> and <c>check datascale</c>, with etcdctl's workloads and thresholds.</summary>
+internal static class CheckCommands
+{
+    private const string MemoryMetric = "process_resident_memory_bytes";
+
+    private static readonly TimeSpan PerfDuration = TimeSpan.FromSeconds(60);
+
+    public static Command Group { get; } = new("check", "commands for checking properties of the etcd cluster")
+    {
+        Arguments = "<subcommand>",
+        Subcommands =
+        [
+            new("perf", "Check the performance of the etcd cluster")
+            {
+                Arguments = "[options]",
+                Flags = FlagsOf("performance", "/etcdctl-check-perf/"),
+                Run = call => PerfAsync(call, WorkloadOf(call), PerfDuration),
+            },
+            new("datascale", "Check the memory usage of holding data for different workloads on a given server endpoint.")
+            {
+                Arguments = "[options]",
+                Description = "If no endpoint is provided, localhost will be used. "
+                    + "If multiple endpoints are provided, first endpoint will be used.",
+                Flags = FlagsOf("datascale", "/etcdctl-check-datascale/"),
+                Run = call => DatascaleAsync(call, WorkloadOf(call)),
+            },
+        ],
+    };
+
+    internal static async Task<int> PerfAsync(Invocation call, Workload workload, TimeSpan duration)
+    {
+        using var session = new V3Session(call, waitsForever: true);
+        var clients = await ConnectAsync(call, session, workload, quote: "'").ConfigureAwait(false);
+        var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 256, valueBytes: 1024);
+        using (var timeout = new CancellationTokenSource(duration))
+        {
+            await RunAsync(call, load, token => load.RunAsync(clients, long.MaxValue, workload.PutsPerSecond, token), timeout.Token)
+                .ConfigureAwait(false);
+        }
+
+        await CleanUpAsync(call, session, clients[0]).ConfigureAwait(false);
+        var hasErrors = PrintErrors(session, load);
+        var (isFast, isPrompt, isSteady) =
+            (load.PutsPerSecond / workload.PutsPerSecond > 0.9, load.SlowestSeconds <= 0.5, load.DeviationSeconds <= 0.1);
+        var passed = !hasErrors && isFast && isPrompt && isSteady;
+        session.Output.Print($"{(isFast ? "PASS: Throughput is" : "FAIL: Throughput too low:")} {(int)load.PutsPerSecond + 1} writes/s");
+        session.Output.Print($"{(isPrompt ? "PASS: Slowest request took" : "Slowest request took too long:")} {load.SlowestSeconds:F6}s");
+        session.Output.Print($"{(isSteady ? "PASS: Stddev is" : "Stddev too high:")} {load.DeviationSeconds:F6}s");
+        session.Output.Print(passed ? "PASS" : "FAIL");
+        return passed ? ExitCode.Success : V3Exit.Failure;
+    }
+
+    internal static async Task<int> DatascaleAsync(Invocation call, Workload workload)
+    {
+        using var session = new V3Session(call, waitsForever: true);
+        var clients = await ConnectAsync(call, session, workload, quote: "").ConfigureAwait(false);
+        if (await ReadMemoryAsync(session, clients[0].Options, "before").ConfigureAwait(false) is not { } before)
+        {
+            return V3Exit.Failure;
+        }
+
+        session.Output.Print(
+            $"Start data scale check for work load [{workload.Keys} key-value pairs, 1024 bytes per key-value, "
+                + $"{workload.Clients} concurrent clients].");
+        var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 512, valueBytes: 512);
+        var isComplete = await RunAsync(
+            call, load, token => load.RunAsync(clients, workload.Keys, double.PositiveInfinity, token), CancellationToken.None)
+            .ConfigureAwait(false);
+        var after = await ReadMemoryAsync(session, clients[0].Options, "after").ConfigureAwait(false);
+        await CleanUpAsync(call, session, clients[0]).ConfigureAwait(false);
+        if (PrintErrors(session, load) || after is null || !isComplete)
+        {
+            return V3Exit.Failure;
+        }
+
+        session.Output.Print($"PASS: Approximate system memory used : {(after - before) / (1024 * 1024):F2} MB.");
+        return ExitCode.Success;
+    }
+
+    private static CommandFlag[] FlagsOf(string check, string prefix) =>
+    [
+        new(
+            FlagKind.Text,
+            "load",
+            $"The {check} check's workload model. Accepted workloads: s(small), m(medium), l(large), xl(xLarge)",
+            "s")
+        {
+            Choices = ["s", "m", "l", "xl"],
+        },
+        new(FlagKind.Text, "prefix", $"The prefix for writing the {check} check's keys.", prefix),
+        new(FlagKind.Switch, "auto-compact", "Compact storage with last revision after test is finished."),
+        new(FlagKind.Switch, "auto-defrag", "Defragment storage after test is finished."),
+    ];
+
+    private static Workload WorkloadOf(Invocation call) => call.Flags.Text("load") switch
+    {
+        "s" or "small" => new(Clients: 50, PutsPerSecond: 150, Keys: 10_000),
+        "m" or "medium" => new(Clients: 200, PutsPerSecond: 1000, Keys: 100_000),
+        "l" or "large" => new(Clients: 500, PutsPerSecond: 8000, Keys: 1_000_000),
+        "xl" or "xLarge" => new(Clients: 1000, PutsPerSecond: 15_000, Keys: 3_000_000),
+        var other => throw V3Exit.Error(V3Exit.BadFeature, $"unknown load option {other}"),
+    };
+
+    private static V3KeyRange PrefixOf(Invocation call) => V3KeyRange.Prefix(V3KeyCommands.BytesOf(call.Flags.Text("prefix")));
+
+    /// <summary>Connects all clients, after a check that the prefix, which is deleted at the end, holds nothing.</summary>
+    private static async Task<List<NetcdV3Client>> ConnectAsync(Invocation call, V3Session session, Workload workload, string quote)
+    {
+        var (range, prefix) = (PrefixOf(call), call.Flags.Text("prefix"));
+        V3Exit.Require(prefix.Length > 0, "--prefix is empty: the check would delete all keys at its end");
+        var clients = new List<NetcdV3Client>();
+        while (clients.Count < workload.Clients)
+        {
+            // Spread the clients over the endpoints.
+            var (endpoints, first) = (session.Target.Endpoints, clients.Count % Math.Max(session.Target.Endpoints.Count, 1));
+            clients.Add(await session.ConnectAsync(session.Target with { Endpoints = [.. endpoints.Skip(first), .. endpoints.Take(first)] })
+                .ConfigureAwait(false));
+            var probe = new RangeRequest { Key = range.Key, RangeEnd = range.End, Limit = 1 };
+            if ((await clients[^1].Keys.RangeAsync(probe).ConfigureAwait(false)).Kvs.Count > 0)
+            {
+                throw V3Exit.Error(
+                    V3Exit.InvalidInput,
+                    $"prefix {GoStrings.Quote(prefix)} has keys. Delete with {quote}etcdctl del --prefix {prefix}{quote} first");
+            }
+        }
+
+        return clients;
+    }
+
+    /// <summary>Runs a load with a progress line. Returns false if Ctrl-C or the token stopped it.</summary>
+    private static async Task<bool> RunAsync(Invocation call, CheckLoad load, Func<CancellationToken, Task> run, CancellationToken timeout)
+    {
+        using var stop = new CtrlCHandler(timeout);
+        var progress = call.Console.IsErrorTerminal ? call.Console.Errors : TextWriter.Null;
+        var running = run(stop.Token);
+        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None)).ConfigureAwait(false) != running)
+        {
+            progress.Write($"\r{load.Completed} writes");
+            progress.Flush();
+        }
+
+        progress.Write("\r\u001b[K");
+        progress.Flush();
+        await running.ConfigureAwait(false);
+        return !stop.Token.IsCancellationRequested;
+    }
+
+    private static async Task CleanUpAsync(Invocation call, V3Session session, NetcdV3Client client)
+    {
+        var range = PrefixOf(call);
+        var revision = (await client.Keys.DeleteAsync(new() { Key = range.Key, RangeEnd = range.End })
+            .ConfigureAwait(false)).Header.Revision;
+        if (call.Flags.Switch("auto-compact"))
+        {
+            session.Output.Print($"Compacting with revision {revision}");
+            await client.Keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }).ConfigureAwait(false);
+            session.Output.Print($"Compacted with revision {revision}");
+        }
+
+        foreach (var endpoint in call.Flags.Switch("auto-defrag") ? session.Target.Endpoints : [])
+        {
+            session.Output.Print($"Defragmenting {GoStrings.Quote(endpoint)}");
+            await session.CreateClient(endpoint).Maintenance.DefragmentAsync().ConfigureAwait(false);
+            session.Output.Print($"Defragmented {GoStrings.Quote(endpoint)}");
+        }
+    }
+
+    private static bool PrintErrors(V3Session session, CheckLoad load)
+    {
+        if (load.Errors.Count > 0)
+        {
+            var lines = load.Errors.Select(error => $"\nFAIL: ERROR({error.Key}) -> {error.Value}");
+            session.Output.Print($"FAIL: too many errors{string.Concat(lines)}");
+        }
+
+        return load.Errors.Count > 0;
+    }
+
+    /// <summary>Reads the resident memory of the first endpoint from its metrics. Reports a failure and returns null.</summary>
+    private static async Task<double?> ReadMemoryAsync(V3Session session, NetcdV3ClientOptions options, string when)
+    {
+        using var client = new NetcdClient(new NetcdClientOptions
+        {
+            Endpoints = [options.Endpoints[0]],
+            Authorities = options.Authorities,
+            Certificate = options.Certificate,
+            Intermediates = options.Intermediates,
+            Proxy = options.Proxy,
+        });
+        try
+        {
+            var line = (await client.Statistics.GetMetricsAsync().ConfigureAwait(false)).Split('\n')
+                .FirstOrDefault(line => line.StartsWith($"{MemoryMetric} ", StringComparison.Ordinal));
+            if (double.TryParse(line?[MemoryMetric.Length..], CultureInfo.InvariantCulture, out var bytes))
+            {
+                return bytes;
+            }
+
+            session.Output.Print($"could not find: {MemoryMetric}");
+        }
+        catch (NetcdException failure)
+        {
+            session.Output.Print($"fetch error: {failure.Message}");
+        }
+
+        session.Output.Print($"FAIL: Could not read {MemoryMetric} {when} the put operations.");
+        return null;
+    }
+
+    internal sealed record Workload(int Clients, int PutsPerSecond, int Keys);
+}

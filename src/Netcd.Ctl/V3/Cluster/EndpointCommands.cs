@@ -1,0 +1,214 @@
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Keys;
+using Netcd.Ctl.V3.Printing;
+using Netcd.GoText;
+
+namespace Netcd.Ctl.V3.Cluster;
+
+/// <summary>The <c>endpoint</c> commands, which query each endpoint separately.</summary>
+internal static class EndpointCommands
+{
+    public static CommandFlag ClusterFlag { get; } = new(FlagKind.Switch, "cluster", "use all endpoints from the cluster member list");
+
+    public static Command Group { get; } = new("endpoint", "Endpoint related commands")
+    {
+        Arguments = "<subcommand>",
+        Flags = [ClusterFlag],
+        Subcommands =
+        [
+            new("health", "Checks the healthiness of endpoints specified in `--endpoints` flag") { Run = HealthAsync },
+            new("status", "Prints out the status of endpoints specified in `--endpoints` flag")
+            {
+                Description = """
+                    When --write-out is set to simple, this command prints out comma-separated status lists for each endpoint.
+                    The items in the lists are endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft applied index, errors.
+                    """,
+                Run = StatusAsync,
+            },
+            new("hashkv", "Prints the KV history hash for each endpoint in --endpoints")
+            {
+                Flags = [new(FlagKind.Number, "rev", "maximum revision to hash (default: all revisions)")],
+                Run = HashAsync,
+            },
+        ],
+    };
+
+    /// <summary>Logs in, and returns the given endpoints or, with <c>--cluster</c>, the client URLs of all members.</summary>
+    public static async Task<IReadOnlyList<string>> EndpointsAsync(V3Session session, bool isCluster)
+    {
+        var client = await session.ConnectAsync().ConfigureAwait(false);
+        try
+        {
+            var list = isCluster ? await client.Members.ListAsync(new() { Linearizable = true }).ConfigureAwait(false) : null;
+            return list is null ? session.Target.Endpoints : [.. list.Members.SelectMany(member => member.ClientURLs)];
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw V3Exit.Error(V3Exit.Failure, $"failed to fetch endpoints from etcd cluster member list: {V3Session.Describe(failure)}");
+        }
+    }
+
+    private static async Task<int> HealthAsync(Invocation call)
+    {
+        using var session = new V3Session(call, waitsForever: false);
+        var endpoints = call.Global.Switch("cluster") || session.Target.Endpoints.Count == 0
+            ? await EndpointsAsync(session, isCluster: true).ConfigureAwait(false)
+            : session.Target.Endpoints;
+        var all = await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(session.CreateClient(endpoint), endpoint)))
+            .ConfigureAwait(false);
+        session.Output.Print(new V3Result(output =>
+        {
+            output.Lines(all.Where(one => one.IsHealthy)
+                .Select(one => $"{one.Endpoint} is healthy: successfully committed proposal: took = {one.Took}"));
+            foreach (var one in all.Where(one => !one.IsHealthy))
+            {
+                call.Console.Errors.WriteLine($"{one.Endpoint} is unhealthy: failed to commit proposal: {one.Error}");
+            }
+        })
+        {
+            Table = new(
+                ["endpoint", "health", "took", "error"],
+                [.. all.Select(one => (string[])[one.Endpoint, V3Output.Bool(one.IsHealthy), one.Took, one.Error])]),
+            Fields = output => Array.ForEach(all, one =>
+            {
+                output.QuotedField("Endpoint", one.Endpoint);
+                output.Field("Health", one.IsHealthy);
+                output.Field("Took", one.Took);
+                output.Field("Error", one.Error);
+                output.Line("");
+            }),
+            Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("endpoint", one.Endpoint)
+                .Raw("health", V3Output.Bool(one.IsHealthy)).Raw("took", GoJsonObject.Quote(one.Took)).Text("error", one.Error))),
+        });
+        return all.All(one => one.IsHealthy) ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, "unhealthy cluster");
+    }
+
+    /// <summary>A member is healthy if it serves a linearizable read, even with a refusal, and no alarm is raised.</summary>
+    private static async Task<Health> ProbeAsync(NetcdV3Client client, string endpoint)
+    {
+        var (time, error) = (client.Options.Time, "");
+        long? start = null;
+        try
+        {
+            await V3Session.LoginAsync(client).ConfigureAwait(false);
+            start = time.GetTimestamp();
+            await client.Keys.RangeAsync(new RangeRequest { Key = V3KeyCommands.BytesOf("health") }).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure)
+        {
+            error = failure.Message == V3Errors.PermissionDenied ? "" : V3Session.Describe(failure);
+        }
+
+        var took = start is null ? "" : GoDuration.Format((long)time.GetElapsedTime(start.Value).TotalNanoseconds);
+        try
+        {
+            if (error.Length == 0 && await client.Maintenance.AlarmAsync(new()).ConfigureAwait(false) is { Alarms: [_, ..] alarms })
+            {
+                error = $"Active Alarm(s): {string.Concat(alarms.Select(alarm => $"{MaintenanceCommands.NameOf(alarm.Alarm)} "))}";
+            }
+        }
+        catch (NetcdV3Exception)
+        {
+            error = "Unable to fetch the alarm list";
+        }
+
+        return new Health(endpoint, took, error);
+    }
+
+    private static async Task<int> StatusAsync(Invocation call)
+    {
+        using var session = new V3Session(call, waitsForever: false);
+        var (all, failure) = await QueryAsync(call, session, "status", client => client.Maintenance.StatusAsync()).ConfigureAwait(false);
+        var table = new TextTable(
+            ["endpoint", "ID", "version", "db size", "is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"],
+            [.. all.Select(one => RowOf(one.Endpoint, one.Response))]);
+        session.Output.Print(V3Result.OfTable(table) with
+        {
+            Fields = output => all.ForEach(one => PrintFields(output, one.Endpoint, one.Response)),
+            Json = () => GoJsonObject.ArrayOf(
+                all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object("Status", JsonOf(one.Response)))),
+        });
+        return failure is null ? ExitCode.Success : V3Exit.Failure;
+    }
+
+    private static string[] RowOf(string endpoint, StatusResponse status) =>
+    [
+        endpoint, $"{status.Header.MemberId:x}", status.Version, V3Output.Size(status.DbSize),
+        V3Output.Bool(status.Leader == status.Header.MemberId), V3Output.Bool(status.IsLearner), $"{status.RaftTerm}",
+        $"{status.RaftIndex}", $"{status.RaftAppliedIndex}", string.Join(", ", status.Errors),
+    ];
+
+    private static void PrintFields(V3Output output, string endpoint, StatusResponse status)
+    {
+        output.Header(status.Header);
+        output.QuotedField("Version", status.Version);
+        output.Field("DBSize", status.DbSize);
+        output.Field("Leader", status.Leader);
+        output.Field("IsLearner", status.IsLearner);
+        output.Field("RaftIndex", status.RaftIndex);
+        output.Field("RaftTerm", status.RaftTerm);
+        output.Field("RaftAppliedIndex", status.RaftAppliedIndex);
+        output.Field("Errors", $"[{string.Join(' ', status.Errors)}]");
+        output.QuotedField("Endpoint", endpoint);
+        output.Line("");
+    }
+
+    private static GoJsonObject JsonOf(StatusResponse status) => V3Result.JsonWith(status.Header)
+        .Text("version", status.Version).Number("dbSize", status.DbSize).Number("leader", status.Leader)
+        .Number("raftIndex", status.RaftIndex).Number("raftTerm", status.RaftTerm).Number("raftAppliedIndex", status.RaftAppliedIndex)
+        .List("errors", status.Errors.Select(GoJsonObject.Quote)).Number("dbSizeInUse", status.DbSizeInUse)
+        .Flag("isLearner", status.IsLearner);
+
+    private static async Task<int> HashAsync(Invocation call)
+    {
+        using var session = new V3Session(call, waitsForever: false);
+        var request = new HashKVRequest { Revision = call.Flags.Number("rev") };
+        var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request))
+            .ConfigureAwait(false);
+        var table = new TextTable(["endpoint", "hash"], [.. all.Select(one => (string[])[one.Endpoint, $"{one.Response.Hash}"])]);
+        session.Output.Print(V3Result.OfTable(table) with
+        {
+            Fields = output => all.ForEach(one =>
+            {
+                output.Header(one.Response.Header);
+                output.QuotedField("Endpoint", one.Endpoint);
+                output.Field("Hash", one.Response.Hash);
+                output.Line("");
+            }),
+            Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object(
+                "HashKV",
+                V3Result.JsonWith(one.Response.Header).Number("hash", one.Response.Hash)
+                    .Number("compact_revision", one.Response.CompactRevision)))),
+        });
+        return failure is null ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, failure);
+    }
+
+    /// <summary>Queries each endpoint in turn. Reports those that fail, and returns the last failure.</summary>
+    private static async Task<(List<(string Endpoint, T Response)> Responses, string? Failure)> QueryAsync<T>(
+        Invocation call, V3Session session, string subject, Func<NetcdV3Client, Task<T>> query)
+    {
+        var (responses, last) = (new List<(string, T)>(), default(string));
+        foreach (var endpoint in await EndpointsAsync(session, call.Global.Switch("cluster")).ConfigureAwait(false))
+        {
+            try
+            {
+                responses.Add((endpoint, await query(session.CreateClient(endpoint)).ConfigureAwait(false)));
+            }
+            catch (NetcdV3Exception failure)
+            {
+                last = V3Session.Describe(failure);
+                call.Console.Errors.WriteLine($"Failed to get the {subject} of endpoint {endpoint} ({last})");
+            }
+        }
+
+        return (responses, last);
+    }
+
+    private sealed record Health(string Endpoint, string Took, string Error)
+    {
+        public bool IsHealthy => Error.Length == 0;
+    }
+}

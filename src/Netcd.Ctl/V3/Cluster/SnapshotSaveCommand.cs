@@ -1,0 +1,121 @@
+using System.Security.Cryptography;
+using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Recovery;
+
+namespace Netcd.Ctl.V3.Cluster;
+
+/// <summary>The <c>snapshot save</c> command. The file gets its name only when it is complete, verified and on disk.</summary>
+internal static class SnapshotSaveCommand
+{
+    private const int SectorBytes = 512;
+
+    public static Command Command { get; } = new("save", "Stores an etcd node backend snapshot to a given file")
+    {
+        Arguments = "<filename>",
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        V3Exit.Require(call.Arguments.Count == 1, "snapshot save expects one argument");
+        using var session = new V3Session(call, waitsForever: true);
+        if (session.Target.Endpoints is not [var endpoint])
+        {
+            throw Failed($"snapshot must be requested to one selected node, not multiple [{string.Join(' ', session.Target.Endpoints)}]");
+        }
+
+        var (path, client) = (call.Arguments[0], session.CreateClient(endpoint));
+        using var timeout = new CancellationTokenSource(client.Options.RequestTimeout, call.Clock);
+        using var stop = new CtrlCHandler(timeout.Token) { HandlesSigterm = true };
+        try
+        {
+            await V3Session.LoginAsync(client).ConfigureAwait(false);
+            await SaveAsync(client, path, stop.Token).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw Failed(V3Session.Describe(failure));
+        }
+        catch (OperationCanceledException)
+        {
+            throw Failed(timeout.IsCancellationRequested ? "context deadline exceeded" : "context canceled");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw Failed($"could not write {path} ({failure.Message})");
+        }
+
+        session.Output.Print($"Snapshot saved at {path}");
+        return ExitCode.Success;
+    }
+
+    private static async Task SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
+    {
+        var part = $"{path}.part";
+        var file = Create(part);
+        try
+        {
+            await using (file.ConfigureAwait(false))
+            {
+                var size = await client.Maintenance.SnapshotAsync(file, cancellationToken).ConfigureAwait(false);
+                if (size % SectorBytes != SHA256.HashSizeInBytes)
+                {
+                    throw Failed($"sha256 checksum not found [bytes: {size}]");
+                }
+
+                RequireValidHash(file);
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(part, path, overwrite: true);
+            SourceDirectory.Files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
+        }
+        finally
+        {
+            File.Delete(part);
+        }
+    }
+
+    private static FileStream Create(string part)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite, Share = FileShare.None };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        try
+        {
+            return new FileStream(part, options);
+        }
+        catch (Exception failure) when (failure is DirectoryNotFoundException or FileNotFoundException or UnauthorizedAccessException)
+        {
+            var reason = failure is UnauthorizedAccessException ? "permission denied" : "no such file or directory";
+            throw Failed($"could not open {part} (open {part}: {reason})");
+        }
+    }
+
+    private static void RequireValidHash(FileStream file)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[256 * 1024];
+        file.Position = 0;
+        for (var remaining = file.Length - SHA256.HashSizeInBytes; remaining > 0; remaining -= buffer.Length)
+        {
+            var chunk = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
+            file.ReadExactly(chunk);
+            hash.AppendData(chunk);
+        }
+
+        var stored = buffer.AsSpan(0, SHA256.HashSizeInBytes);
+        file.ReadExactly(stored);
+        if (!stored.SequenceEqual(hash.GetCurrentHash()))
+        {
+            throw Failed("the snapshot does not match its sha256 checksum, and was not saved; try again");
+        }
+    }
+
+    private static CommandException Failed(string problem) => V3Exit.Error(V3Exit.Interrupted, problem);
+}

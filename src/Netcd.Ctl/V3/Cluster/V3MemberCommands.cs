@@ -1,0 +1,174 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Printing;
+using Netcd.GoText;
+
+namespace Netcd.Ctl.V3.Cluster;
+
+/// <summary>The v3 <c>member</c> commands.</summary>
+internal static class V3MemberCommands
+{
+    public static Command Group { get; } = new("member", "Membership related commands")
+    {
+        Arguments = "<subcommand>",
+        Subcommands =
+        [
+            new("add", "Adds a member into the cluster")
+            {
+                Arguments = "<memberName> [options]",
+                Flags =
+                [
+                    new(FlagKind.Text, "peer-urls", "comma separated peer URLs for the new member."),
+                    new(FlagKind.Switch, "learner", "indicates if the new member is raft learner"),
+                ],
+                Run = AddAsync,
+            },
+            new("remove", "Removes a member from the cluster") { Arguments = "<memberID>", Run = RemoveAsync },
+            new("update", "Updates a member in the cluster")
+            {
+                Arguments = "<memberID> [options]",
+                Flags = [new(FlagKind.Text, "peer-urls", "comma separated peer URLs for the updated member.")],
+                Run = UpdateAsync,
+            },
+            new("list", "Lists all members in the cluster")
+            {
+                Description = """
+                    When --write-out is set to simple, this command prints out comma-separated member lists for each endpoint.
+                    The items in the lists are ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.
+                    """,
+                Run = call => V3Session.RunAsync(
+                    call, waitsForever: false, client => client.Members.ListAsync(new() { Linearizable = true }), list => Of(call, list)),
+            },
+            new("promote", "Promotes a non-voting member in the cluster")
+            {
+                Arguments = "<memberID>",
+                Description = "Promotes a non-voting learner member to a voting one in the cluster.",
+                Run = PromoteAsync,
+            },
+        ],
+    };
+
+    private static Task<int> AddAsync(Invocation call)
+    {
+        V3Exit.Require(call.Arguments.Count > 0, "member name not provided");
+        var urls = call.Arguments.Where(word => word.StartsWith("http", StringComparison.OrdinalIgnoreCase));
+        V3Exit.Require(
+            call.Arguments.Count == 1, $"too many arguments{string.Concat(urls.Select(url => $", did you mean --peer-urls={url}"))}");
+        var request = new MemberAddRequest { PeerURLs = { PeerUrlsOf(call) }, IsLearner = call.Flags.Switch("learner") };
+        return V3Session.RunAsync(call, waitsForever: false, client => client.Members.AddAsync(request), added => new V3Result(output =>
+        {
+            var name = call.Arguments[0];
+            var cluster = added.Members.SelectMany(
+                member => member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : member.Name)}={url}"));
+            output.Line($"Member {added.Member.ID,16:x} added to cluster {added.Header.ClusterId,16:x}\n");
+            output.Line($"ETCD_NAME={GoStrings.Quote(name)}");
+            output.Line($"ETCD_INITIAL_CLUSTER={GoStrings.Quote(string.Join(',', cluster))}");
+            output.Line($"ETCD_INITIAL_ADVERTISE_PEER_URLS={GoStrings.Quote(call.Flags.Text("peer-urls"))}");
+            output.Line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
+        })
+        {
+            Json = () => V3Result.JsonWith(added.Header).Object("member", JsonOf(added.Member))
+                .List("members", added.Members.Select(JsonOf)),
+            Protobuf = added,
+        });
+    }
+
+    private static Task<int> RemoveAsync(Invocation call)
+    {
+        var request = new MemberRemoveRequest { ID = IdOf(call) };
+        return V3Session.RunAsync(
+            call,
+            waitsForever: false,
+            client => client.Members.RemoveAsync(request),
+            response => Changed(request.ID, "removed from", response, response.Header, response.Members));
+    }
+
+    private static Task<int> UpdateAsync(Invocation call)
+    {
+        var request = new MemberUpdateRequest { ID = IdOf(call), PeerURLs = { PeerUrlsOf(call) } };
+        return V3Session.RunAsync(
+            call,
+            waitsForever: false,
+            client => client.Members.UpdateAsync(request),
+            response => Changed(request.ID, "updated in", response, response.Header, response.Members));
+    }
+
+    private static Task<int> PromoteAsync(Invocation call)
+    {
+        var request = new MemberPromoteRequest { ID = IdOf(call) };
+        return V3Session.RunAsync(
+            call,
+            waitsForever: false,
+            client => client.Members.PromoteAsync(request),
+            response => Changed(request.ID, "promoted in", response, response.Header, response.Members));
+    }
+
+    private static ulong IdOf(Invocation call)
+    {
+        V3Exit.Require(call.Arguments.Count == 1, "member ID is not provided");
+        return GoStrings.ParseId(call.Arguments[0], problem => V3Exit.Usage($"bad member ID arg ({problem}), expecting ID in Hex"));
+    }
+
+    private static string[] PeerUrlsOf(Invocation call)
+    {
+        V3Exit.Require(call.Flags.Text("peer-urls").Length > 0, "member peer urls not provided");
+        var urls = call.Flags.Text("peer-urls").Split(',');
+        return urls.Select(url => GoUrl.ValidateMemberUrl(url.Trim())).FirstOrDefault(problem => problem.Length > 0) is { } invalid
+            ? throw V3Exit.Error(V3Exit.Failure, invalid)
+            : urls;
+    }
+
+    private static V3Result Changed(ulong id, string change, IMessage response, ResponseHeader header, IEnumerable<Member> members) =>
+        new(output => output.Line($"Member {id,16:x} {change} cluster {header.ClusterId,16:x}"))
+        {
+            Json = () => V3Result.JsonWith(header).List("members", members.Select(JsonOf)),
+            Protobuf = response,
+        };
+
+    private static V3Result Of(Invocation call, MemberListResponse list) => V3Result.OfTable(new TextTable(
+        ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"],
+        [
+            .. list.Members.Select(member => (string[])
+            [
+                $"{member.ID:x}", member.Name.Length > 0 ? "started" : "unstarted", member.Name, string.Join(',', member.PeerURLs),
+                string.Join(',', member.ClientURLs), V3Output.Bool(member.IsLearner),
+            ]),
+        ])) with
+    {
+        Fields = output =>
+        {
+            output.Header(list.Header);
+            foreach (var member in list.Members)
+            {
+                output.Field("ID", member.ID);
+                output.QuotedField("Name", member.Name);
+                member.PeerURLs.ToList().ForEach(url => output.QuotedField("PeerURL", url));
+                member.ClientURLs.ToList().ForEach(url => output.QuotedField("ClientURL", url));
+                output.Field("IsLearner", member.IsLearner);
+                output.Line("");
+            }
+        },
+        Json = () =>
+            call.Global.Switch("hex") ? HexJsonOf(list) : V3Result.JsonWith(list.Header).List("members", list.Members.Select(JsonOf)),
+        Protobuf = list,
+    };
+
+    private static GoJsonObject JsonOf(Member member) => new GoJsonObject()
+        .Number("ID", member.ID).Text("name", member.Name).List("peerURLs", member.PeerURLs.Select(GoJsonObject.Quote))
+        .List("clientURLs", member.ClientURLs.Select(GoJsonObject.Quote)).Flag("isLearner", member.IsLearner);
+
+    /// <summary>The spelling <c>clientURLS</c> is etcdctl's.</summary>
+    private static GoJsonObject HexJsonOf(MemberListResponse list) => new GoJsonObject()
+        .Object(
+            "header",
+            new GoJsonObject().Text("cluster_id", $"{list.Header.ClusterId:x}").Text("member_id", $"{list.Header.MemberId:x}")
+                .Raw("raft_term", $"{list.Header.RaftTerm}"))
+        .List("members", list.Members.Select(member => new GoJsonObject()
+            .Text("ID", $"{member.ID:x}").Raw("name", GoJsonObject.Quote(member.Name))
+            .Raw("peerURLs", UrlsOrNull(member.PeerURLs)).Raw("clientURLS", UrlsOrNull(member.ClientURLs))));
+
+    private static string UrlsOrNull(IEnumerable<string> urls) =>
+        urls.Any() ? GoJsonObject.ArrayOf(urls.Select(GoJsonObject.Quote)) : "null";
+}

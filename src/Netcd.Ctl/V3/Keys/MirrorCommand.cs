@@ -1,0 +1,94 @@
+using Google.Protobuf;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+
+namespace Netcd.Ctl.V3.Keys;
+
+/// <summary>The <c>make-mirror</c> command. It copies a prefix to another cluster, then replays each revision as a transaction.</summary>
+internal static class MirrorCommand
+{
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
+
+    public static Command Command { get; } = new("make-mirror", "Makes a mirror at the destination etcd cluster")
+    {
+        Arguments = "[options] <destination>",
+        Flags =
+        [
+            new(FlagKind.Text, "prefix", "Key-value prefix to mirror"),
+            new(FlagKind.Text, "dest-prefix", "destination prefix to mirror a prefix to a different prefix in the destination cluster"),
+            new(FlagKind.Switch, "no-dest-prefix", "mirror key-values to the root of the destination cluster"),
+            new(FlagKind.Text, "dest-cert", "Identify secure client using this TLS certificate file for the destination cluster"),
+            new(FlagKind.Text, "dest-key", "Identify secure client using this TLS key file"),
+            new(FlagKind.Text, "dest-cacert", "Verify certificates of TLS enabled secure servers using this CA bundle"),
+            new(FlagKind.Switch, "dest-insecure-transport", "Disable transport security for client connections", "true"),
+            new(FlagKind.Text, "dest-user", "Destination username[:password] for authentication (prompt if password is not supplied)"),
+            new(
+                FlagKind.Text,
+                "dest-password",
+                "Destination password for authentication (if this option is used, --user option shouldn't include password)"),
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        V3Exit.Require(call.Arguments.Count == 1, "make-mirror takes one destination argument");
+        var (from, to) = (V3KeyCommands.BytesOf(call.Flags.Text("prefix")), V3KeyCommands.BytesOf(call.Flags.Text("dest-prefix")));
+        V3Exit.Require(
+            to.IsEmpty || !call.Flags.Switch("no-dest-prefix"),
+            "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
+        to = to.IsEmpty && !call.Flags.Switch("no-dest-prefix") ? from : to;
+
+        using var session = new V3Session(call, waitsForever: true);
+        var destination = await session.ConnectAsync(V3Target.Of(call, call.Arguments, call.Flags, "dest-", Timeout.InfiniteTimeSpan))
+            .ConfigureAwait(false);
+        var source = await session.ConnectAsync().ConfigureAwait(false);
+        var (range, revision, total) = (V3KeyRange.Prefix(from), 0L, 0L);
+        using var report = call.Clock.CreateTimer(
+            _ => session.Output.Print($"{Interlocked.Read(ref total)}"), state: null, ReportInterval, ReportInterval);
+        await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }).ConfigureAwait(false))
+        {
+            revision = page.Header.Revision;
+            foreach (var key in page.Kvs)
+            {
+                await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value }).ConfigureAwait(false);
+                Interlocked.Increment(ref total);
+            }
+        }
+
+        var watch = source.Watch(new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = revision + 1 });
+        await foreach (var response in watch.ConfigureAwait(false))
+        {
+            foreach (var changes in response.Events.GroupBy(change => change.Kv.ModRevision))
+            {
+                await CommitAsync(destination, [.. changes.Select(RequestOf)]).ConfigureAwait(false);
+                Interlocked.Add(ref total, changes.Count());
+            }
+        }
+
+        return V3Exit.Failure; // A watch ends only with an exception.
+
+        ByteString Rename(ByteString key) => ByteString.CopyFrom([.. to.Span, .. key.Span[from.Length..]]);
+
+        RequestOp RequestOf(Event change) => change.Type == Event.Types.EventType.Put
+            ? new() { RequestPut = new PutRequest { Key = Rename(change.Kv.Key), Value = change.Kv.Value } }
+            : new() { RequestDeleteRange = new DeleteRangeRequest { Key = Rename(change.Kv.Key) } };
+    }
+
+    /// <summary>Commits one revision. Splits it if it exceeds the destination's limit, as the deletion of a large range does.</summary>
+    private static async Task CommitAsync(NetcdV3Client destination, RequestOp[] requests)
+    {
+        try
+        {
+            await destination.Keys.TxnAsync(new TxnRequest { Success = { requests } }).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure) when (failure.Message == "etcdserver: too many operations in txn request" && requests.Length > 1)
+        {
+            await CommitAsync(destination, requests[..(requests.Length / 2)]).ConfigureAwait(false);
+            await CommitAsync(destination, requests[(requests.Length / 2)..]).ConfigureAwait(false);
+        }
+    }
+}

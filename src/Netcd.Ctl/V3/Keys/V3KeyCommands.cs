@@ -1,0 +1,212 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Printing;
+
+namespace Netcd.Ctl.V3.Keys;
+
+/// <summary>The v3 commands <c>get</c>, <c>put</c>, <c>del</c> and <c>compaction</c>.</summary>
+internal static class V3KeyCommands
+{
+    private const string PrefixAndFromKey = "`--prefix` and `--from-key` cannot be set at the same time, choose one";
+    private const string PutNeedsValue = "put command needs 1 argument and input from stdin or 2 arguments";
+
+    public static Command Get { get; } = new("get", "Gets the key or a range of keys")
+    {
+        Arguments = "[options] <key> [range_end]",
+        Flags =
+        [
+            new(FlagKind.Text, "consistency", "Linearizable(l) or Serializable(s)", "l") { Choices = ["l", "s"] },
+            new(FlagKind.Text, "order", "Order of results; ASCEND or DESCEND (ASCEND by default)") { Choices = ["ASCEND", "DESCEND"] },
+            new(FlagKind.Text, "sort-by", "Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION")
+            {
+                Choices = ["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"],
+            },
+            new(FlagKind.Number, "limit", "Maximum number of results"),
+            new(FlagKind.Switch, "prefix", "Get keys with matching prefix"),
+            new(FlagKind.Switch, "from-key", "Get keys that are greater than or equal to the given key using byte compare"),
+            new(FlagKind.Number, "rev", "Specify the kv revision"),
+            new(FlagKind.Switch, "keys-only", "Get only the keys"),
+            new(FlagKind.Switch, "count-only", "Get only the count"),
+            new(FlagKind.Switch, "print-value-only", "Only write values when using the \"simple\" output format"),
+        ],
+        Run = GetAsync,
+    };
+
+    public static Command Put { get; } = new("put", "Puts the given key into the store")
+    {
+        Arguments = "[options] <key> <value> (<value> can also be given from stdin)",
+        Description = """
+            Puts the given key into the store.
+
+            When <value> begins with '-', <value> is interpreted as a flag.
+            Insert '--' for workaround:
+
+            $ put <key> -- <value>
+            $ put -- <key> <value>
+
+            If <value> isn't given as a command line argument and '--ignore-value' is not specified,
+            this command tries to read the value from standard input.
+
+            If <lease> isn't given as a command line argument and '--ignore-lease' is not specified,
+            this command tries to read the value from standard input.
+
+            For example,
+            $ cat file | put <key>
+            will store the content of the file to <key>.
+            """,
+        Flags =
+        [
+            new(FlagKind.Text, "lease", "lease ID (in hexadecimal) to attach to the key", "0"),
+            new(FlagKind.Switch, "prev-kv", "return the previous key-value pair before modification"),
+            new(FlagKind.Switch, "ignore-value", "updates the key using its current value"),
+            new(FlagKind.Switch, "ignore-lease", "updates the key using its current lease"),
+        ],
+        Run = call =>
+        {
+            var request = PutRequestOf(call.Flags, () =>
+            {
+                call.Console.IsInputConsumed = true;
+                return ByteString.FromStream(call.Console.Input);
+            });
+            return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.PutAsync(request), KeyResults.Of);
+        },
+    };
+
+    public static Command Delete { get; } = new("del", "Removes the specified key or range of keys [key, range_end)")
+    {
+        Arguments = "[options] <key> [range_end]",
+        Flags =
+        [
+            new(FlagKind.Switch, "prefix", "delete keys with matching prefix"),
+            new(FlagKind.Switch, "prev-kv", "return deleted key-value pairs"),
+            new(FlagKind.Switch, "from-key", "delete keys that are greater than or equal to the given key using byte compare"),
+            new(FlagKind.Switch, "range", "delete range of keys"),
+        ],
+        Run = call =>
+        {
+            var request = DeleteRequestOf(call.Flags, call.Console.Errors);
+            return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.DeleteAsync(request), KeyResults.Of);
+        },
+    };
+
+    public static Command Compaction { get; } = new("compaction", "Compacts the event history in etcd")
+    {
+        Arguments = "[options] <revision>",
+        Flags = [new(FlagKind.Switch, "physical", "'true' to wait for compaction to physically remove all old revisions")],
+        Run = call =>
+        {
+            V3Exit.Require(call.Arguments.Count == 1, "compaction command needs 1 argument");
+            var revision = GoStrings.ParseInt(call.Arguments[0], radix: 10, problem => V3Exit.Error(V3Exit.Failure, problem));
+            return V3Session.RunAsync(
+                call,
+                waitsForever: false,
+                client => client.Keys.CompactAsync(new() { Revision = revision, Physical = call.Flags.Switch("physical") }),
+                _ => V3Result.Always($"compacted revision {revision}"));
+        },
+    };
+
+    public static ByteString BytesOf(string argument) => UnsafeByteOperations.UnsafeWrap(ArgumentBytes.Encode(argument));
+
+    public static RangeRequest RangeRequestOf(ParsedFlags flags)
+    {
+        V3Exit.Require(flags.Arguments.Count > 0, "get command needs one argument as key and an optional argument as range_end");
+        V3Exit.Require(!flags.Switch("prefix") || !flags.Switch("from-key"), PrefixAndFromKey);
+        V3Exit.Require(
+            !flags.Switch("keys-only") || !flags.Switch("count-only"),
+            "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+        if (flags.Text("consistency") is not ("l" or "s") and var consistency)
+        {
+            throw V3Exit.Error(V3Exit.BadFeature, $"unknown consistency flag {GoStrings.Quote(consistency)}");
+        }
+
+        var range = RangeOf(flags);
+        var order = flags.Text("order").ToUpperInvariant() switch
+        {
+            "" => RangeRequest.Types.SortOrder.None,
+            "ASCEND" => RangeRequest.Types.SortOrder.Ascend,
+            "DESCEND" => RangeRequest.Types.SortOrder.Descend,
+            _ => throw V3Exit.Error(V3Exit.BadFeature, $"bad sort order {flags.Text("order")}"),
+        };
+        var target = flags.Text("sort-by").ToUpperInvariant() switch
+        {
+            "" or "KEY" => RangeRequest.Types.SortTarget.Key,
+            "CREATE" => RangeRequest.Types.SortTarget.Create,
+            "MODIFY" => RangeRequest.Types.SortTarget.Mod,
+            "VALUE" => RangeRequest.Types.SortTarget.Value,
+            "VERSION" => RangeRequest.Types.SortTarget.Version,
+            _ => throw V3Exit.Error(V3Exit.BadFeature, $"bad sort target {flags.Text("sort-by")}"),
+        };
+        return new RangeRequest
+        {
+            Key = range.Key,
+            RangeEnd = range.End,
+            Limit = flags.Number("limit"),
+            Revision = Math.Max(flags.Number("rev"), 0),
+
+            // Keys are stored in ascending order; asking for it would make the server sort them.
+            SortOrder = (order, target) is (RangeRequest.Types.SortOrder.Ascend, RangeRequest.Types.SortTarget.Key) ? default : order,
+            SortTarget = target,
+            Serializable = flags.Text("consistency") == "s",
+            KeysOnly = flags.Switch("keys-only"),
+            CountOnly = flags.Switch("count-only"),
+        };
+    }
+
+    public static PutRequest PutRequestOf(ParsedFlags flags, Func<ByteString> readInput)
+    {
+        var (arguments, keepsValue) = (flags.Arguments, flags.Switch("ignore-value"));
+        V3Exit.Require(arguments.Count > 0, PutNeedsValue);
+        V3Exit.Require(!keepsValue || arguments.Count == 1, "put command needs only 1 argument when 'ignore-value' is set");
+        return new PutRequest
+        {
+            Key = BytesOf(arguments[0]),
+            Value = keepsValue ? ByteString.Empty
+                : arguments.Count > 1 ? BytesOf(arguments[1])
+                : readInput() is { IsEmpty: false } input ? input
+                : throw V3Exit.Usage(PutNeedsValue),
+            Lease = GoStrings.ParseInt(flags.Text("lease"), 16, problem => V3Exit.Usage($"bad lease ID ({problem}), expecting ID in Hex")),
+            PrevKv = flags.Switch("prev-kv"),
+            IgnoreValue = keepsValue,
+            IgnoreLease = flags.Switch("ignore-lease"),
+        };
+    }
+
+    public static DeleteRangeRequest DeleteRequestOf(ParsedFlags flags, TextWriter errors)
+    {
+        V3Exit.Require(flags.Arguments.Count is 1 or 2, "del command needs one argument as key and an optional argument as range_end");
+        V3Exit.Require(!flags.Switch("prefix") || !flags.Switch("from-key"), PrefixAndFromKey);
+        var range = RangeOf(flags);
+        if (flags.Arguments.Count > 1 && !flags.Switch("range"))
+        {
+            errors.WriteLine("In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to verify range.");
+        }
+
+        return new DeleteRangeRequest { Key = range.Key, RangeEnd = range.End, PrevKv = flags.Switch("prev-kv") };
+    }
+
+    private static V3KeyRange RangeOf(ParsedFlags flags)
+    {
+        var key = BytesOf(flags.Arguments[0]);
+        V3Exit.Require(
+            flags.Arguments.Count == 1 || !(flags.Switch("prefix") || flags.Switch("from-key")),
+            "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+        return flags.Switch("prefix") ? V3KeyRange.Prefix(key)
+            : flags.Switch("from-key") ? V3KeyRange.From(key)
+            : new V3KeyRange(key, BytesOf(flags.Arguments.ElementAtOrDefault(1) ?? ""));
+    }
+
+    private static Task<int> GetAsync(Invocation call)
+    {
+        var request = RangeRequestOf(call.Flags);
+        return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.RangeAsync(request), response =>
+        {
+            var (format, valuesOnly) = (call.Global.Text("write-out"), call.Flags.Switch("print-value-only"));
+            V3Exit.Require(!request.CountOnly || format == "fields", "--count-only is only for `--write-out=fields`");
+            V3Exit.Require(!valuesOnly || format == "simple", "print-value-only is only for `--write-out=simple`");
+            return KeyResults.Of(response, valuesOnly);
+        });
+    }
+}

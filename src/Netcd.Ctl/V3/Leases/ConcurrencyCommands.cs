@@ -1,0 +1,98 @@
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Keys;
+
+namespace Netcd.Ctl.V3.Leases;
+
+/// <summary>The commands <c>lock</c> and <c>elect</c>. SIGINT and SIGTERM release the lock or the leadership.</summary>
+internal static class ConcurrencyCommands
+{
+    private const long DefaultTtlSeconds = 60;
+
+    public static Command Lock { get; } = new("lock", "Acquires a named lock")
+    {
+        Arguments = "<lockname> [exec-command arg1 arg2 ...]",
+        Flags = [new(FlagKind.Number, "ttl", "timeout for session", "10")],
+        Run = call =>
+        {
+            V3Exit.Require(call.Arguments.Count > 0, "lock takes a lock name argument and an optional command to execute");
+            var ttl = call.Flags.Number("ttl") is > 0 and var given ? given : DefaultTtlSeconds;
+            return HoldAsync(call, value: "", ttl, program: [.. call.Arguments.Skip(1)], expired: "session expired");
+        },
+    };
+
+    public static Command Elect { get; } = new("elect", "Observes and participates in leader election")
+    {
+        Arguments = "<election-name> [proposal]",
+        Flags = [new(FlagKind.Switch, "listen, l", "observation mode")],
+        Run = call => (call.Arguments.Count, call.Flags.Switch("listen")) switch
+        {
+            (1, true) => ObserveAsync(call),
+            (2, false) => HoldAsync(call, call.Arguments[1], DefaultTtlSeconds, program: [], expired: "elect: session expired"),
+            (1, false) => throw V3Exit.Usage("no proposal argument but -l not set"),
+            (2, true) => throw V3Exit.Usage("proposal given but -l is set"),
+            _ => throw V3Exit.Usage("elect takes one election name argument and an optional proposal argument"),
+        },
+    };
+
+    /// <summary>Wins the queue, then runs the program or waits for a signal.</summary>
+    private static async Task<int> HoldAsync(Invocation call, string value, long ttlSeconds, string[] program, string expired)
+    {
+        using var session = new V3Session(call, waitsForever: true);
+        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var queue = new ContenderQueue(client, call.Arguments[0]);
+        var lease = await client.Leases.OpenSessionAsync(ttlSeconds).ConfigureAwait(false);
+        await using var revoker = lease.ConfigureAwait(false);
+        using var stop = new CtrlCHandler(lease.Lost) { HandlesSigterm = true };
+        try
+        {
+            var won = await queue.WinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token).ConfigureAwait(false);
+            if (won.Kvs.Count == 0)
+            {
+                throw V3Exit.Error(V3Exit.Failure, expired);
+            }
+
+            if (program.Length == 0)
+            {
+                session.Output.Print(KeyResults.Of(won));
+                await Task.Delay(Timeout.Infinite, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            else if (await ExecuteAsync(call, program, won, lease.Lost).ConfigureAwait(false) is (var exitCode, { } problem))
+            {
+                throw V3Exit.Error(exitCode, problem);
+            }
+
+            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = queue.KeyOf(lease.Id) }, lease.Lost).ConfigureAwait(false);
+            return ExitCode.Success;
+        }
+        catch (OperationCanceledException)
+        {
+            throw V3Exit.Error(V3Exit.Failure, lease.Lost.IsCancellationRequested ? expired : "context canceled");
+        }
+    }
+
+    private static async Task<(int, string?)> ExecuteAsync(Invocation call, string[] program, RangeResponse won, CancellationToken lost)
+    {
+        var key = ArgumentBytes.Decode(won.Kvs[0].Key.Span);
+        using var warning = lost.Register(() => V3Session.Warn(call, "the lock was lost while the command runs", "key", key));
+        return await ExternalCommand.RunAsync(program, new() { ["ETCD_LOCK_KEY"] = key, ["ETCD_LOCK_REV"] = $"{won.Header.Revision}" })
+            .ConfigureAwait(false);
+    }
+
+    private static async Task<int> ObserveAsync(Invocation call)
+    {
+        using var session = new V3Session(call, waitsForever: true);
+        var queue = new ContenderQueue(await session.ConnectAsync().ConfigureAwait(false), call.Arguments[0]);
+        using var stop = new CtrlCHandler { HandlesSigterm = true };
+        try
+        {
+            await queue.ObserveAsync(leader => session.Output.Print(KeyResults.Of(leader)), stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+        }
+
+        return ExitCode.Success;
+    }
+}

@@ -1,0 +1,153 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.GoText;
+
+namespace Netcd.Ctl.V3.Printing;
+
+/// <summary>Prints results in the format of <c>--write-out</c>. Keys and values pass through as bytes, except to a terminal.</summary>
+internal sealed class V3Output
+{
+    private const int FlushBytes = 64 * 1024;
+
+    private readonly Invocation _call;
+    private readonly ArrayBufferWriter<byte> _buffer = new();
+
+    /// <exception cref="CommandException">The format is unknown.</exception>
+    public V3Output(Invocation call)
+    {
+        _call = call;
+        Format = call.Global.Text("write-out");
+        if (!V3GlobalFlags.WriteOut.Choices.Contains(Format))
+        {
+            throw V3Exit.Error(V3Exit.BadFeature, "unsupported output format");
+        }
+    }
+
+    public string Format { get; }
+
+    public bool IsHex => _call.Global.Switch("hex");
+
+    /// <summary>Formats a size in SI units, as etcdctl does: <c>20 kB</c>, <c>1.2 MB</c>.</summary>
+    public static string Size(long bytes)
+    {
+        var exponent = bytes < 1000 ? 0 : (bytes.ToString(CultureInfo.InvariantCulture).Length - 1) / 3;
+        var value = Math.Floor((bytes / Math.Pow(1000, exponent) * 10) + 0.5) / 10;
+        var unit = exponent == 0 ? "B" : $"{" kMGTPE"[exponent]}B";
+        return value < 10 && exponent > 0 ? $"{value:F1} {unit}" : $"{Math.Round(value, MidpointRounding.ToEven)} {unit}";
+    }
+
+    public static string Bool(bool value) => value ? "true" : "false";
+
+    /// <summary>Prints a result and flushes it. Results of concurrent callers do not mix.</summary>
+    /// <exception cref="CommandException">The result does not have this format.</exception>
+    public void Print(V3Result result)
+    {
+        lock (_buffer)
+        {
+            switch (result.IgnoresFormat ? "simple" : Format)
+            {
+                case "simple":
+                    result.Simple(this);
+                    break;
+                case "fields" when result.Fields is { } fields:
+                    fields(this);
+                    break;
+                case "json" when result.Json is { } json:
+                    Line($"{json()}");
+                    break;
+                case "table" when result.Table is { } table:
+                    Lines(table.Draw());
+                    break;
+                case "protobuf" when result.Protobuf is { } message:
+                    _buffer.Write(message.ToByteArray());
+                    break;
+                default:
+                    throw V3Exit.Error(V3Exit.BadFeature, $"{Format} not supported as output format");
+            }
+
+            Flush();
+        }
+    }
+
+    /// <summary>Prints a line in any format.</summary>
+    public void Print(string line) => Print(V3Result.Always(line));
+
+    public void Line(string text) => Line(ArgumentBytes.Encode(text));
+
+    public void Lines(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            Line(line);
+        }
+    }
+
+    /// <summary>Prints a key or value on its own line, in hexadecimal with <c>--hex</c>.</summary>
+    public void Data(ByteString bytes)
+    {
+        if (IsHex)
+        {
+            Line(string.Concat(bytes.Select(part => $"\\x{part:x2}")));
+        }
+        else
+        {
+            Line(bytes.Span);
+        }
+    }
+
+    public void Field(string name, string text) => Line($"\"{name}\" : {text}");
+
+    public void Field(string name, Int128 number) => Field(name, number.ToString(CultureInfo.InvariantCulture));
+
+    public void Field(string name, bool value) => Field(name, Bool(value));
+
+    public void Field(string name, ByteString bytes) => Field(name, GoQuote.Quote(bytes.Span));
+
+    public void QuotedField(string name, string text) => Field(name, GoStrings.Quote(text));
+
+    public void Header(ResponseHeader? header)
+    {
+        header ??= new ResponseHeader();
+        Field("ClusterID", header.ClusterId);
+        Field("MemberID", header.MemberId);
+        Field("Revision", header.Revision);
+        Field("RaftTerm", header.RaftTerm);
+    }
+
+    private void Line(ReadOnlySpan<byte> bytes)
+    {
+        _buffer.Write(_call.Console.IsOutputTerminal ? EscapeControls(bytes) : bytes);
+        _buffer.Write("\n"u8);
+        if (_buffer.WrittenCount >= FlushBytes)
+        {
+            Flush();
+        }
+    }
+
+    private void Flush()
+    {
+        _call.Console.WriteBytes(_buffer.WrittenSpan);
+        _buffer.ResetWrittenCount();
+    }
+
+    /// <summary>Escapes control characters and invalid UTF-8, so that stored data cannot send commands to the terminal.</summary>
+    private static byte[] EscapeControls(ReadOnlySpan<byte> bytes)
+    {
+        var text = new StringBuilder();
+        while (!bytes.IsEmpty)
+        {
+            var isValid = Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done;
+            text.Append(isValid && (!Rune.IsControl(rune) || rune.Value is '\n' or '\t')
+                ? rune.ToString()
+                : string.Concat(bytes[..length].ToArray().Select(part => $"\\x{part:x2}")));
+            bytes = bytes[length..];
+        }
+
+        return Encoding.UTF8.GetBytes(text.ToString());
+    }
+}

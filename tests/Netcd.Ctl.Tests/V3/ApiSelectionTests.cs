@@ -1,0 +1,76 @@
+using System.Text;
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Tests.V3;
+
+/// <summary>Tests which API a command line goes to, and what the two command tables share.</summary>
+public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlServer>
+{
+    [Theory]
+    [InlineData("netcdctl get /k", "two\n")]
+    [InlineData("etcdctl get /k", "two\n")]
+    [InlineData("ETCDCTL_API=2 etcdctl get /k", "two\n")]
+    [InlineData("ETCDCTL_API=3 etcdctl get /k", "/k\nthree\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl get /k", "/k\nthree\n")]
+    [InlineData("netcdctl get /k --prefix", "/k\nthree\n")]
+    [InlineData("netcdctl -wsimple get /k", "/k\nthree\n")]
+    [InlineData("netcdctl --user a:b get /k", "/k\nthree\n")]
+    [InlineData("netcdctl --password-file --hex get /k", "two\n")] // A value is no flag.
+    [InlineData("netcdctl get /k -- --prefix", "two\n")]
+    [InlineData("netcdctl --cacert= get /k", "two\n")] // netcdctl's v2 commands have this flag; those of etcdctl do not.
+    [InlineData("etcdctl --cacert= get /k", "Error: empty string is passed to --cacert option\n")]
+    [InlineData("ETCDCTL_API=2 etcdctl del /none", "0\n")]
+    [InlineData("ETCDCTL_API=2 etcdctl auth status", "Authentication Status: false\nAuthRevision: 1\n")]
+    [InlineData("etcdctl compact x", "Error: strconv.ParseInt: parsing \"x\": invalid syntax\n")]
+    [InlineData("etcdctl ge /k", "No help topic for 'ge'\n")]
+    [InlineData("ETCDCTL_API=3 etcdctl ls /k", "/k\n")]
+    [InlineData("ETCDCTL_API=4 etcdctl get /k", "unsupported API version: 4\n")]
+    [InlineData("netcdctl snapshot safe x",
+        "Error: unknown command \"safe\" for \"netcdctl snapshot\"; netcdctl snapshot --help lists the commands\n")]
+    public async Task The_command_the_variable_and_the_flags_choose_the_API(string line, string expected)
+    {
+        await server.RunAsync("netcdctl set /k two");
+        await server.RunAsync("netcdctl put /k three");
+
+        var result = await server.RunAsync(line);
+
+        Assert.Equal(expected, result.Output + result.Errors);
+    }
+
+    [Fact]
+    public async Task A_v2_get_that_misses_says_whether_v3_has_the_key()
+    {
+        await server.RunAsync("netcdctl put only3 x");
+
+        var (found, missing) = (await server.RunAsync("etcdctl get only3"), await server.RunAsync("etcdctl get nowhere"));
+
+        Assert.Equal((4, "", 4), (found.ExitCode, found.Output, missing.ExitCode));
+        Assert.Matches("^Error:  100: Key not found .*\nThe v3 API has the key \"only3\". Set ETCDCTL_API=3 to read it.\n$", found.Errors);
+        Assert.Matches("^Error:  100: Key not found .*\n$", missing.Errors);
+    }
+
+    [Fact]
+    public async Task Own_commands_run_with_the_variable_and_the_flags_of_v3()
+    {
+        var result = await server.RunAsync("ETCDCTL_API=3 netcdctl --user a --password b doctor -w json --dial-timeout 30s");
+
+        Assert.StartsWith("{", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Debug_output_and_warnings_hold_no_password()
+    {
+        var result = await server.RunAsync("ETCDCTL_PASWORD=secret netcdctl --debug --user a:secret --password secret put debug x");
+
+        Assert.Contains("ETCDCTL_PASWORD", result.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_passwords_of_v3_flags_are_hidden_from_process_listings()
+    {
+        const string Line = "etcdctl\0--user=a:one\0--password\0t:wo\0--dest-password=three\0--new-user-password\0four\0a:b\0";
+
+        Assert.Equal(["one", "t:wo", "three", "four"], ProcessCommandLine.PasswordsIn(Encoding.UTF8.GetBytes(Line)).Select(at => Line[at]));
+    }
+}

@@ -1,0 +1,177 @@
+using System.Text;
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.V3.Cluster;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Ctl.Tests.V3;
+
+/// <summary>Tests what the differential test cannot compare: commands that run until a signal, start programs or take long.</summary>
+[Trait("Takes", "Long")]
+public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServer>
+{
+    [Fact]
+    public async Task A_lock_waits_for_that_of_etcdctl_and_is_released_by_a_signal()
+    {
+        using var first = server.Start(ServerProgram.Etcd35Tool("etcdctl"), "lock m --ttl 600");
+        await PrintsAsync(first, "m/");
+        using var second = server.Start("lock m --ttl 600");
+        await UntilKeysAsync("m/", count: 2);
+        using var third = server.Start("lock m --ttl 600 -- sh -c 'echo $ETCD_LOCK_KEY $ETCD_LOCK_REV'");
+        await UntilKeysAsync("m/", count: 3);
+        Assert.Equal("", second.Output);
+
+        first.Signal(UnixSignal.Terminate);
+        await PrintsAsync(second, "m/");
+        Assert.Equal("", third.Output);
+        second.Signal(UnixSignal.Terminate);
+
+        Assert.Equal((0, 0), (await second.WaitForExitAsync(), await third.WaitForExitAsync()));
+        Assert.Matches("^m/[0-9a-f]+ [0-9]+\n$", third.Output);
+        await UntilKeysAsync("m/", count: 0);
+    }
+
+    [Fact]
+    public async Task An_observer_prints_each_leader_and_a_waiting_candidate_withdraws()
+    {
+        using var first = server.Start("elect e one");
+        await PrintsAsync(first, "\none\n");
+        using var observer = server.Start("elect e --listen");
+        await PrintsAsync(observer, "\none\n");
+        using var second = server.Start("elect e two");
+        await UntilKeysAsync("e/", count: 2);
+        using var third = server.Start(ServerProgram.Etcd35Tool("etcdctl"), "elect e three");
+        await UntilKeysAsync("e/", count: 3);
+
+        second.Signal(UnixSignal.Terminate);
+        Assert.Equal((1, "Error: context canceled\n"), (await second.WaitForExitAsync(), second.Errors));
+        first.Signal(UnixSignal.Terminate);
+        await PrintsAsync(third, "\nthree\n");
+        await PrintsAsync(observer, "\nthree\n");
+
+        Assert.Equal((0, first.Output + third.Output), (await first.WaitForExitAsync(), observer.Output));
+    }
+
+    [Fact]
+    public async Task A_mirror_copies_and_follows_a_prefix_even_if_a_revision_exceeds_one_transaction()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => PutAsync($"from/{number}", "x")));
+        using var mirror = server.Start($"make-mirror --prefix from/ --dest-prefix to/ {server.Url}");
+        await UntilKeysAsync("to/", count: 200);
+
+        await server.RunAsync("netcdctl del from/ --prefix");
+        await PutAsync("from/new", "y");
+
+        await UntilKeysAsync("to/new", count: 1);
+        Assert.Equal("to/new\ny\n", (await server.RunAsync("netcdctl get to/ --prefix")).Output);
+    }
+
+    [Fact]
+    public async Task A_watch_passes_each_event_to_a_command_and_reports_progress_on_request()
+    {
+        var revision = (await PutAsync("w", "a \"b\"")).Header.Revision;
+
+        var result = await NetcdctlProcess.ShellAsync(
+            """
+            coproc netcdctl --endpoints "$1" watch -i
+            echo "watch w --rev $2 -- sh -c 'echo \$ETCD_WATCH_EVENT_TYPE \$ETCD_WATCH_KEY \$ETCD_WATCH_VALUE'" >&"${COPROC[1]}"
+            for line in 1 2 3 4 5; do
+                if [ $line = 5 ]; then echo progress >&"${COPROC[1]}"; fi
+                read -r -t 30 text <&"${COPROC[0]}"; echo "$text"
+            done
+            """,
+            server.Url,
+            $"{revision}");
+
+        Assert.Equal($"PUT\nw\na \"b\"\n\"PUT\" \"w\" \"a \\\"b\\\"\"\nprogress notify: {revision}\n", result.Output);
+    }
+
+    [Fact]
+    public async Task Bytes_pass_through_pipes_and_are_escaped_for_a_terminal()
+    {
+        var piped = await NetcdctlProcess.ShellAsync(
+            """
+            export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$1
+            printf '\xff\0\e[2J' | netcdctl put $'b\xfe' && netcdctl get $'b\xfe' | od -An -tx1
+            """,
+            server.Url);
+        using var output = new StringWriter();
+        using var terminal = new Terminal(Stream.Null, output, TextWriter.Null) { IsOutputTerminal = true };
+        await Program.RunAsync("netcdctl", ["get", "b", "--prefix", "--endpoints", server.Url], terminal, new Dictionary<string, string>());
+
+        Assert.Equal("OK\n 62 fe 0a ff 00 1b 5b 32 4a 0a\n", piped.Output);
+        Assert.Equal("b\\xfe\n\\xff\\x00\\x1b[2J\n", output.ToString());
+    }
+
+    [Fact]
+    public async Task A_transaction_compares_leases()
+    {
+        await server.Client.Leases.GrantAsync(new LeaseGrantRequest { ID = 0x1a, TTL = 600 });
+        await server.RunAsync("netcdctl put leased x --lease 1a");
+
+        Assert.Equal("SUCCESS\n", (await server.RunAsync("netcdctl txn", "lease(\"leased\") = \"1a\"\n\n\n\n")).Output);
+        Assert.Equal("FAILURE\n", (await server.RunAsync("netcdctl txn", "lease(\"leased\") = \"0\"\n\n\n\n")).Output);
+    }
+
+    [Fact]
+    public async Task The_checks_report_and_delete_their_keys_and_no_others()
+    {
+        using var output = new StringWriter();
+        using var console = new Terminal(Stream.Null, output, TextWriter.Null);
+        var workload = new CheckCommands.Workload(Clients: 3, PutsPerSecond: 100, Keys: 50);
+        await PutAsync("taken/k", "x");
+
+        await CheckCommands.PerfAsync(CallOf("perf", "--auto-defrag"), workload, TimeSpan.FromMilliseconds(200));
+        var exitCode = await CheckCommands.DatascaleAsync(CallOf("datascale"), workload);
+        var refused = await server.RunAsync("netcdctl check perf --prefix taken/");
+
+        Assert.Matches(
+            "^Defragmenting .*\nDefragmented .*\n.*Throughput .* writes/s\n.*Slowest request took.*s\n.*Stddev .*s\n(PASS|FAIL)\n"
+                + "Start data scale check for work load \\[50 key-value pairs, .*\nPASS: Approximate system memory used : .* MB.\n$",
+            output.ToString());
+        Assert.Equal((0, 3), (exitCode, refused.ExitCode));
+        await UntilKeysAsync("/etcdctl-check", count: 0);
+        await UntilKeysAsync("taken/", count: 1);
+
+        Invocation CallOf(string name, params string[] words)
+        {
+            var global = new ParsedFlags([.. V3GlobalFlags.All, .. V3GlobalFlags.Extra]);
+            var flags = new ParsedFlags(CheckCommands.Group.Subcommands.Single(command => command.Name == name).Flags) { Global = global };
+            Assert.Null(PosixFlagParser.Parse([.. words, "--endpoints", server.Url], flags));
+            return new Invocation(flags, global, console, new Dictionary<string, string>());
+        }
+    }
+
+    [Fact]
+    public async Task The_v2_check_finds_keys_that_are_only_in_the_log()
+    {
+        using var directory = new TemporaryDirectory();
+        using var member = await ServerProcess.StartAsync(ServerProgram.Etcd35, new() { DataDir = directory.Child("data") });
+        await Netcdctl.RunAtAsync(member.Options.ClientUrl, "set", "/_hidden", "x");
+        await member.StopAsync();
+
+        var result = await Netcdctl.RunAsync("etcdutl", ["check", "v2store", "--data-dir", directory.Child("data")], input: "");
+
+        Assert.Equal((1, "Error: detected custom content in v2store\n"), (result.ExitCode, result.Errors));
+    }
+
+    private static Task<string> PrintsAsync(ChildProcess process, string text) => Poll.UntilAsync(
+        $"it prints {text}",
+        () => Task.FromResult(process.Output.Contains(text, StringComparison.Ordinal) ? text : null),
+        () => process.Output + process.Errors);
+
+    private Task<PutResponse> PutAsync(string key, string value) =>
+        server.Client.Keys.PutAsync(new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(value, Encoding.UTF8) });
+
+    private Task<string> UntilKeysAsync(string prefix, int count)
+    {
+        var range = Client.V3.Keys.V3KeyRange.Prefix(prefix);
+        return Poll.UntilAsync(
+            $"{prefix} has {count} keys",
+            async () => (await server.Client.Keys.RangeAsync(new() { Key = range.Key, RangeEnd = range.End })).Count == count ? "" : null,
+            explain: () => "");
+    }
+}

@@ -56,7 +56,7 @@ public sealed record NetcdV3ClientOptions
     /// <summary>The clock for request timeouts, backoff and lease renewals. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Called when an attempt fails at an unavailable endpoint, whether or not it is retried. Null for none.</summary>
+    /// <summary>Called when an attempt fails at an unavailable endpoint, and when a request times out. Null for none.</summary>
     public Action<NetcdV3Exception>? OnTransientFailure { get; init; }
 
     /// <summary>Wraps the HTTP handler of each endpoint, for example to count or trace requests. Null for none.</summary>

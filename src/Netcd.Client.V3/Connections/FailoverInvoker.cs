@@ -79,11 +79,7 @@ internal sealed class FailoverInvoker : IDisposable
                 Endpoint = _channels[history.Channel].Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
             };
-            if (failure.MayHaveBeenApplied)
-            {
-                Options.OnTransientFailure?.Invoke(failure);
-            }
-
+            Options.OnTransientFailure?.Invoke(failure);
             throw failure;
         }
     }

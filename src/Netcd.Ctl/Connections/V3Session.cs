@@ -10,18 +10,16 @@ namespace Netcd.Ctl.Connections;
 internal sealed class V3Session : IDisposable
 {
     private const string DeadlineExceeded = "context deadline exceeded";
-    private const int WarningsRememberedMax = 100;
 
-    private readonly Invocation _call;
     private readonly List<NetcdV3Client> _clients = [];
-    private readonly HashSet<string> _warnings = [];
+    private readonly V3FailureLog _failures;
 
     /// <param name="call">The invocation.</param>
     /// <param name="waitsForever">Whether the command has no timeout unless <c>--command-timeout</c> is given, as in etcdctl.</param>
     /// <exception cref="CommandException">A flag or variable is invalid.</exception>
     public V3Session(Invocation call, bool waitsForever)
     {
-        _call = call;
+        _failures = new V3FailureLog(call);
         V3Variables.Apply(call);
         Output = new V3Output(call);
         Target = V3Target.OfGlobalFlags(
@@ -78,7 +76,7 @@ internal sealed class V3Session : IDisposable
 
     public Task<NetcdV3Client> ConnectAsync() => ConnectAsync(Target);
 
-    /// <summary>Creates a client and logs in within <c>--dial-timeout</c>.</summary>
+    /// <summary>Creates a client and logs in.</summary>
     /// <exception cref="CommandException">The login failed.</exception>
     public async Task<NetcdV3Client> ConnectAsync(V3Target target)
     {
@@ -97,7 +95,7 @@ internal sealed class V3Session : IDisposable
     /// <summary>Creates a client for one endpoint, which logs in at its first request.</summary>
     public NetcdV3Client CreateClient(string endpoint) => CreateClient(Target with { Endpoints = [endpoint] });
 
-    /// <summary>Logs in within <c>--dial-timeout</c>.</summary>
+    /// <summary>Logs in within <c>--dial-timeout</c> for each endpoint.</summary>
     public static async Task LoginAsync(NetcdV3Client client)
     {
         if (client.Options.UserName is null)
@@ -105,14 +103,18 @@ internal sealed class V3Session : IDisposable
             return;
         }
 
-        using var timeout = new CancellationTokenSource(client.Options.ConnectTimeout, client.Options.Time);
+        var options = client.Options;
+        using var timeout = new CancellationTokenSource(
+            V3Target.Clamp(options.ConnectTimeout * options.Endpoints.Count, TimeSpan.Zero), options.Time);
         try
         {
             await client.LoginAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            throw new NetcdV3Exception(StatusCode.DeadlineExceeded, DeadlineExceeded);
+            var failure = new NetcdV3Exception(StatusCode.DeadlineExceeded, "no login within --dial-timeout");
+            options.OnTransientFailure?.Invoke(failure);
+            throw failure;
         }
     }
 
@@ -126,26 +128,12 @@ internal sealed class V3Session : IDisposable
         }
 
         var client = new NetcdV3Client(
-            target.Options with { Endpoints = [.. target.Endpoints.Select(target.UrlOf)], OnTransientFailure = WarnOnce });
+            target.Options with { Endpoints = [.. target.Endpoints.Select(target.UrlOf)], OnTransientFailure = _failures.Add });
         lock (_clients)
         {
             _clients.Add(client);
         }
 
         return client;
-    }
-
-    /// <summary>Reports why an attempt failed, since the final error says only that the deadline was exceeded.</summary>
-    private void WarnOnce(NetcdV3Exception failure)
-    {
-        var reason = failure.InnerException is { } cause ? TlsErrorMessages.ToGoMessage(cause, failure.Endpoint?.Host ?? "") : null;
-        var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
-        lock (_warnings)
-        {
-            if (_warnings.Count < WarningsRememberedMax && _warnings.Add(text))
-            {
-                Warn(_call, failure.MayHaveBeenApplied ? "the write may have been applied" : "request failed", "error", text);
-            }
-        }
     }
 }

@@ -1,5 +1,11 @@
 using System.Text;
+using Grpc.Core;
+using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.Time;
 
 namespace Netcd.Ctl.Tests.V3;
 
@@ -55,6 +61,24 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         var result = await server.RunAsync("ETCDCTL_API=3 netcdctl --user a --password b doctor -w json --dial-timeout 30s");
 
         Assert.StartsWith("{", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failover_is_silent_and_a_timeout_names_its_cause()
+    {
+        var down = $"http://127.0.0.1:{FreePorts.Take()}";
+        var clock = new TestClock(DateTimeOffset.UnixEpoch);
+        using var errors = new StringWriter();
+        using var console = new Terminal(Stream.Null, TextWriter.Null, errors);
+        var log = new V3FailureLog(new Invocation(new([]), new([]), console, new Dictionary<string, string>()) { Clock = clock });
+
+        var result = await Netcdctl.RunAtAsync($"{down},{server.Url}", "put", "failover", "x");
+        log.Add(new NetcdV3Exception(StatusCode.Unavailable, "Connection refused") { Endpoint = new Uri(down) });
+        var before = errors.ToString();
+        log.Add(new NetcdV3Exception(StatusCode.DeadlineExceeded, "no response"));
+
+        Assert.Equal(("OK\n", "", ""), (result.Output, result.Errors, before));
+        Assert.EndsWith($"\"error\":\"{down}: Connection refused\"}}\n", errors.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,54 @@
+using Grpc.Core;
+using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>Reports why attempts failed, since etcdctl's error says only that the deadline was exceeded.</summary>
+/// <remarks>A successful failover stays silent, as in etcdctl. A failure is reported when it persists or ends in a timeout.</remarks>
+internal sealed class V3FailureLog(Invocation call)
+{
+    private const int FailuresMax = 100;
+
+    private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time at which each failure first occurred; null once it is reported.</summary>
+    private readonly Dictionary<string, long?> _failures = [];
+
+    public void Add(NetcdV3Exception failure)
+    {
+        var reason = failure.InnerException is { } cause ? TlsErrorMessages.ToGoMessage(cause, failure.Endpoint?.Host ?? "") : null;
+        var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
+        lock (_failures)
+        {
+            if (failure.MayHaveBeenApplied)
+            {
+                if (_failures.Count < FailuresMax && _failures.TryAdd($"write to {text}", null))
+                {
+                    V3Session.Warn(call, "the write may have been applied", "error", text);
+                }
+            }
+            else if (failure.Status == StatusCode.DeadlineExceeded)
+            {
+                _failures.Where(known => known.Value is not null).Select(known => known.Key).ToList().ForEach(Report);
+            }
+            else if (_failures.TryGetValue(text, out var first))
+            {
+                if (first is not null && call.Clock.GetElapsedTime(first.Value) >= QuietPeriod)
+                {
+                    Report(text);
+                }
+            }
+            else if (_failures.Count < FailuresMax)
+            {
+                _failures[text] = call.Clock.GetTimestamp();
+            }
+        }
+    }
+
+    private void Report(string text)
+    {
+        _failures[text] = null;
+        V3Session.Warn(call, "request failed", "error", text);
+    }
+}

@@ -137,7 +137,8 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             throw RpcErrors.WrongDowngradeVersionFormat();
         }
 
-        if (!Version.TryParse(member.Cluster.Version, out var current) || (target.Major, target.Minor + 1) != (current.Major, current.Minor))
+        if (!Version.TryParse(member.Cluster.Version, out var current)
+            || (target.Major, target.Minor + 1) != (current.Major, current.Minor))
         {
             throw RpcErrors.InvalidDowngradeTarget();
         }

@@ -66,8 +66,8 @@ public sealed class StoredV3Data : IDisposable
             var hasAuthState = UsersMarker.HasAuthState(file, reader);
             if (isTakenOver && !reader.IsUnmodified && (hasV3Data || hasAuthState))
             {
-                return new StoredV3Data(
-                    file, IndexOf(file, reader), [.. BucketsOf(reader).Select(all => BackendCheckpoint.WithUsersMarker(all, hasAuthState))]);
+                var marked = BucketsOf(reader).Select(bucket => BackendCheckpoint.WithUsersMarker(bucket, hasAuthState));
+                return new StoredV3Data(file, IndexOf(file, reader), [.. marked]);
             }
 
             if (reader.HasKeys(BoltLayout.KeyBucket) == true)

@@ -108,7 +108,8 @@ internal sealed class PeerCapabilities(
             lock (_gate)
             {
                 var unconfirmed = UpdatePeers().FindAll(
-                    peer => !Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer) || !peer.Probe.IsCompleted);
+                    peer => !Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer)
+                        || !peer.Probe.IsCompleted);
                 isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
                 probes = Task.WhenAll(unconfirmed.Select(Probe));
             }

@@ -16,7 +16,8 @@ internal sealed record V3GatewayClient(ServerOptions Server, string? Token = nul
     public async Task<RawResponse> SendAsync(string method, string json)
     {
         using var connection = await RawConnection.OpenAsync(Server.Address, Server.ClientPort);
-        return await connection.ExchangeAsync(RawRequest.Create("POST", $"/v3/{method}", Token is null ? [] : [("Authorization", Token)], json));
+        return await connection.ExchangeAsync(
+            RawRequest.Create("POST", $"/v3/{method}", Token is null ? [] : [("Authorization", Token)], json));
     }
 
     /// <summary>Makes a call that must succeed.</summary>

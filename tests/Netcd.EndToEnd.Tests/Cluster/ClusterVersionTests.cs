@@ -23,7 +23,8 @@ public sealed class ClusterVersionTests
             var (release, cluster) = isEtcd35 ? ("3.5.33", "3.5.0") : ("3.4.23", "3.4.0");
             Assert.Equal($$"""{"etcdserver":"3.5.33","etcdcluster":"{{cluster}}"}""", (await server.GetAsync("/version")).Body);
             Assert.Equal(
-                $$"""{"etcdserver":"{{release}}","etcdcluster":"{{cluster}}"}""", (await peer.ExchangeAsync(RawRequest.Get("/version"))).Body);
+                $$"""{"etcdserver":"{{release}}","etcdcluster":"{{cluster}}"}""",
+                (await peer.ExchangeAsync(RawRequest.Get("/version"))).Body);
             Assert.Equal(isEtcd35 ? """{"health":"true","reason":""}""" : """{"health":"true"}""", (await server.GetAsync("/health")).Body);
             Assert.Equal(isEtcd35 ? 400 : 412, (await client.SendAsync("auth/enable", "{}")).Status);
             Assert.Equal(isEtcd35, (await client.CallAsync("maintenance/alarm"))["header"] is not null);

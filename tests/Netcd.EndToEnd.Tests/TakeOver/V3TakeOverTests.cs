@@ -82,6 +82,31 @@ public sealed class V3TakeOverTests
     }
 
     [Fact]
+    public async Task Alarms_and_users_without_any_key_are_taken_over_for_good()
+    {
+        using var directory = new TemporaryDirectory();
+        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--bcrypt-cost=4"] };
+        var anonymous = new V3GatewayClient(options);
+        using (var etcd = await ServerProcess.StartAsync(TestServers.Etcd, options))
+        {
+            await anonymous.CallAsync("maintenance/alarm", """{"action":"ACTIVATE","memberID":7,"alarm":"NOSPACE"}""");
+            await anonymous.CallAsync("auth/user/add", V3GatewayClient.Login("root", "root"));
+            await anonymous.CallAsync("auth/user/grant", """{"user":"root","role":"root"}""");
+            await anonymous.CallAsync("auth/enable");
+            await etcd.StopAsync();
+        }
+
+        for (var start = 0; start < 2; start++)
+        {
+            using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, options);
+            Assert.Equal(400, (await anonymous.SendAsync("kv/range", V3Json.Key("k").ToJsonString())).Status);
+            var alarms = await (await anonymous.LogInAsync("root", "root")).CallAsync("maintenance/alarm");
+            Assert.Equal("""[{"memberID":"7","alarm":"NOSPACE"}]""", alarms["alarms"]?.ToJsonString());
+            await netcd.KillAsync();
+        }
+    }
+
+    [Fact]
     public async Task A_failed_take_over_changes_no_file()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.5.30-v3-kill9");

@@ -28,7 +28,9 @@ internal static class SecuredCluster
     }
 
     public static string Permission(string role, string key, string end) =>
-        $$$"""{"name":"{{{role}}}","perm":{"permType":"READWRITE","key":"{{{V3Json.Encode(key)}}}","range_end":"{{{V3Json.Encode(end)}}}"}}""";
+        $$$"""
+        {"name":"{{{role}}}","perm":{"permType":"READWRITE","key":"{{{V3Json.Encode(key)}}}","range_end":"{{{V3Json.Encode(end)}}}"}}
+        """;
 
     /// <summary>Logs in. An etcd refuses that until it has applied the entry that enables authentication.</summary>
     public static async Task<V3GatewayClient> AsAsync(this ProcessMember member, string user)

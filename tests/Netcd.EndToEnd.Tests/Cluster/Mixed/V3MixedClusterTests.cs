@@ -38,7 +38,8 @@ public sealed class V3MixedClusterTests
         await root.CallAsync("auth/status"); // etcd 3.4 would panic at an entry for it.
         await root.CallAsync("auth/user/add", V3GatewayClient.Login("late", "late"));
         await etcd.AsAsync("late");
-        Assert.Equal(400, (await new V3GatewayClient(etcd.Options).SendAsync("auth/authenticate", V3GatewayClient.Login("late", ""))).Status);
+        var withoutPassword = await new V3GatewayClient(etcd.Options).SendAsync("auth/authenticate", V3GatewayClient.Login("late", ""));
+        Assert.Equal(400, withoutPassword.Status);
     }
 
     [Theory]

@@ -69,6 +69,7 @@ public sealed class V3ReplacementTests
 
         await v2.AssertNothingLostAsync();
         await v3.AssertNothingLostAsync(new V3GatewayClient(cluster.Members[0].Options));
-        Assert.Single((await Task.WhenAll(cluster.Members.Select(static member => new V3GatewayClient(member.Options).HashAsync()))).Distinct());
+        var hashes = await Task.WhenAll(cluster.Members.Select(static member => new V3GatewayClient(member.Options).HashAsync()));
+        Assert.Single(hashes.Distinct());
     }
 }

@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using Netcd.LoadTest.Clients;
+using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Measures;
+using Netcd.LoadTest.Servers;
+
+namespace Netcd.LoadTest.Workloads.V3;
+
+/// <summary>Starts a server on a copy of a directory in which etcd has stored 2 GB, and measures the time to the first read.</summary>
+internal sealed class TakeOverWorkload(string? etcdCommand, int keyCount) : BenchWorkload("v3takeover")
+{
+    private const string Prefix = "big";
+    private const string QuotaFlag = "--quota-backend-bytes 8000000000";
+
+    private readonly int _valueBytes = 2_000_000_000 / keyCount;
+    private string? _original;
+
+    public override Measurement Measure(BenchTarget target)
+    {
+        using var server = target.Start();
+        server.WaitUntilWritable();
+        server.Kill();
+        _original ??= Fill(Path.Combine(Path.GetDirectoryName(server.Folder)!, "take-over"));
+        Directory.Delete($"{server.Folder}/data", recursive: true);
+        Run("cp", "-a", _original, $"{server.Folder}/data");
+        Run("sync");
+
+        server.ExtraFlags = QuotaFlag;
+        var start = Stopwatch.GetTimestamp();
+        server.Restart();
+        server.WaitFor(V3CallTemplates.Get(Prefix, isSerializable: false), keyCount - 1, _valueBytes);
+        var ready = Stopwatch.GetElapsedTime(start);
+        return new Measurement(
+            [new("ms to first read", ready.TotalMilliseconds, Better.Lower), new("RSS MB", server.RssMB, Better.Lower)], 0);
+    }
+
+    private static void Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(program, arguments);
+        process.WaitForExit();
+    }
+
+    /// <summary>Returns the data directory of a stopped etcd.</summary>
+    private string Fill(string folder)
+    {
+        using var etcd = new BenchServer($"{etcdCommand ?? BenchBinaries.InstallEtcd()} {QuotaFlag}", folder, MemberSpec.Standalone());
+        etcd.WaitUntilWritable();
+        var fill = ClosedLoop.RunGrpc(
+            etcd.Endpoint, IKeyApi.Clients, concurrency: 1, () => V3CallTemplates.Put(Prefix, _valueBytes), KeySource.EachOnce(keyCount),
+            TimeSpan.MaxValue);
+        etcd.Terminate();
+        etcd.WaitForExit();
+        Directory.Move($"{folder}/data", $"{folder}-data");
+        return fill.ErrorCount == 0 ? $"{folder}-data" : throw new InvalidOperationException($"etcd failed {fill.ErrorCount} puts.");
+    }
+}

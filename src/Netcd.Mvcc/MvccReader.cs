@@ -48,7 +48,10 @@ public class MvccReader
     /// <summary>Returns the store's size, in constant time.</summary>
     public MvccSize ReadSize() => Data.Size;
 
-    /// <summary>Returns an upper bound on the number of keys that a range read scans. Much faster than the read.</summary>
+    /// <summary>Returns an upper bound on the number of keys that a range read scans. Much faster than a long read.</summary>
+    public long CountScannedAtMost(RangeRequest request) => MvccView.Of(Data).CountScannedAtMost(request);
+
+    /// <summary>Returns an upper bound on the number of keys in a range, including deleted keys that are not compacted yet.</summary>
     public long CountAtMost(KeyRange keys) => keys.IsOneKey ? 1 : Data.Index.CountAtMost(keys);
 
     /// <summary>Reads keys.</summary>

@@ -97,6 +97,10 @@ internal sealed class MvccState
             LinkJump(Log.At(address), previous);
             Log.Replace(previous, revision.Main);
             Index[position] = address;
+            if (wasLive == isTombstone)
+            {
+                Index.AddLiveKeys(position, isTombstone ? -1 : 1, revision.Main);
+            }
         }
         else
         {

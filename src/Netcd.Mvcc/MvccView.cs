@@ -36,10 +36,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         }
 
         var revision = request.Revision <= 0 ? Current : request.Revision;
-
-        // As in etcd, the limit then applies before sorting.
-        var isLimitedFirst = request.Order == SortOrder.None && !request.IsFiltered && request.Limit is > 0 and < long.MaxValue;
-        var wanted = request.CountOnly ? 0 : isLimitedFirst ? request.Limit + 1 : long.MaxValue;
+        var wanted = RangeOrder.KeysNeeded(request);
         var found = new List<KeyRecord>(CapacityFor(request, wanted)); // Presized, since growing would copy the list repeatedly.
         var count = 0L;
         if (request.Keys.IsOneKey)
@@ -53,7 +50,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         else
         {
             var walk = new KeyCursor(Data.Index, request.Keys.Key.Span);
-            while (walk.MoveNext() && walk.Current is var newest && request.Keys.EndsAfter(newest.Key))
+            while (found.Count < wanted && walk.MoveNext() && walk.Current is var newest && request.Keys.EndsAfter(newest.Key))
             {
                 if (TryFindAt(newest, revision, out var record))
                 {
@@ -61,6 +58,8 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
                     Add(record);
                 }
             }
+
+            count = found.Count < wanted ? count : Count(request.Keys, revision);
         }
 
         var hasMore = RangeOrder.Apply(request, found);
@@ -80,8 +79,52 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         }
     }
 
+    /// <summary>Returns an upper bound on the number of keys that <see cref="Range"/> scans.</summary>
+    public long CountScannedAtMost(RangeRequest request)
+    {
+        if (request.Keys.IsOneKey)
+        {
+            return 1;
+        }
+
+        var (counted, others) = (0L, 0L);
+        foreach (var (node, liveKeys) in Data.Index.Cover(request.Keys, request.Revision <= 0 ? Current : request.Revision))
+        {
+            counted += liveKeys ?? 0;
+            others += node.Count - (liveKeys ?? 0); // Tombstones, and leaves that are counted key by key.
+        }
+
+        return others + Math.Min(counted, RangeOrder.KeysNeeded(request));
+    }
+
+    /// <summary>Counts the keys of a range at a revision, from the counts in the index wherever they hold.</summary>
+    private long Count(KeyRange keys, long revision)
+    {
+        Span<long> slots = stackalloc long[KeyLeaf.Capacity];
+        var count = 0L;
+        foreach (var (node, liveKeys) in Data.Index.Cover(keys, revision))
+        {
+            count += liveKeys ?? CountIn(slots[..((KeyLeaf)node).CopyTo(slots)], keys, revision);
+        }
+
+        return count;
+    }
+
+    private int CountIn(ReadOnlySpan<long> leaf, KeyRange keys, long revision)
+    {
+        var end = keys.IsOpen ? leaf.Length : Data.Index.Search(leaf, keys.End.Span, out _);
+        var count = 0;
+        for (var slot = Data.Index.Search(leaf, keys.Key.Span, out _); slot < end; slot++)
+        {
+            count += TryFindAt(Data.Log.At(leaf[slot]), revision, out _) ? 1 : 0;
+        }
+
+        return count;
+    }
+
     private int CapacityFor(RangeRequest request, long wanted) =>
-        request.Keys.IsOneKey || request.IsFiltered ? 0 : (int)Math.Min(wanted, Data.Index.CountAtMost(request.Keys));
+        request.Keys.IsOneKey || request.IsFiltered ? 0
+        : (int)(wanted <= KeyLeaf.Capacity ? wanted : Math.Min(wanted, Data.Index.CountAtMost(request.Keys)));
 
     /// <summary>Returns why a range within a transaction cannot be read, or null if it can.</summary>
     public V3Error? FindError(MvccRequest request) => request switch

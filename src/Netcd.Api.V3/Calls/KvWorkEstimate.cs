@@ -31,5 +31,5 @@ internal static class KvWorkEstimate
         + txn.Success.Concat(txn.Failure).Sum(request => CostNs(store, request));
 
     private static long CostNs(MvccReader store, RangeRequest range) =>
-        store.CountAtMost(range.Keys) * (range.Target == SortTarget.Key ? KeyNs : DecodedKeyNs);
+        store.CountScannedAtMost(range) * (range.Target == SortTarget.Key ? KeyNs : DecodedKeyNs);
 }

@@ -1,18 +1,27 @@
-using Netcd.Mvcc.Requests;
-
 namespace Netcd.Mvcc.Keys;
 
-/// <summary>An inner node of the index: leaves in key order. Immutable, so splitting a leaf creates a new branch.</summary>
-internal sealed class KeyBranch(KeyLeaf[] leaves) : KeyIndexNode(leaves[0].Low)
+/// <summary>An inner node of the index: leaves in key order. Only its counts change, so splitting a leaf creates a new branch.</summary>
+internal sealed class KeyBranch : KeyIndexNode
 {
     public const int Capacity = 256;
 
-    public KeyLeaf[] Leaves => leaves;
+    private int _count;
 
-    /// <summary>The leaves that may hold keys of a range, given that the range overlaps this branch.</summary>
-    public ReadOnlySpan<KeyLeaf> LeavesOf(KeyRange keys)
+    public KeyBranch(KeyLeaf[] leaves)
+        : base(leaves[0].Low)
     {
-        var end = keys.IsOpen ? leaves.Length : Find(leaves, keys.End.Span) + 1;
-        return leaves.AsSpan(Math.Min(Find(leaves, keys.Key.Span), end)..end);
+        Leaves = leaves;
+        foreach (var leaf in leaves)
+        {
+            _count += leaf.Count;
+            AddLiveKeys(leaf.LiveKeys, leaf.LiveKeysSince);
+        }
     }
+
+    public KeyLeaf[] Leaves { get; }
+
+    public override int Count => Volatile.Read(ref _count);
+
+    /// <summary>Counts keys that were inserted into a leaf, or removed if <paramref name="count"/> is negative.</summary>
+    public void AddKeys(int count) => Volatile.Write(ref _count, _count + count);
 }

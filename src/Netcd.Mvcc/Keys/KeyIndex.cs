@@ -25,20 +25,32 @@ internal sealed class KeyIndex(RecordLog log)
     }
 
     /// <summary>Returns an upper bound on the number of keys in a range: the total of all leaves it overlaps. Any thread.</summary>
-    public int CountAtMost(KeyRange keys)
+    public int CountAtMost(KeyRange keys) => Cover(keys, long.MaxValue).Sum(static part => part.Node.Count);
+
+    /// <summary>
+    /// Returns the fewest nodes that cover a range, each with its number of keys at a revision. That number is null for a leaf whose keys
+    /// must be counted one by one: it is at an end of the range, or has changed since. Any thread.
+    /// </summary>
+    public IEnumerable<(KeyIndexNode Node, int? LiveKeys)> Cover(KeyRange keys, long revision)
     {
         var branches = Branches;
-        var end = keys.IsOpen ? branches.Length - 1 : KeyIndexNode.Find(branches, keys.End.Span);
-        var count = 0;
-        for (var branch = KeyIndexNode.Find(branches, keys.Key.Span); branch <= end; branch++)
+        var (firstBranch, lastBranch) = Overlapping(branches, keys);
+        for (var branch = firstBranch; branch <= lastBranch; branch++)
         {
-            foreach (var leaf in branches[branch].LeavesOf(keys))
+            if (branch != firstBranch && branch != lastBranch && branches[branch].LiveKeysAt(revision) is { } count)
             {
-                count += leaf.Count;
+                yield return (branches[branch], count);
+                continue;
+            }
+
+            var leaves = branches[branch].Leaves;
+            var (first, last) = Overlapping(leaves, keys);
+            for (var leaf = first; leaf <= last; leaf++)
+            {
+                var isAtEnd = (branch == firstBranch && leaf == first) || (branch == lastBranch && leaf == last);
+                yield return (leaves[leaf], isAtEnd ? null : leaves[leaf].LiveKeysAt(revision));
             }
         }
-
-        return count;
     }
 
     /// <summary>The address of a key's newest record.</summary>
@@ -48,48 +60,50 @@ internal sealed class KeyIndex(RecordLog log)
         set => LeafAt(position).Set(position.Slot, value);
     }
 
+    /// <summary>Counts a key of the index that a revision creates again (1) or deletes (-1).</summary>
+    public void AddLiveKeys(KeyPosition position, int count, long revision)
+    {
+        LeafAt(position).AddLiveKeys(count, revision);
+        _branches[position.Branch].AddLiveKeys(count, revision);
+    }
+
     /// <summary>Inserts a key that is not in the index.</summary>
     public void Insert(KeyPosition position, ReadOnlySpan<byte> key, long address)
     {
         var leaf = LeafAt(position);
+        var record = log.At(address);
+        var (live, revision) = (record.IsTombstone ? 0 : 1, record.Main);
         if (!leaf.IsFull)
         {
             leaf.Insert(position.Slot, address);
+            _branches[position.Branch].AddKeys(1);
+            AddLiveKeys(position, live, revision);
             return;
         }
 
-        var newest = leaf.Newest;
-        if (position.Slot == newest.Length)
-        {
-            // Start a new leaf instead of splitting, so sequential inserts leave full leaves.
-            ReplaceLeaves(position, 1, [leaf, new KeyLeaf(key.ToArray(), [address])]);
-            return;
-        }
-
-        var half = newest.Length / 2;
-        var (left, right) = (new KeyLeaf(leaf.Low, newest[..half]), new KeyLeaf(log.At(newest[half]).Key.ToArray(), newest[half..]));
-        if (position.Slot <= half)
-        {
-            left.Insert(position.Slot, address);
-        }
-        else
-        {
-            right.Insert(position.Slot - half, address);
-        }
-
+        // At the end, start a new leaf instead of splitting, so sequential inserts leave full leaves.
+        var isAtEnd = position.Slot == leaf.Count;
+        var half = isAtEnd ? leaf.Count : leaf.Count / 2;
+        var left = isAtEnd ? leaf : Slice(leaf, ..half, leaf.Low);
+        var right = Slice(leaf, half.., (isAtEnd ? key : log.At(leaf.Newest[half]).Key).ToArray());
+        var (target, slot) = !isAtEnd && position.Slot <= half ? (left, position.Slot) : (right, position.Slot - half);
+        target.Insert(slot, address);
+        target.AddLiveKeys(live, revision);
         ReplaceLeaves(position, 1, [left, right]);
     }
 
+    /// <summary>Removes a key whose tombstone is compacted.</summary>
     public void Remove(KeyPosition position)
     {
         var leaf = LeafAt(position);
         leaf.Remove(position.Slot);
+        _branches[position.Branch].AddKeys(-1);
         var leaves = _branches[position.Branch].Leaves;
-        if (position.Leaf + 1 < leaves.Length
-            && leaves[position.Leaf + 1].Newest is var next
-            && leaf.Newest.Length + next.Length <= KeyLeaf.Capacity / 2)
+        if (position.Leaf + 1 < leaves.Length && leaves[position.Leaf + 1] is var next && leaf.Count + next.Count <= KeyLeaf.Capacity / 2)
         {
-            ReplaceLeaves(position, 2, [new KeyLeaf(leaf.Low, [.. leaf.Newest, .. next])]);
+            var merged = new KeyLeaf(leaf.Low, [.. leaf.Newest, .. next.Newest]);
+            merged.AddLiveKeys(leaf.LiveKeys + next.LiveKeys, Math.Max(leaf.LiveKeysSince, next.LiveKeysSince));
+            ReplaceLeaves(position, 2, [merged]);
         }
         else if (leaf.Newest.IsEmpty && (leaves.Length > 1 || _branches.Length > 1))
         {
@@ -116,6 +130,26 @@ internal sealed class KeyIndex(RecordLog log)
 
         isFound = false;
         return low;
+    }
+
+    private static (int First, int Last) Overlapping(ReadOnlySpan<KeyIndexNode> nodes, KeyRange keys) =>
+        (KeyIndexNode.Find(nodes, keys.Key.Span), keys.IsOpen ? nodes.Length - 1 : KeyIndexNode.Find(nodes, keys.End.Span));
+
+    /// <summary>Copies some slots of a leaf into a new one.</summary>
+    private KeyLeaf Slice(KeyLeaf leaf, Range slots, byte[] low)
+    {
+        var slice = new KeyLeaf(low, leaf.Newest[slots]);
+        var live = slice.Count;
+        if (leaf.LiveKeys != leaf.Count)
+        {
+            foreach (var address in slice.Newest)
+            {
+                live -= log.At(address).IsTombstone ? 1 : 0;
+            }
+        }
+
+        slice.AddLiveKeys(live, leaf.LiveKeysSince);
+        return slice;
     }
 
     private KeyLeaf LeafAt(KeyPosition position) => _branches[position.Branch].Leaves[position.Leaf];

@@ -22,8 +22,7 @@ internal sealed class KeyLeaf(byte[] low) : KeyIndexNode(low)
     /// <summary>The leaf's addresses. Driver thread only.</summary>
     public ReadOnlySpan<long> Newest => _newest.AsSpan(0, _count);
 
-    /// <summary>The number of keys in the leaf. Any thread.</summary>
-    public int Count => Volatile.Read(ref _count);
+    public override int Count => Volatile.Read(ref _count);
 
     public bool IsFull => _count == Capacity;
 

@@ -5,6 +5,16 @@ namespace Netcd.Mvcc.Requests;
 /// <summary>Filters, sorts and limits the result of a range request.</summary>
 internal static class RangeOrder
 {
+    /// <summary>Returns how many keys, in key order, decide the response. One more than the limit shows that there are more.</summary>
+    public static long KeysNeeded(RangeRequest request)
+    {
+        // Without an order, the limit applies before sorting, as in etcd.
+        var isLimitedFirst = request is { Order: SortOrder.None } or { Order: SortOrder.Ascending, Target: SortTarget.Key };
+        return request.CountOnly ? 0
+            : isLimitedFirst && !request.IsFiltered && request.Limit is > 0 and < long.MaxValue ? request.Limit + 1
+            : long.MaxValue;
+    }
+
     public static bool MatchesFilters(RangeRequest request, in KeyValueFields key) =>
         IsWithin(key.ModRevision, request.ModRevisionMin, request.ModRevisionMax)
         && IsWithin(key.CreateRevision, request.CreateRevisionMin, request.CreateRevisionMax);

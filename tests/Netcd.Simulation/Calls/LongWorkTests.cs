@@ -42,10 +42,10 @@ public sealed class LongWorkTests : IAsyncLifetime
         await PutAsync(ManyKeys, bytes: 64);
         await BlockThreadsAsync(10, 100, 1000);
 
-        var counting = _calls.RangeAsync(new RangeRequest(All) { CountOnly = true }, CancellationToken.None);
+        var listing = _calls.RangeAsync(All, CancellationToken.None);
         Task[] large =
         [
-            counting,
+            listing,
             _calls.TxnAsync(new TxnRequest { Compare = { new Compare { Key = First, RangeEnd = End } } }, CancellationToken.None),
             _calls.CallAsync<HashKVResponse>(new HashKVRequest(), CancellationToken.None),
             _calls.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = Lease, Keys = true }, CancellationToken.None),
@@ -53,10 +53,11 @@ public sealed class LongWorkTests : IAsyncLifetime
         var small = _calls.RangeAsync(new RangeRequest(All) { RangeEnd = ByteString.CopyFromUtf8("k1") }, CancellationToken.None);
 
         Assert.True(small.IsCompletedSuccessfully);
+        Assert.True(_calls.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).IsCompletedSuccessfully);
         Assert.All(large, static call => Assert.False(call.IsCompleted));
         _release.SetResult();
         await Task.WhenAll(large);
-        Assert.Equal(ManyKeys, (await counting).Count);
+        Assert.Equal(ManyKeys, (await listing).Count);
     }
 
     [Fact]
@@ -74,16 +75,16 @@ public sealed class LongWorkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_does_not_wait_for_sorted_lists()
+    public async Task A_plain_list_does_not_wait_for_sorted_lists()
     {
         await PutAsync(ManyKeys, bytes: 64);
         await BlockThreadsAsync(100, 1000);
         var sorted = new RangeRequest(All) { SortTarget = RangeRequest.Types.SortTarget.Mod };
         Task[] lists = [.. Enumerable.Range(0, LongWork.ThreadsPerClassMax).Select(_ => _calls.RangeAsync(sorted, CancellationToken.None))];
 
-        var page = await _calls.RangeAsync(new RangeRequest(All) { Limit = 10 }, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
+        var plain = await _calls.RangeAsync(All, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal(10, page.Kvs.Count);
+        Assert.Equal(ManyKeys, plain.Kvs.Count);
         Assert.All(lists, static list => Assert.False(list.IsCompleted));
     }
 

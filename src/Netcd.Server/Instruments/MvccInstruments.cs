@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Leases;
 using Netcd.Server.Stats;
@@ -27,6 +28,9 @@ internal static class MvccInstruments
         AddGauge("etcd_mvcc_db_open_read_transactions", () => revisions.OpenReads, "The number of currently open read transactions");
         AddCounter("etcd_debugging_mvcc_db_compaction_keys_total", () => counts.CompactedChanges, "Total number of db keys compacted.");
         AddGauge("netcd_mvcc_size_in_bytes", () => revisions.ReadSize().Bytes, "Size of the v3 data that counts toward the quota.");
+        meter.CreateObservableGauge(
+            "netcd_mvcc_alarm", () => (Measurement<long>[])[ReadAlarm(AlarmKind.NoSpace), ReadAlarm(AlarmKind.Corrupt)],
+            unit: null, "Whether an alarm is raised in the cluster. 1 if it is, 0 otherwise.");
         AddGauge("netcd_mvcc_leases", () => revisions.Leases.List().Count, "Count of currently active leases.");
         AddGauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes", () => counts.PutBytes, "The total size of put kv pairs seen by this member.");
@@ -43,6 +47,9 @@ internal static class MvccInstruments
             AddCounter($"{prefix}range_total", () => counts.Ranges, "Total number of ranges seen by this member.");
             AddCounter($"{prefix}txn_total", () => counts.Txns, "Total number of txns seen by this member.");
         }
+
+        Measurement<long> ReadAlarm(AlarmKind kind) =>
+            new(revisions.Alarms.Has(kind) ? 1 : 0, new KeyValuePair<string, object?>("alarm", new Alarm(Member: 0, kind).Name));
 
         void AddGauge(string name, Func<long> read, string help) => meter.CreateObservableGauge(name, read, unit: null, help);
 

@@ -11,6 +11,10 @@ public sealed class GrpcMethodCounters
         "Unauthenticated",
     ];
 
+    /// <summary>OK, and the codes that etcd's alert rules and dashboard count as failures. A rate needs the 0 before the first.</summary>
+    private static readonly string[] AlwaysReportedCodes =
+        ["OK", "Unknown", "DeadlineExceeded", "ResourceExhausted", "FailedPrecondition", "Internal", "Unavailable", "DataLoss"];
+
     private readonly long[] _handled = new long[Codes.Length];
     private long _started;
     private long _received;
@@ -36,9 +40,10 @@ public sealed class GrpcMethodCounters
     /// <summary>The number of messages sent to clients.</summary>
     public long Sent => Volatile.Read(ref _sent);
 
-    /// <summary>The number of completed calls by status name. Always includes OK.</summary>
+    /// <summary>The number of completed calls by status name. Omits rare codes until they occur.</summary>
     public IEnumerable<(string Code, long Count)> Handled =>
-        Codes.Select((name, code) => (name, Volatile.Read(ref _handled[code]))).Where(static (entry, code) => code == 0 || entry.Item2 > 0);
+        Codes.Select((name, code) => (Code: name, Count: Volatile.Read(ref _handled[code])))
+            .Where(static entry => entry.Count > 0 || AlwaysReportedCodes.Contains(entry.Code));
 
     public static GrpcMethodCounters Create(string path, string type)
     {

@@ -42,6 +42,7 @@ public sealed partial class MonitoringFilesTests
         using var server = await TestServers.StartNetcdAsync(directory);
         await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"));
         await server.GetAsync("/v2/keys/none");
+        await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("POST", "/v3/kv/range", """{"key":"YQ=="}"""));
         await server.GetAsync("/livez");
         var metrics = (await server.GetAsync("/metrics")).Body;
 
@@ -62,6 +63,6 @@ public sealed partial class MonitoringFilesTests
         Assert.True(check.Status == 0, check.Output + check.Errors);
     }
 
-    [GeneratedRegex(@"\b(etcd|netcd|process)_[a-z0-9_]+")]
+    [GeneratedRegex(@"\b(etcd|netcd|process|grpc_server)_[a-z0-9_]+")]
     private static partial Regex Series();
 }

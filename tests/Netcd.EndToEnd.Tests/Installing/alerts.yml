@@ -17,6 +17,14 @@ tests:
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.002"}', values: '0+100x30'}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_server_leader_changes_seen_total', values: '1x30'}
+  - {series: 'netcd_mvcc_alarm{alarm="NOSPACE"}', values: '0x30'}
+  - {series: 'grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_code="OK"}', values: '0+100x30'}
+  - {series: 'grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_code="PermissionDenied"}', values: '0+10x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="0.5"}', values: '0+100x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="1"}', values: '0+100x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="+Inf"}', values: '0+100x30'}
+  - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '0x30'}
+  - {series: 'netcd_mvcc_leases', values: '500x30'}
   promql_expr_test:
   - {expr: 'ALERTS', eval_time: 30m, exp_samples: []}
 - name: a cluster in trouble
@@ -28,7 +36,7 @@ tests:
   - {series: 'etcd_server_has_leader', values: '0x30'}
   - {series: 'netcd_data_size_in_bytes', values: '90x30'}
   - {series: 'netcd_data_free_in_bytes', values: '10x30'}
-  - {series: 'etcd_mvcc_db_total_size_in_bytes', values: '90x30'}
+  - {series: 'etcd_mvcc_db_total_size_in_bytes', values: '85+0.2x30'}
   - {series: 'etcd_server_quota_backend_bytes', values: '100x30'}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.512"}', values: '0x30'}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{le="1.024"}', values: '0+100x30'}
@@ -37,16 +45,30 @@ tests:
   - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{le="0.4096"}', values: '0+100x30'}
   - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_server_leader_changes_seen_total', values: '0+1x30'}
+  - {series: 'netcd_mvcc_alarm{alarm="NOSPACE"}', values: '1x30'}
+  - {series: 'grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_code="OK"}', values: '0+100x30'}
+  - {series: 'grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_code="Unavailable"}', values: '0+10x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="0.5"}', values: '0x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="1"}', values: '0+100x30'}
+  - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="+Inf"}', values: '0+100x30'}
+  - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '2x30'}
+  - {series: 'netcd_mvcc_leases', values: '200000x30'}
   promql_expr_test:
   - expr: 'sort(count by (alertname) (ALERTS{alertstate="firing"}))'
     eval_time: 30m
     exp_samples:
+    - {labels: '{alertname="NetcdAlarmRaised"}', value: 1}
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
+    - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
     - {labels: '{alertname="NetcdLeaderChanges"}', value: 1}
+    - {labels: '{alertname="NetcdManyLeases"}', value: 1}
     - {labels: '{alertname="NetcdMemberDown"}', value: 1}
     - {labels: '{alertname="NetcdNoLeader"}', value: 1}
     - {labels: '{alertname="NetcdQuotaAlmostUsed"}', value: 1}
+    - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}
     - {labels: '{alertname="NetcdRefusesWrites"}', value: 1}
     - {labels: '{alertname="NetcdSlowDisk"}', value: 1}
     - {labels: '{alertname="NetcdSlowNetwork"}', value: 1}
+    - {labels: '{alertname="NetcdSlowV3Requests"}', value: 1}
+    - {labels: '{alertname="NetcdSlowWatchers"}', value: 1}

@@ -14,8 +14,11 @@ public sealed class AccessibilityTests(BrowserFixture browser)
     public Task Every_view_passes_the_accessibility_checks() => browser.VisitAsync(async session =>
     {
         await session.Cluster.PutAsync("/app/colour", "red");
-        foreach (var (view, text) in ((string, string)[])[("live/", "Pause"), ("members/", "may be lost"),
-            ("users/", "What may somebody do?"), ("keys/app/colour", "red")])
+        await session.V3.PutAsync("/app/size", "large", await session.V3.GrantAsync(ttl: 3600));
+        foreach (var (view, text) in ((string, string)[])[
+            ("v3/keys?key=/app/size", "Mod revision"), ("v3/leases", "/app/size"), ("v3/storage", "Total"), ("v3/users", "All permissions"),
+            ("live/", "Pause"), ("members/", "may fail"),
+            ("users/", "Check a permission"), ("keys/app/colour", "red")])
         {
             await session.OpenAsync(view);
             await session.ExpectTextAsync(text);

@@ -32,9 +32,24 @@ public sealed class ConsoleWithEtcdTests(BrowserFixture browser)
             await etcd.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/app/colour", "value=green"));
             await Expect(value).ToHaveTextAsync("green");
 
+            var v3 = new V3TestClient(etcd);
+            await v3.PutAsync("/app/size", "small");
+            await page.GotoAsync($"http://127.0.0.1:{consolePort}/console/#/v3/keys?key=/app/size");
+            await Expect(value).ToHaveTextAsync("small");
+            await v3.PutAsync("/app/size", "large");
+            await Expect(value).ToHaveTextAsync("large");
+            await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+            await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).FillAsync("huge");
+            await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
+            await Expect(value).ToHaveTextAsync("huge");
+            await page.GetByRole(AriaRole.Link, new() { Name = "Storage" }).ClickAsync();
+            await Expect(page.GetByRole(AriaRole.Row, new() { Name = "/app/" })).ToContainTextAsync("13 B");
+            await page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
+            await Expect(page.GetByText("v3 authentication is off")).ToBeVisibleAsync();
+
             await page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
-            await Expect(page.GetByRole(AriaRole.Row, new() { Name = "n1" })).ToContainTextAsync("leads");
-            await Expect(page.GetByText("1 of 1 voting member is there; a write needs 1.")).ToBeVisibleAsync();
+            await Expect(page.GetByRole(AriaRole.Row, new() { Name = "n1" })).ToContainTextAsync("leader");
+            await Expect(page.GetByText("1 of 1 voting member is reachable; the quorum is 1.")).ToBeVisibleAsync();
             await page.GetByRole(AriaRole.Button, new() { Name = "Add a member" }).ClickAsync();
             // etcd's v2 API has no learners.
             await Expect(page.GetByText("Until it is started, nothing can be written.")).ToBeVisibleAsync();

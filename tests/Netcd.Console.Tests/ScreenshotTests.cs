@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
 using static Microsoft.Playwright.Assertions;
@@ -18,45 +19,37 @@ public sealed class ScreenshotTests(BrowserFixture browser)
         browser.VisitNewClusterAsync(new BrowserNewContextOptions
         {
             ReducedMotion = ReducedMotion.Reduce,
-            ViewportSize = new() { Width = 1200, Height = 700 }
+            ViewportSize = new() { Width = 1200, Height = 780 }
         }, memberCount: 3, async session =>
     {
         await FillAsync(session.Cluster);
         await session.Page.RouteAsync("**/console/figures*", route => route.FulfillAsync(new() { Json = BusyHour() }));
         await session.OpenAsync("keys/shop/config");
         await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToContainTextAsync("currency");
-        await ScreenshotAsync(session.Page, "keys");
-
         await session.ClickButtonAsync("Edit");
         await session.Page.Locator("main").GetByLabel("Value").FillAsync(
             "{\n  \"currency\": \"EUR\",\n  \"carts\": 400,\n  \"debug\": false\n}");
         await session.Cluster.PutAsync("/shop/config", "{\n  \"currency\": \"EUR\",\n  \"carts\": 250,\n  \"debug\": true\n}");
         await session.ClickButtonAsync("Save");
-        await session.ExpectTextAsync("Somebody else was faster");
+        await session.ExpectTextAsync("Write conflict");
         await ScreenshotAsync(session.Page, "conflict");
         await session.ConfirmAsync("Keep theirs");
 
-        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Live" }).ClickAsync();
-        await session.Cluster.PutAsync("/shop/orders/last", "20871");
-        await session.SendAsync("DELETE", "/v2/keys/shop/hosts/web-3");
-        await session.ExpectTextAsync("deleted");
-        await ScreenshotAsync(session.Page, "live");
+        await ScreenshotV3Async(session);
 
         await session.Page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
         await Expect(session.Page.GetByText(" free").First).ToBeVisibleAsync();
+        await Expect(session.Page.Locator(".value-axis").First).ToHaveTextAsync("200/s100/s0/s");
+        await Expect(session.Page.Locator(".time-axis").First).ToHaveTextAsync(new Regex(@"^(\d\d:\d\d){3}$"));
         await ScreenshotAsync(session.Page, "members");
 
-        await session.SendAsync(
-            "PUT", "/v2/auth/roles/shop", """{"role":"shop","permissions":{"kv":{"read":["/shop/*"],"write":["/shop/orders/*"]}}}""");
-        await session.SendAsync("PUT", "/v2/auth/users/alice", """{"user":"alice","password":"x","roles":["shop"]}""");
-        await session.SendAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}""");
-        await session.Page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
+        await session.V3.AddUserAsync("alice", role: "shop", ("READ", "/shop/", "/shop0"), ("READWRITE", "/shop/orders/", "/shop/orders0"));
+        await session.ClickLinkAsync("Users");
         await session.ClickButtonAsync("Turn on");
         await session.FillAsync("Password of root", "x");
         await session.ConfirmAsync("Turn on");
-        await session.ExpectDialogClosedAsync();
-        await session.Page.GetByPlaceholder("/app/x").FillAsync("/shop/config");
-        await session.ExpectTextAsync("Yes: the role shop allows /shop/*.");
+        await session.ExpectTextAsync("v3 authentication is on");
+        await session.ExpectTextAsync("Read: prefix /shop/");
         await ScreenshotAsync(session.Page, "users");
     });
 
@@ -73,11 +66,52 @@ public sealed class ScreenshotTests(BrowserFixture browser)
         },
         async session =>
         {
-            await session.OpenAsync("members/");
+            await session.OpenAsync("v3/members");
             await session.ExpectTextAsync("还可以失去的成员数");
             await Expect(session.Page.GetByText("剩余").First).ToBeVisibleAsync();
+            Assert.Equal(390, await session.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
             await ScreenshotAsync(session.Page, "phone");
         });
+
+    private static async Task ScreenshotV3Async(ConsoleSession session)
+    {
+        var v3 = session.V3;
+        foreach (var name in (string[])["api-7d9f", "web-5c4b", "web-8e21"])
+        {
+            await v3.PutAsync($"/registry/pods/shop/{name}", V3TestClient.KubernetesObject("Pod", "shop", name));
+            await v3.PutAsync($"/shop/hosts/{name}", "10.0.0.11:8080", await v3.GrantAsync(ttl: 600));
+        }
+
+        await v3.PutAllAsync([.. Enumerable.Range(20_000, 870).Select(number => $"/shop/orders/{number}")]);
+        await v3.PutAsync("/shop/logo.png", "\x89PNG\r\n" + new string('\0', 9000));
+        await session.OpenAsync("v3/keys?prefix=/registry/pods/shop/");
+        await session.ExpectTextAsync("Pod shop/web-8e21");
+        foreach (var (carts, debug) in ((int, string)[])[(100, "true"), (100, "false"), (250, "false")])
+        {
+            await v3.PutAsync("/shop/config", $$"""{"currency":"EUR","carts":{{carts}},"debug":{{debug}}}""");
+        }
+
+        await session.OpenAsync("v3/keys?key=/shop/config");
+        await session.ClickTabAsync("History");
+        await Expect(session.ValuePanel.Locator(".differs").First).ToContainTextAsync("250");
+        await Expect(session.Row("orders/")).ToContainTextAsync("870");
+        await session.ExpectTextAsync("binary, 9 kB");
+        await ScreenshotAsync(session.Page, "keys");
+
+        await session.ClickLinkAsync("Live");
+        await v3.PutAsync("/registry/pods/shop/web-8e21", V3TestClient.KubernetesObject("Pod", "shop", "web-8e21"));
+        await v3.DeleteAsync("/shop/hosts/web-5c4b");
+        await session.ExpectTextAsync("deleted");
+        await ScreenshotAsync(session.Page, "live");
+
+        await session.ClickLinkAsync("Leases");
+        await session.ExpectTextAsync("/shop/hosts/web-8e21");
+        await ScreenshotAsync(session.Page, "leases");
+
+        await session.OpenAsync("v3/storage?prefix=/shop/");
+        await session.ExpectTextAsync("Total");
+        await ScreenshotAsync(session.Page, "storage");
+    }
 
     private static async Task FillAsync(ConsoleCluster cluster)
     {
@@ -120,7 +154,8 @@ public sealed class ScreenshotTests(BrowserFixture browser)
         var path = Path.Combine(Folder, $"{name}.png");
         if (Environment.GetEnvironmentVariable("NETCD_REWRITE") == "1")
         {
-            await page.EvaluateAsync("document.querySelectorAll('.notice').forEach((notice) => notice.remove())");
+            await page.EvaluateAsync("document.querySelectorAll('.notice, .banner').forEach((notice) => notice.remove())");
+            await page.Mouse.MoveAsync(0, 0);
             await page.ScreenshotAsync(new PageScreenshotOptions { Path = path });
         }
 

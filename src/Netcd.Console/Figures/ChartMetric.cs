@@ -1,44 +1,48 @@
 namespace Netcd.Console.Figures;
 
-/// <summary>A value that the console's charts are drawn from: the sum of some samples of <c>/metrics</c>.</summary>
+/// <summary>A value that the console's charts are drawn from: the sum of some samples of <c>/metrics</c>, of both APIs.</summary>
 /// <param name="Name">The name that the page uses.</param>
-/// <param name="Metric">The metric name of the samples.</param>
-/// <param name="Methods">The values of the <c>method</c> label to include; empty for all.</param>
-internal sealed record ChartMetric(string Name, string Metric, params IReadOnlyList<string> Methods)
+/// <param name="Sources">Metric names, each with the values of its <c>method</c> or <c>grpc_method</c> label; none for all.</param>
+internal sealed record ChartMetric(string Name, params IReadOnlyList<(string Metric, string[] Methods)> Sources)
 {
-    private const string Requests = "etcd_http_successful_duration_seconds";
+    private const string V2Requests = "etcd_http_successful_duration_seconds";
+    private const string V3Calls = "grpc_server_handling_seconds";
     private const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
 
-    private static readonly string[] WriteMethods = ["PUT", "POST", "DELETE"];
-    private static readonly string[] ReadMethods = ["GET", "QGET", "HEAD"];
+    private static readonly string[] V2Writes = ["PUT", "POST", "DELETE"];
+    private static readonly string[] V2Reads = ["GET", "QGET", "HEAD"];
+    private static readonly string[] V3Writes = ["Put", "DeleteRange", "Txn"];
+    private static readonly string[] V3Reads = ["Range"];
 
     public static IReadOnlyList<ChartMetric> All { get; } =
     [
-        new("writes", $"{Requests}_count", WriteMethods),
-        new("writeSeconds", $"{Requests}_sum", WriteMethods),
-        new("reads", $"{Requests}_count", ReadMethods),
-        new("readSeconds", $"{Requests}_sum", ReadMethods),
-        new("syncs", $"{Syncs}_count"),
-        new("syncSeconds", $"{Syncs}_sum"),
-        new("watchers", "etcd_debugging_store_watchers"),
-        new("memoryBytes", "process_resident_memory_bytes"),
+        new("writes", ($"{V2Requests}_count", V2Writes), ($"{V3Calls}_count", V3Writes)),
+        new("writeSeconds", ($"{V2Requests}_sum", V2Writes), ($"{V3Calls}_sum", V3Writes)),
+        new("reads", ($"{V2Requests}_count", V2Reads), ($"{V3Calls}_count", V3Reads)),
+        new("readSeconds", ($"{V2Requests}_sum", V2Reads), ($"{V3Calls}_sum", V3Reads)),
+        new("syncs", ($"{Syncs}_count", [])),
+        new("syncSeconds", ($"{Syncs}_sum", [])),
+        new("watchers", ("etcd_debugging_store_watchers", []), ("etcd_debugging_mvcc_watcher_total", [])),
+        new("memoryBytes", ("process_resident_memory_bytes", [])),
     ];
 
     /// <summary>Returns whether a sample such as <c>name{method="GET"}</c>, given without its value, is part of the sum.</summary>
     public bool Includes(ReadOnlySpan<char> sample)
     {
-        if (!sample.StartsWith(Metric, StringComparison.Ordinal))
+        foreach (var (metric, methods) in Sources)
         {
-            return false;
+            if (sample.StartsWith(metric, StringComparison.Ordinal) && sample[metric.Length..] is ([] or ['{', ..]) and var labels)
+            {
+                return methods.Length == 0 || HasMethod(labels, methods);
+            }
         }
 
-        var labels = sample[Metric.Length..];
-        return Methods.Count == 0 ? labels.IsEmpty || labels[0] == '{' : HasMethod(labels);
+        return false;
     }
 
-    private bool HasMethod(ReadOnlySpan<char> labels)
+    private static bool HasMethod(ReadOnlySpan<char> labels, string[] methods)
     {
-        foreach (var method in Methods)
+        foreach (var method in methods)
         {
             if (labels.Contains($"method=\"{method}\"", StringComparison.Ordinal))
             {

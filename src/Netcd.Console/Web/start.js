@@ -2,8 +2,11 @@
 import { isOn } from './api/auth.js';
 import { allowWriting, explain, logIn, logOut, NoAnswer, request, user } from './api/client.js';
 import { hasV3Auth, readCluster, slowMs } from './api/cluster.js';
+import { findDefaultApi } from './api/default-api.js';
 import { Feed } from './api/feed.js';
 import { takeTurns } from './api/turns.js';
+import { isAuthEnabled } from './api/v3/auth.js';
+import { authenticate } from './api/v3/gateway.js';
 import { keysView } from './keys/keys-view.js';
 import { placeOf, Tree } from './keys/tree.js';
 import { Changes } from './live/changes.js';
@@ -14,8 +17,10 @@ import { fill, h, named } from './parts/element.js';
 import { prefer, preference } from './parts/preferences.js';
 import { currentLanguage, languageNames, speak, t } from './parts/words.js';
 import { passwordField, usersView } from './users/users-view.js';
+import { V3Session } from './v3/session.js';
+import { v3Views } from './v3/views.js';
 
-const views = { keys: keysView, live: liveView, members: membersView, users: usersView };
+const views = { v2: { keys: keysView, live: liveView, members: membersView, users: usersView }, v3: v3Views };
 const clusterRefreshMs = 3000;
 
 /** What all views share. */
@@ -35,8 +40,14 @@ const page = {
   refreshCluster,
   askForLogin,
   drawHeader,
+  drawSoon,
+  restart: startAnew,
+  v3: new V3Session(drawSoon),
 };
 
+let api = null; // Null until the address or the data has decided.
+let hasBegunV2 = false;
+let mayFollow = true;
 let view = null;
 let drawing = null;
 let isFollowing = false;
@@ -52,7 +63,7 @@ const takeOver = {
   onevent: (event) => {
     page.changes.add({ event });
     page.tree.apply(event);
-    view.onevent(event);
+    view?.onevent?.(event);
     drawSoon();
   },
   onlost: (lost) => {
@@ -97,12 +108,15 @@ window.addEventListener('beforeunload', (event) => {
 });
 document.addEventListener('visibilitychange', look);
 setInterval(look, clusterRefreshMs);
-takeTurns((isFollowing) => [feed, hiddenFeed].forEach((one) => one.pause(!isFollowing)));
+takeTurns((isAllowed) => {
+  mayFollow = isAllowed;
+  pauseFeeds();
+});
 setColours(preference('colours') ?? 'auto');
 setReadOnly(preference('readOnly') === 'yes');
 drawHeader();
 show();
-begin();
+readAuthState();
 refreshCluster();
 
 /** Shows what the address says: the view, and in it a key. */
@@ -112,22 +126,46 @@ function show() {
     return;
   }
   shownPlace = location.hash;
-  const [name, ...rest] = placeNow();
-  const wanted = Object.hasOwn(views, name) ? name : 'keys';
-  if (view?.name !== wanted) {
-    view?.close();
-    view = Object.assign(views[wanted](page), { name: wanted });
+  if (location.hash.length <= 2) {
+    findDefaultApi().then((found) => location.hash.length <= 2 && location.replace(addressOf(found, 'keys')));
+    return;
+  }
+  const v3Name = location.hash.match(/^#\/v3\b\/?(\w*)/)?.[1];
+  const [name, ...rest] = v3Name === undefined ? placeNow() : [v3Name];
+  const wantedApi = v3Name === undefined ? 'v2' : 'v3';
+  const wanted = Object.hasOwn(views[wantedApi], name) ? name : 'keys';
+  if (view?.name !== wanted || api !== wantedApi) {
+    api = wantedApi;
+    view?.close?.();
+    view = Object.assign(views[api][wanted](page), { name: wanted });
     fill(main, h('h1', { class: 'unseen' }, t(wanted)), view.element);
     drawHeader();
+    drawWarning();
+    pauseFeeds();
   }
   view.open(`/${rest.join('/')}`);
+  if (api === 'v3') {
+    page.v3.connect().catch(() => {}); // Record changes in every view. Those that need the keys report the failure.
+  } else if (!hasBegunV2) {
+    begin();
+  }
+}
+
+function addressOf(apiName, viewName) {
+  return apiName === 'v3' ? `#/v3/${viewName}` : `#/${viewName}/`;
+}
+
+/** Lets only the API in view hold connections. The other one catches up when the user returns to it. */
+function pauseFeeds() {
+  [feed, hiddenFeed].forEach((one) => one.pause(!mayFollow || api !== 'v2'));
+  page.v3.setPaused(!mayFollow || api !== 'v3');
 }
 
 /** However much changes, a view is drawn once a frame. */
 function drawSoon() {
   drawing ??= requestAnimationFrame(() => {
     drawing = null;
-    view?.draw();
+    view?.draw?.();
   });
 }
 
@@ -140,21 +178,25 @@ function placeNow() {
   }
 }
 
-/** Reads the keys at the top, in whatever view one begins. */
-function begin() {
+function readAuthState() {
   isOn().then((isAuthOn) => {
     page.isAuthOn = isAuthOn;
     drawHeader();
   }, () => {});
-  hasV3Auth().then((isV3AuthOn) => {
+  isAuthEnabled().then((isV3AuthOn) => {
     if (isV3AuthOn !== page.isV3AuthOn) {
       page.isV3AuthOn = isV3AuthOn;
       drawHeader();
     }
   });
+}
+
+/** Reads the keys at the top, in whatever view one begins. */
+function begin() {
+  hasBegunV2 = true;
   page.tree.open(page.tree.root).catch((failure) => {
     page.feedState = failure;
-    view.draw();
+    view?.draw?.();
     drawWarning();
   });
 }
@@ -192,7 +234,7 @@ async function refreshCluster() {
   isSlow = false;
   drawWarning();
   drawState();
-  view.oncluster?.();
+  view?.oncluster?.();
 }
 
 /** One sentence for what is wrong, and what still works. */
@@ -203,7 +245,7 @@ function drawWarning() {
       : !cluster ? (isSlow ? t('bannerSlow') : '')
         : cluster.leader === '' ? t(cluster.reachable < cluster.quorum ? 'bannerNoQuorum' : 'bannerNoLeader', { n: cluster.quorum, reachable: cluster.reachable })
           : isSlow || cluster.isSlow ? t('bannerSlow')
-            : page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() }) : '';
+            : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() }) : '';
   if (warning.textContent !== text) {
     fill(warning, text); // Said once, not at every look.
   }
@@ -216,16 +258,20 @@ function drawState() {
   const leader = cluster?.members.find(({ isLeader }) => isLeader);
   const isWell = !clusterProblem && leader;
   state.className = `state ${!isWell ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
-  fill(state, isWell ? [named(leader.name), ' ', t('leads')] : t(clusterProblem ? 'noAnswer' : 'noLeader'));
+  fill(state, isWell ? [t('leaderIs'), ' ', named(leader.name)] : t(clusterProblem ? 'noAnswer' : 'noLeader'));
 }
 
 function drawHeader() {
-  const tab = (name) => h('a', { href: `#/${name}/`, 'aria-current': view?.name === name ? 'page' : null }, t(name));
+  const tab = (name) => h('a', { href: addressOf(api, name), 'aria-current': view?.name === name ? 'page' : null }, t(name));
+  const apiLink = (name) => h('a', {
+    href: addressOf(name, Object.hasOwn(views[name], view?.name) ? view.name : 'keys'), 'aria-current': api === name && 'true',
+  }, name);
   fill(header,
     h('a', { class: 'skip', href: '#main', onclick: (event) => { event.preventDefault(); main.focus(); } }, t('skip')),
     h('strong', { class: 'brand' }, 'netcd'),
-    h('nav', { 'aria-label': t('views') }, Object.keys(views).map(tab)),
-    h('a', { class: 'state', href: '#/members/' }, t('loading')),
+    h('div', { class: 'apis', role: 'group', 'aria-label': 'API' }, Object.keys(views).map(apiLink)),
+    h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).map(tab)),
+    h('a', { class: 'state', href: addressOf(api, 'members') }, t('loading')),
     (user() || page.isAuthOn || page.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
     h('button', { type: 'button', class: 'quiet', onclick: settings }, t('settings')));
   document.title = `${t(view?.name ?? 'keys')} · netcd`;
@@ -244,7 +290,9 @@ function askForLogin() {
       h('p', { class: 'hint' }, t('loginHint')),
     ],
     act: async (data) => {
-      if (!await isOn() && !await hasV3Auth()) {
+      if (api === 'v3') {
+        await authenticate(data.get('name'), data.get('password'));
+      } else if (!await isOn() && !await hasV3Auth()) {
         throw new Error(t('loginOff'));
       }
       logIn(data.get('name'), data.get('password'));
@@ -266,10 +314,12 @@ function startAnew() {
   page.changes = new Changes();
   page.tree.root.children = null;
   page.tree.filter = null;
-  view.close();
+  page.v3.reset();
+  hasBegunV2 = false;
+  view?.close?.();
   view = null;
   show();
-  begin();
+  readAuthState();
   drawHeader();
 }
 
@@ -290,7 +340,7 @@ function settings() {
       setReadOnly(data.has('readOnly'));
       if (data.get('language') !== currentLanguage()) {
         speak(data.get('language'));
-        view.close();
+        view?.close?.();
         view = null;
         show();
         drawWarning();

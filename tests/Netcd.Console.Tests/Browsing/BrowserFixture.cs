@@ -49,9 +49,10 @@ public sealed class BrowserFixture : IAsyncLifetime
     }
 
     /// <summary>Runs a test against its own cluster, for tests that change members or users.</summary>
-    internal async Task VisitNewClusterAsync(BrowserNewContextOptions options, int memberCount, Func<ConsoleSession, Task> test)
+    internal async Task VisitNewClusterAsync(
+        BrowserNewContextOptions options, int memberCount, Func<ConsoleSession, Task> test, params string[] flags)
     {
-        await using var cluster = await ConsoleCluster.StartAsync(memberCount);
+        await using var cluster = await ConsoleCluster.StartAsync(memberCount, flags);
         await OpenAsync(options, page => test(new ConsoleSession(cluster, page)));
     }
 

@@ -15,12 +15,14 @@ internal sealed class ConsoleCluster : IAsyncDisposable
 
     public IEnumerable<ServerProcess> Running => _members.Where(member => !member.HasExited);
 
-    public static async Task<ConsoleCluster> StartAsync(int memberCount)
+    public V3TestClient V3 => new(Running.First());
+
+    public static async Task<ConsoleCluster> StartAsync(int memberCount, params string[] flags)
     {
         var cluster = new ConsoleCluster();
         try
         {
-            await cluster.LaunchAsync(memberCount);
+            await cluster.LaunchAsync(memberCount, flags);
             return cluster;
         }
         catch
@@ -63,9 +65,10 @@ internal sealed class ConsoleCluster : IAsyncDisposable
         }));
     }
 
-    /// <summary>Deletes all keys except hidden ones at the top level.</summary>
+    /// <summary>Deletes the keys of both APIs, except v2's hidden ones at the top level.</summary>
     public async Task ClearAsync()
     {
+        await V3.DeleteAsync("\0", end: "\0");
         var top = await ReadAsync("/v2/keys/");
         foreach (var node in top?["node"]?["nodes"]?.AsArray() ?? [])
         {
@@ -102,7 +105,7 @@ internal sealed class ConsoleCluster : IAsyncDisposable
         return response.Status == 200 ? JsonNode.Parse(System.Text.Encoding.Latin1.GetBytes(response.Body)) : null;
     }
 
-    private async Task LaunchAsync(int memberCount)
+    private async Task LaunchAsync(int memberCount, string[] flags)
     {
         var memberOptions = Enumerable.Range(1, memberCount)
             .Select(number =>
@@ -114,7 +117,7 @@ internal sealed class ConsoleCluster : IAsyncDisposable
             _members.Add(ServerProcess.Launch(ServerProgram.Netcd(typeof(ConsoleCluster).Assembly), options with
             {
                 InitialCluster = string.Join(',', memberOptions.Select(other => $"{other.Name}={other.PeerUrl}")),
-                Extra = ["--console-urls", $"http://127.0.0.1:{_consolePorts[^1]}"],
+                Extra = ["--console-urls", $"http://127.0.0.1:{_consolePorts[^1]}", .. flags],
             }));
         }
 

@@ -13,6 +13,14 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
 
     public ILocator Tree => Page.GetByRole(AriaRole.Tree);
 
+    public V3TestClient V3 => Cluster.V3;
+
+    public ILocator Main => Page.GetByRole(AriaRole.Main);
+
+    public ILocator ValuePanel => Page.GetByRole(AriaRole.Tabpanel);
+
+    public ILocator Editor => Main.GetByRole(AriaRole.Textbox, new() { Name = "Value" });
+
     public ILocator Dialog => Page.GetByRole(AriaRole.Dialog);
 
     /// <summary>Opens the console of the first member at a view, such as <c>keys/app</c>.</summary>
@@ -27,6 +35,22 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
 
     public Task ClickButtonAsync(string button) =>
         Page.Locator("main").GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+
+    public Task ClickLinkAsync(string name) => Page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true }).First.ClickAsync();
+
+    public Task ClickTabAsync(string name) => Page.GetByRole(AriaRole.Tab, new() { Name = name }).ClickAsync();
+
+    /// <summary>Waits until the tree shows exactly these names.</summary>
+    public Task ExpectRowsAsync(params string[] names) => Expect(Tree.Locator(".name")).ToHaveTextAsync(names);
+
+    /// <summary>Submits the login dialog, and leaves it open if that fails.</summary>
+    public async Task LogInAsync(string name, string password)
+    {
+        await Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
+        await FillAsync("Name", name);
+        await FillAsync("Password", password);
+        await ConfirmAsync("Log in");
+    }
 
     /// <summary>Clicks the button that closes a dialog.</summary>
     public Task ConfirmAsync(string button) => Dialog.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();

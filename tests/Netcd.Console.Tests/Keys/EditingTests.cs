@@ -15,7 +15,7 @@ public sealed class EditingTests(BrowserFixture browser)
         await session.Page.Locator(".side").GetByRole(AriaRole.Button, new() { Name = "New" }).ClickAsync();
         await session.FillAsync("Path", "/app/colour");
         await session.FillAsync("Value", "red");
-        await session.FillAsync("Expires after seconds", "3600");
+        await session.FillAsync("TTL in seconds", "3600");
         await session.ConfirmAsync("Create");
         await session.ExpectTextAsync("in 5"); // Matches "in 5x minutes".
 
@@ -34,7 +34,7 @@ public sealed class EditingTests(BrowserFixture browser)
         await session.ClickButtonAsync("Delete");
         await session.FillAsync("To confirm", "color");
         await session.ConfirmAsync("Delete");
-        await session.ExpectTextAsync("This is another name.");
+        await session.ExpectTextAsync("The name does not match.");
         await session.FillAsync("To confirm", "colour");
         await session.ConfirmAsync("Delete");
         await session.ExpectDialogClosedAsync();
@@ -50,10 +50,10 @@ public sealed class EditingTests(BrowserFixture browser)
         await session.Page.Locator("main").GetByLabel("Value").FillAsync("host=b\nport=1\nlevel=info");
 
         await session.Cluster.PutAsync("/app/config", "host=a\nport=1\nlevel=debug");
-        await session.ExpectTextAsync("Somebody else has changed this key meanwhile.");
+        await session.ExpectTextAsync("Another client has changed this key.");
         await session.ClickButtonAsync("Save");
 
-        await session.ExpectTextAsync("Both changes fit together.");
+        await session.ExpectTextAsync("The changes merge cleanly.");
         await Expect(session.Dialog.GetByRole(AriaRole.Cell, new() { Name = "level=debug" })).ToBeVisibleAsync();
         await session.ConfirmAsync("Save this text");
         await session.ExpectDialogClosedAsync();
@@ -70,7 +70,7 @@ public sealed class EditingTests(BrowserFixture browser)
         await session.Cluster.PutAsync("/colour", "blue");
         await session.ClickButtonAsync("Save");
 
-        await session.ExpectTextAsync("Both changed the same lines in 1 place.");
+        await session.ExpectTextAsync("1 conflict is marked below.");
         await Expect(session.Dialog.GetByLabel("What will be saved")).ToHaveValueAsync("<<<<<<<\ngreen\n=======\nblue\n>>>>>>>");
         await session.ConfirmAsync("Start from mine");
         await session.ConfirmAsync("Save this text");
@@ -172,6 +172,6 @@ public sealed class EditingTests(BrowserFixture browser)
         await session.ExpectTextAsync("in 5");
 
         await session.Page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
-        await Expect(session.Page.GetByText("in step")).ToHaveCountAsync(3);
+        await Expect(session.Page.GetByText("in sync")).ToHaveCountAsync(3);
     });
 }

@@ -18,7 +18,7 @@ public sealed class KeyNavigationTests(BrowserFixture browser)
         await session.OpenAsync("keys/");
         await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("/app/co");
 
-        await session.ExpectTextAsync("2 keys begin so");
+        await session.ExpectTextAsync("2 keys have this prefix");
         await Expect(session.Row("port")).ToHaveCountAsync(0);
         await session.Row("cost").ClickAsync();
         await session.ExpectTextAsync("the cost");

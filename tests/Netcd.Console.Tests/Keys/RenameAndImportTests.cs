@@ -76,7 +76,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
         await session.Page.UnrouteAllAsync();
 
         await RenameAsync();
-        await session.ExpectTextAsync("15 new · 5 as they are");
+        await session.ExpectTextAsync("15 new · 5 unchanged");
         await session.ConfirmAsync("Write 15 keys");
         await session.ExpectDialogClosedAsync();
         Assert.Equal("value-19", await session.Cluster.ValueAsync("/shop/k29"));
@@ -92,7 +92,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
 
     [Theory]
     [InlineData("{\"../../auth/enable\": \"\"}", "No key can be called . or ..")] // A browser would resolve it to another API path.
-    [InlineData("{\"colour/dark\": \"x\"}", "A key is in the way of a directory")]
+    [InlineData("{\"colour/dark\": \"x\"}", "A key conflicts with a directory")]
     [InlineData("{\"a\": \"gr\u00fcn, gr\u00f6\u00dfe\"}", "it looks like Windows-1252")]
     [InlineData("{\"a\": \"\u00c5\u00e4\u00d6\u00c3\"}", "it looks like GBK")]
     [InlineData("{\"Cache\": {\"ttl\": 5}}", "Key Cache is ambiguous: it has a ttl and no value. Write Cache/ttl")]
@@ -138,7 +138,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
             }
             else
             {
-                await session.ExpectTextAsync("Nothing is written yet: 2 as they are");
+                await session.ExpectTextAsync("Nothing is written yet: 2 unchanged");
             }
         }
 

@@ -28,10 +28,10 @@ public sealed class LiveChangesTests(BrowserFixture browser)
 
         await session.ClickButtonAsync("Pause");
         await session.Cluster.PutAsync("/app/colour", "green");
-        await session.ExpectTextAsync("Paused, 1 change waits");
+        await session.ExpectTextAsync("Paused, 1 new change");
         await Expect(rows).ToHaveCountAsync(1);
 
-        await session.ClickButtonAsync("Go on");
+        await session.ClickButtonAsync("Resume");
         await Expect(rows).ToHaveCountAsync(2);
         await rows.First.ClickAsync();
         await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("green");
@@ -114,7 +114,7 @@ public sealed class LiveChangesTests(BrowserFixture browser)
 
         var watched = session.Cluster.Members[0];
         await watched.KillAsync();
-        await session.ExpectTextAsync("This member does not answer.");
+        await session.ExpectTextAsync("This member is unreachable.");
         await session.Cluster.FillAsync([.. Enumerable.Repeat("/app/missed", 1100)]); // More than the event history holds.
         await session.Cluster.RestartAsync(watched);
 

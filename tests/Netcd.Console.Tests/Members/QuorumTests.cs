@@ -16,14 +16,14 @@ public sealed class QuorumTests(BrowserFixture browser)
         var watched = session.Cluster.Members.First(member => member != leader);
         await session.Page.GotoAsync($"{session.Cluster.ConsoleUrl(watched)}#/members/");
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
-        await session.ExpectTextAsync("3 of 3 voting members are there");
+        await session.ExpectTextAsync("3 of 3 voting members are reachable");
         var version = typeof(QuorumTests).Assembly.GetName().Version!.ToString(fieldCount: 3);
         await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = watched.Options.Name })).ToContainTextAsync($"netcd {version}");
 
         await leader.KillAsync();
-        await session.ExpectTextAsync("2 of 3 voting members are there");
+        await session.ExpectTextAsync("2 of 3 voting members are reachable");
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("0");
-        await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = leader.Options.Name })).ToContainTextAsync("away");
+        await Expect(session.Page.GetByRole(AriaRole.Row, new() { Name = leader.Options.Name })).ToContainTextAsync("unreachable");
 
         await session.Cluster.Running.First(member => member != watched).KillAsync();
         await session.ExpectTextAsync("Nothing can be written");
@@ -36,7 +36,7 @@ public sealed class QuorumTests(BrowserFixture browser)
         var release = new TaskCompletionSource();
         await session.Page.Clock.InstallAsync();
         await session.OpenAsync("keys/");
-        await session.ExpectTextAsync("leads");
+        await session.ExpectTextAsync("leader");
         await session.Page.RouteAsync("**/v2/members", async route =>
         {
             await release.Task;
@@ -46,9 +46,9 @@ public sealed class QuorumTests(BrowserFixture browser)
         // The page polls every three seconds.
         await session.Page.RunAndWaitForRequestAsync(() => session.Page.Clock.RunForAsync(3000), "**/v2/members");
         await session.Page.Clock.RunForAsync(3000);
-        await session.ExpectTextAsync("This member answers slowly.");
+        await session.ExpectTextAsync("This member responds slowly.");
         release.SetResult();
-        await Expect(session.Page.GetByText("This member answers slowly.")).ToBeHiddenAsync();
+        await Expect(session.Page.GetByText("This member responds slowly.")).ToBeHiddenAsync();
     });
 
     [Fact]
@@ -58,11 +58,11 @@ public sealed class QuorumTests(BrowserFixture browser)
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
 
         await session.ClickButtonAsync("Move n2");
-        await session.ExpectTextAsync("Until then 0 more members may be lost.");
+        await session.ExpectTextAsync("Until then 0 more members may fail.");
         await session.ConfirmAsync("Cancel");
 
         await session.ClickButtonAsync("Add a member");
-        await session.ExpectTextAsync("Then 4 members vote, a write needs 3, and 1 may be lost.");
+        await session.ExpectTextAsync("Then 4 members vote, the quorum is 3, and 1 may fail.");
         var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
         await session.FillAsync("Peer URLs", peerUrl);
         await session.ConfirmAsync("Add");

@@ -15,6 +15,12 @@ public sealed class MetricsHistoryTests
         etcd_http_successful_duration_seconds_count{method="DELETE"} 4
         etcd_http_successful_duration_seconds_count{method="GET"} 5
         etcd_http_successful_duration_seconds_count{method="QGET"} 6
+        grpc_server_handling_seconds_count{grpc_method="Txn",grpc_service="etcdserverpb.KV",grpc_type="unary"} 100
+        grpc_server_handling_seconds_sum{grpc_method="Txn",grpc_service="etcdserverpb.KV",grpc_type="unary"} 0.5
+        grpc_server_handling_seconds_count{grpc_method="DeleteRange",grpc_service="etcdserverpb.KV",grpc_type="unary"} 200
+        grpc_server_handling_seconds_count{grpc_method="Range",grpc_service="etcdserverpb.KV",grpc_type="unary"} 400
+        grpc_server_handling_seconds_count{grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream"} 800
+        etcd_debugging_mvcc_watcher_total 30
         etcd_debugging_store_watchers 2
         process_resident_memory_bytes 1.5e+07
 
@@ -34,7 +40,7 @@ public sealed class MetricsHistoryTests
         var last = (long)all[^1]![0]!;
 
         Assert.Equal(360, all.Count);
-        Assert.Equal([7, 0, 11, 0, 0, 0, 2, 15_000_000], all[0]!.AsArray().Skip(1).Select(value => (double)value!));
+        Assert.Equal([307, 0.5, 411, 0, 0, 0, 32, 15_000_000], all[0]!.AsArray().Skip(1).Select(value => (double)value!));
         Assert.Single(Read(history, last - 10));
         Assert.Empty(Read(history, last));
     }

@@ -56,7 +56,7 @@ public sealed class AccessTests(BrowserFixture browser)
 
         await session.Page.GetByRole(AriaRole.Link, new() { Name = "Keys" }).ClickAsync();
         await session.ExpectTextAsync("alice may not do this");
-        await session.ExpectTextAsync("Search for the beginning of a path that alice may see");
+        await session.ExpectTextAsync("Search for a prefix that alice may read");
         await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("/app/");
         await session.Row("colour").ClickAsync();
         await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("red");

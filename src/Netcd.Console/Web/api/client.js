@@ -28,8 +28,11 @@ export const user = () => login?.name ?? null;
 /** From here on requests are in this user's name. The password stays in this variable. */
 export function logIn(name, password) {
   const text = new TextEncoder().encode(`${name}:${password}`);
-  login = { name, header: `Basic ${btoa(String.fromCharCode(...text))}` };
+  login = { name, password, header: `Basic ${btoa(String.fromCharCode(...text))}` };
 }
+
+/** Returns the name and password, with which v3 gets its tokens; null for a guest. */
+export const currentLogin = () => login;
 
 export function logOut() {
   login = null;
@@ -66,24 +69,29 @@ export function explain(failure) {
   if (failure.isLogin) {
     return user() ? t('failForbidden', { user: user() }) : t('failGuest');
   }
+  if (failure.message === '404 page not found') {
+    return t('failV2Off');
+  }
   const known = { 100: 'failNotFound', 101: 'failChanged', 102: 'failIsDirectory', 104: 'failNotDirectory', 105: 'failExists', 108: 'failNotEmpty', 300: 'failNoQuorum' }[failure.code];
   return known ? t(known, { key: failure.detail }) : [failure.message, failure.detail].filter(Boolean).join(': ');
 }
 
 /** The response of a successful request, its body unread. */
-export async function open(method, path, { form, json, signal, waitsForEver = false } = {}) {
-  if (isReadOnly && method !== 'GET') {
+export async function open(method, path, {
+  form, json, body, signal, waitsForEver = false, isWrite = method !== 'GET', authorization = login?.header,
+} = {}) {
+  if (isReadOnly && isWrite) {
     throw new Error(t('isReadOnly'));
   }
   const deadline = new AbortController();
   const timer = waitsForEver ? 0 : setTimeout(() => deadline.abort(), patienceMs);
-  const headers = { ...(login && { Authorization: login.header }), ...(json && { 'Content-Type': 'application/json' }) };
+  const headers = { ...(authorization && { Authorization: authorization }), ...((json || body) && { 'Content-Type': 'application/json' }) };
   let response;
   try {
     response = await fetch(new URL(path, root), {
       method,
       headers,
-      body: json ? JSON.stringify(json) : form && new URLSearchParams(form),
+      body: body ?? (json ? JSON.stringify(json) : form && new URLSearchParams(form)),
       signal: signal ? AbortSignal.any([signal, deadline.signal]) : deadline.signal,
       cache: 'no-store',
       redirect: 'error',
@@ -130,7 +138,8 @@ function setClock(time) {
 async function errorOf(response) {
   const text = await response.text();
   try {
-    return JSON.parse(text);
+    const body = JSON.parse(text);
+    return body.error?.message ? body.error : body; // A v3 stream nests its error.
   } catch {
     return { message: text.trim() };
   }

@@ -1,8 +1,14 @@
 // How the cluster is doing: by netcd's own account, or put together from what etcd tells.
 import { askMember, NoAnswer, request } from './client.js';
+import { addV3Member, listV3Members, readV3Leader, removeV3Member, updateV3Member } from './v3/members.js';
 
 /** From here on an answer about the cluster counts as slow. */
 export const slowMs = 1000;
+
+let isV2Served = true;
+
+/** Returns an error handler that calls `fallback` if the member does not serve v2. */
+const orWithoutV2 = (fallback) => (failure) => (failure.status === 404 ? fallback() : Promise.reject(failure));
 
 /**
  * @returns {Promise<object>} isNetcd, leader (a member's ID, or ''), voters, quorum, reachable, mayLose, isSlow, and members
@@ -10,8 +16,12 @@ export const slowMs = 1000;
  */
 export async function readCluster() {
   const began = performance.now();
-  const [own, listed] = await Promise.all([ownAccount(), request('GET', 'v2/members')]);
-  const { members } = listed.body;
+  const [own, listed] = await Promise.all([ownAccount(), request('GET', 'v2/members').catch(orWithoutV2(() => null))]);
+  isV2Served = listed !== null;
+  const members = listed?.body.members ?? await listV3Members().catch((failure) => {
+    // With v3 authentication on, a guest gets only netcd's own list, which has no client URLs.
+    return own?.members.map((member) => ({ ...member, clientURLs: [] })) ?? Promise.reject(failure);
+  });
   const status = own ?? await askAll(members);
   const known = new Map(status.members.map((member) => [member.id, member]));
   return {
@@ -44,7 +54,7 @@ export const hasV3Auth = () => request('GET', 'netcd/members').then(({ body }) =
 
 /** etcd tells only who belongs to the cluster and who leads: whether the others are there, each has to say itself. */
 async function askAll(members) {
-  const leader = await request('GET', 'v2/members/leader').then(({ body }) => body.id, (failure) => {
+  const leader = await (isV2Served ? request('GET', 'v2/members/leader').then(({ body }) => body.id) : readV3Leader()).catch((failure) => {
     if (failure instanceof NoAnswer) {
       throw failure;
     }
@@ -115,11 +125,12 @@ function figuresOf(text) {
   };
 }
 
-export const addMember = (urls) => request('POST', 'v2/members', { json: { peerURLs: urls } });
+export const addMember = (urls) => (isV2Served ? request('POST', 'v2/members', { json: { peerURLs: urls } }) : addV3Member(urls));
 
-export const moveMember = (id, urls) => request('PUT', `v2/members/${id}`, { json: { peerURLs: urls } });
+export const moveMember = (id, urls) =>
+  (isV2Served ? request('PUT', `v2/members/${id}`, { json: { peerURLs: urls } }) : updateV3Member(id, urls));
 
-export const removeMember = (id) => request('DELETE', `v2/members/${id}`);
+export const removeMember = (id) => (isV2Served ? request('DELETE', `v2/members/${id}`) : removeV3Member(id));
 
 /** The figures that the charts are drawn from; null where no console of a member gives them. */
 export async function readFigures(after) {

@@ -3,6 +3,7 @@ import { explain } from '../api/client.js';
 import { count, read, remove, write } from '../api/keys.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { fill, h, named } from '../parts/element.js';
+import { guardJson } from '../parts/json-guard.js';
 import { t } from '../parts/words.js';
 import { carryOut, decodeFile, entriesOf, fromFile, plan, removeCopied, toFile } from './subtree.js';
 import { hasLostBytes } from './value-forms.js';
@@ -16,16 +17,20 @@ const clean = (path) => `/${path.split('/').filter(Boolean).join('/')}`;
 const below = (directory, name) => (directory === '/' ? `/${name}` : `${directory}/${name}`);
 
 export function create(directory, ondone) {
+  const value = h('textarea', { name: 'value', rows: 6, spellcheck: 'false' });
+  const json = guardJson(value, null);
   ask({
     title: t('createTitle'),
     action: t('create'),
     body: [
       field(t('path'), h('input', { name: 'path', required: true, value: below(directory, ''), autocomplete: 'off', spellcheck: 'false' }), t('createHint')),
       h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'dir' }), t('asDirectory')),
-      field(t('value'), h('textarea', { name: 'value', rows: 6, spellcheck: 'false' })),
+      field(t('value'), value),
+      json.element,
       ttlField(''),
     ],
     act: async (data) => {
+      json.check();
       const key = clean(data.get('path'));
       await write(key, { value: data.get('value'), dir: data.has('dir'), ttl: data.get('ttl'), prevExist: false });
       tell(t('created', { key }));

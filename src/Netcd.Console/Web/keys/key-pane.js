@@ -3,6 +3,7 @@ import { explain, now, Refusal } from '../api/client.js';
 import { read, readIfThere, write } from '../api/keys.js';
 import { tell } from '../parts/dialog.js';
 import { fill, h, hasSigns, named, preview, refill } from '../parts/element.js';
+import { guardJson } from '../parts/json-guard.js';
 import { bytes, dateAndTime, duration, number, t, time } from '../parts/words.js';
 import { copy, create, erase, exportFrom, ttlField } from './key-dialogs.js';
 import { resolve } from './merge-dialog.js';
@@ -111,6 +112,11 @@ export class KeyPane {
         !isRoot && this.button('rename', () => copy(path, true, this.onchoose), 'writes'),
         !isRoot && this.button('delete', () => erase({ path, isDirectory: true }, this.ongone), 'danger writes')),
       this.childrenOf(node),
+      isRoot && node.children?.length === 0 && [
+        h('p', { class: 'hint' }, t('v2Empty')),
+        h('pre', { class: 'command', tabindex: 0 }, 'netcdctl set /greeting hello'),
+        h('p', null, h('a', { href: '#/v3/keys' }, t('lookAtV3'))),
+      ],
       isRoot && h('p', { class: 'hint' }, t('hiddenHint')));
   }
 
@@ -165,8 +171,9 @@ export class KeyPane {
     const problem = h('p', { class: 'problem', role: 'alert' });
     const text = h('textarea', { name: 'value', 'aria-label': t('value'), spellcheck: 'false', value: toEditor(draft.value), class: 'editor' });
     const left = draft.expiration ? Math.max(1, Math.round((Date.parse(draft.expiration) - now()) / 1000)) : '';
+    const json = guardJson(text, draft.value);
     const form = h('form', { class: 'edit', onsubmit: (event) => save(event) },
-      this.warning, hasLostBytes(draft.value) && h('p', { class: 'warning' }, t('lostBytes')), text, ttlField(left), problem,
+      this.warning, hasLostBytes(draft.value) && h('p', { class: 'warning' }, t('lostBytes')), text, json.element, ttlField(left), problem,
       h('div', { class: 'actions' },
         h('button', { type: 'submit', class: 'primary' }, t('save')),
         h('button', { type: 'button', onclick: () => this.leaveEditor() }, t('cancel')),
@@ -192,6 +199,7 @@ export class KeyPane {
       button.textContent = t('saving');
       this.isSaving = true; // The event of it may be faster than the answer.
       try {
+        json.check();
         this.finish(await write(this.path, { value: fromEditor(text.value, draft.value), ttl, prevIndex: draft.modifiedIndex }));
       } catch (failure) {
         const isLate = failure.code === 101 || failure.code === 100;
@@ -287,10 +295,10 @@ const addressOf = (path) => `#/keys/${path.split('/').filter(Boolean).map(encode
 
 const left = (expires) => (expires > now() ? t('inTime', { time: duration((expires - now()) / 1000) }) : t('due'));
 
-const facts = (rows) => h('dl', { class: 'facts' }, rows.filter(Boolean).map(([name, value]) => h('div', null, h('dt', null, name), h('dd', null, value))));
+export const facts = (rows) => h('dl', { class: 'facts' }, rows.filter(Boolean).map(([name, value]) => h('div', null, h('dt', null, name), h('dd', null, value))));
 
 /** Arrows go from tab to tab, as everywhere. */
-function moveTab(event) {
+export function moveTab(event) {
   const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
   if (step) {
     const tabs = [...event.currentTarget.children];

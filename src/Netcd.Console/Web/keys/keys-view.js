@@ -67,6 +67,7 @@ export function keysView(page) {
     },
     isUnsaved: () => pane.isUnsaved,
     draw: () => {
+      element.classList.toggle('is-empty', tree.root.children?.length === 0 && !tree.root.isForbidden);
       list.draw();
       pane.draw();
     },
@@ -182,7 +183,7 @@ export function keysView(page) {
   }
 }
 
-const clock = () => h('svg', { class: 'clock', viewBox: '0 0 16 16', role: 'img', 'aria-label': t('expires') }, h('circle', { cx: 8, cy: 8, r: 6 }), h('path', { d: 'M8 4.5V8l2.4 1.6' }));
+export const clock = () => h('svg', { class: 'clock', viewBox: '0 0 16 16', role: 'img', 'aria-label': t('expires') }, h('circle', { cx: 8, cy: 8, r: 6 }), h('path', { d: 'M8 4.5V8l2.4 1.6' }));
 
 /** Where a new key would go: into the chosen directory, or beside the chosen key. */
 const directoryOf = (node) => (!node ? '/' : node.isDirectory ? node.path : node.parent.path);

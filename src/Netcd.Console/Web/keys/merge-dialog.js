@@ -2,6 +2,7 @@
 import { readIfThere, write } from '../api/keys.js';
 import { ask } from '../parts/dialog.js';
 import { fill, h, named, readable } from '../parts/element.js';
+import { guardJson } from '../parts/json-guard.js';
 import { t } from '../parts/words.js';
 import { align, merge } from './merge.js';
 import { fromEditor, toEditor } from './value-forms.js';
@@ -17,6 +18,7 @@ export function resolve({ path, base, mine, theirs, ttl }, { onsaved, ontheirs }
   const compared = h('div', { class: 'compared', tabindex: 0 });
   const advice = h('p', { role: 'status' });
   const text = h('textarea', { name: 'merged', rows: 10, spellcheck: 'false', 'aria-label': t('merged'), class: 'editor' });
+  const json = guardJson(text, base);
   draw(mine);
   const { dialog } = ask({
     title: t('conflictTitle'),
@@ -29,11 +31,13 @@ export function resolve({ path, base, mine, theirs, ttl }, { onsaved, ontheirs }
         h('button', { type: 'button', onclick: leave }, t('takeTheirs')),
         h('button', { type: 'button', onclick: () => { text.value = mine; } }, t('takeMine'))),
       text,
+      json.element,
     ],
     act: async () => {
       if (conflicts > 0 && /^(<{7}|={7}|>{7})$/m.test(text.value)) {
         throw new Error(t('marksLeft'));
       }
+      json.check();
       try {
         onsaved(await write(path, { value: fromEditor(text.value, base), ttl, ...(current ? { prevIndex: current.modifiedIndex } : { prevExist: false }) }));
       } catch (failure) {

@@ -122,7 +122,7 @@ function withLongNumbers(schema, { intCoreTag }) {
 
 const lostBytes = (value) => hasLostBytes(value) && h('p', { class: 'hint' }, t('lostBytes'));
 
-function inPieces(content, write, piece) {
+export function inPieces(content, write, piece) {
   const shown = h('pre', { tabindex: 0, dir: 'auto' }, write(content.slice(0, piece)));
   if (content.length <= piece) {
     return shown;
@@ -137,7 +137,7 @@ function inPieces(content, write, piece) {
   return [shown, more];
 }
 
-function hexDump(bytes) {
+export function hexDump(bytes) {
   const lines = [];
   for (let at = 0; at < bytes.length; at += bytesInRow) {
     const row = [...bytes.slice(at, at + bytesInRow)];

@@ -1,6 +1,6 @@
 // One figure over the last hour: its line, what it is now and the highest it was.
 import { fill, h } from '../parts/element.js';
-import { t, time } from '../parts/words.js';
+import { shortTime, t, time } from '../parts/words.js';
 
 const [width, height] = [300, 72];
 const [shortestMs, hourMs] = [300_000, 3_600_000];
@@ -18,8 +18,10 @@ export class Chart {
     this.now = h('strong', null, '–');
     this.highest = h('small');
     this.drawing = h('svg', { viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': title });
+    this.valueAxis = h('div', { class: 'value-axis', 'aria-hidden': 'true' });
+    this.timeAxis = h('div', { class: 'time-axis', 'aria-hidden': 'true' });
     this.element = h('figure', { class: 'chart', onpointermove: (event) => this.point(event), onpointerleave: () => this.rest() },
-      h('figcaption', null, title, this.now), this.drawing, this.highest);
+      h('figcaption', null, title, this.now), h('div', { class: 'plot' }, this.valueAxis, this.drawing, this.timeAxis), this.highest);
   }
 
   /** @param points [time in ms, value], oldest first; a gap has the value null */
@@ -28,8 +30,11 @@ export class Chart {
     this.points = points.filter(([at, value]) => at > end - hourMs && value !== null);
     this.spanMs = Math.max(shortestMs, end - (this.points[0]?.[0] ?? end)); // A young server has no hour to show yet.
     this.top = Math.max(...this.points.map(([, value]) => value), 0);
+    this.axisTop = roundUp(this.top);
+    fill(this.valueAxis, [1, 0.5, 0].map((share) => h('span', null, this.format(share * this.axisTop))));
+    fill(this.timeAxis, [1, 0.5, 0].map((share) => h('span', null, shortTime(end - share * this.spanMs))));
     fill(this.drawing,
-      h('line', { x1: 0, x2: width, y1: height - 1, y2: height - 1, class: 'axis' }),
+      [0, height / 2, height].map((y) => h('line', { x1: 0, x2: width, y1: y, y2: y, class: 'axis' })),
       h('path', { d: this.path(end), class: 'line', 'vector-effect': 'non-scaling-stroke' }));
     this.rest();
   }
@@ -37,7 +42,7 @@ export class Chart {
   /** A line through the points; of many that lie close together, through the highest. */
   path(end) {
     const x = (at) => ((at - end + this.spanMs) / this.spanMs) * width;
-    const y = (value) => height - 2 - (value / (this.top || 1)) * (height - 6);
+    const y = (value) => height - (value / this.axisTop) * height;
     const step = Math.max(1, Math.ceil(this.points.length / pointsMax));
     const gapMs = Math.max(shortestGapMs, (this.spanMs / pointsMax) * 2);
     const path = [];
@@ -68,6 +73,12 @@ export class Chart {
       this.highest.textContent = time(nearest[0]);
     }
   }
+}
+
+/** Returns the top of a value axis: a round number that halves to a round number. */
+function roundUp(value) {
+  const magnitude = 10 ** Math.floor(Math.log10(Math.max(value, 2)));
+  return [2, 4, 6, 8, 10].map((step) => step * magnitude).find((top) => top >= value);
 }
 
 /** How fast a count grows: between each two samples; null where the server started anew. */

@@ -34,6 +34,8 @@ export const number = (value, digits = 0) =>
 /** In the reader's zone. */
 export const time = (date) => new Intl.DateTimeFormat(locale(), { timeStyle: 'medium' }).format(date);
 
+export const shortTime = (date) => new Intl.DateTimeFormat(locale(), { timeStyle: 'short' }).format(date);
+
 export const dateAndTime = (date) =>
   new Intl.DateTimeFormat(locale(), { dateStyle: 'medium', timeStyle: 'medium' }).format(date);
 

@@ -1,0 +1,23 @@
+// Chooses the API that the page opens on.
+import { request } from './client.js';
+import { prefixRange } from './v3/bytes.js';
+import { isV3Error } from './v3/gateway.js';
+import { countKeys } from './v3/kv.js';
+
+/** Returns v3 if it has keys. Otherwise v2 if that has keys, needs a login, or is the only API. @returns {Promise<'v2' | 'v3'>} */
+export async function findDefaultApi() {
+  try {
+    if ((await countKeys([prefixRange('')], '')).count > 0) {
+      return 'v3';
+    }
+  } catch (error) {
+    if (!isV3Error(error, 'guest', 'denied')) {
+      return 'v2';
+    }
+  }
+  try {
+    return (await request('GET', 'v2/keys/', {})).body.node.nodes ? 'v2' : 'v3';
+  } catch (error) {
+    return /** @type {{ status?: number }} */ (error).status === 401 ? 'v2' : 'v3';
+  }
+}

@@ -1,0 +1,89 @@
+// Reads keys in pages, and writes them with a guard on their mod revision.
+import { encodeRange, intersect, prefixRange } from './bytes.js';
+import { call, write } from './gateway.js';
+
+/** @import { Bytes, KeyRange } from './bytes.js' */
+
+/**
+ * @typedef {object} KeyValue
+ * @property {Bytes} key
+ * @property {Bytes} value
+ * @property {number} createRevision
+ * @property {number} modRevision
+ * @property {number} version
+ * @property {string | null} lease the ID in decimal, since it has 64 bits
+ */
+
+/** @param {any} json @returns {KeyValue} */
+export const parseKeyValue = (json) => ({
+  key: atob(json.key),
+  value: atob(json.value ?? ''),
+  createRevision: Number(json.create_revision ?? 0),
+  modRevision: Number(json.mod_revision),
+  version: Number(json.version ?? 0),
+  lease: json.lease ?? null,
+});
+
+/** Returns null if the key does not exist. @param {Bytes} key @param {number} revision 0 for the current one */
+export async function get(key, revision = 0) {
+  const { kvs } = await call('kv/range', { key: btoa(key), revision });
+  return kvs ? parseKeyValue(kvs[0]) : null;
+}
+
+/**
+ * Reads the first keys of a range that lie within the scope. The page may be short or empty even if more follow.
+ * @param {KeyRange[]} scope @param {KeyRange} range
+ * @param {{ limit: number, revision: number, keysOnly?: boolean, signal?: AbortSignal }} options
+ * @returns {Promise<{ kvs: KeyValue[], next: Bytes | null, revision: number }>} `next` starts the next page
+ */
+export async function readPage(scope, range, { limit, revision, keysOnly = false, signal }) {
+  const [part, nextPart] = intersect(scope, range);
+  if (!part) {
+    return { kvs: [], next: null, revision };
+  }
+  const response = await call('kv/range', { ...encodeRange(part), limit, revision, keys_only: keysOnly }, { signal });
+  const kvs = (response.kvs ?? []).map(parseKeyValue);
+  const next = response.more ? `${kvs.at(-1).key}\0` : nextPart?.from ?? null;
+  return { kvs, next, revision: revision || Number(response.header.revision) };
+}
+
+/** Counts the keys with a prefix that lie within the scope. @param {KeyRange[]} scope @param {Bytes} prefix */
+export async function countKeys(scope, prefix, revision = 0) {
+  let count = 0;
+  for (const part of intersect(scope, prefixRange(prefix))) {
+    const response = await call('kv/range', { ...encodeRange(part), revision, count_only: true });
+    count += Number(response.count ?? 0);
+    revision ||= Number(response.header.revision);
+  }
+  return { count, revision };
+}
+
+/**
+ * Writes a key unless it has changed. An existing key keeps its lease.
+ * @param {Bytes} key @param {Bytes} value @param {number} modRevision 0 if the key must not exist
+ * @param {string | null} lease for a new key
+ * @returns {Promise<{ succeeded: boolean, current: KeyValue | null }>}
+ */
+export async function putIfUnchanged(key, value, modRevision, lease = null) {
+  const read = { request_range: { key: btoa(key) } };
+  const put = { key: btoa(key), value: btoa(value), ...(modRevision ? { ignore_lease: true } : lease && { lease }) };
+  const response = await write('kv/txn', { compare: [isAt(key, modRevision)], success: [{ request_put: put }, read], failure: [read] });
+  const { kvs } = response.responses.at(-1).response_range;
+  return { succeeded: response.succeeded === true, current: kvs ? parseKeyValue(kvs[0]) : null };
+}
+
+/** Returns false if the key has changed. @param {KeyValue} kv */
+export const deleteIfUnchanged = ({ key, modRevision }) => deleteIf(isAt(key, modRevision), { key: btoa(key) });
+
+/** Returns false if a key with the prefix was written after the revision. @param {Bytes} prefix @param {number} revision */
+export function deletePrefixIfUnchanged(prefix, revision) {
+  const keys = encodeRange(prefixRange(prefix));
+  return deleteIf({ ...keys, target: 'MOD', result: 'LESS', mod_revision: revision + 1 }, keys);
+}
+
+/** @param {object} compare @param {object} keys */
+const deleteIf = async (compare, keys) =>
+  (await write('kv/txn', { compare: [compare], success: [{ request_delete_range: keys }] })).succeeded === true;
+
+/** @param {Bytes} key @param {number} modRevision */
+const isAt = (key, modRevision) => ({ key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: modRevision });

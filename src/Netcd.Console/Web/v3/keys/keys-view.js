@@ -1,0 +1,146 @@
+// The v3 keys: the tree or a search on one side, and the chosen key or prefix on the other.
+import { user } from '../../api/client.js';
+import { isAllKeys, parseKey } from '../../api/v3/bytes.js';
+import { currentTarget, navigate } from '../address.js';
+import { button, fill, h, number, problem, t, textInput } from '../ui.js';
+import { askForRevision, askToCreate } from './key-dialogs.js';
+import { KeyList } from './key-list.js';
+import { KeyPane } from './key-pane.js';
+import { KeySearch } from './key-search.js';
+import { KeyTree } from './key-tree.js';
+import { PrefixPane } from './prefix-pane.js';
+
+/** @import { Page, View } from '../ui.js' */
+
+const searchDelayMs = 150;
+
+/** @param {Page} page @returns {View} */
+export function v3KeysView(page) {
+  let target = { key: '', prefix: '', revision: 0 };
+  /** @type {KeyPane | PrefixPane | null} */
+  let pane = null;
+  let [generation, searchTimer] = [0, 0];
+
+  const list = new KeyList(({ key, isFolder }) => navigate('keys', { [isFolder ? 'prefix' : 'key']: key, revision: target.revision }));
+  const searchInput = textInput('search', {
+    type: 'search', placeholder: t('v3SearchHint'), 'aria-label': t('v3Search'), oninput: searchSoon, onkeydown: enterList,
+  });
+  const status = h('p', { class: 'hint', role: 'status' });
+  const pastNotice = h('div', { class: 'warning toolbar', hidden: true });
+  const create = button(t('new'), () => askToCreate(target.prefix || target.key.replace(/[^/]*$/, '')), 'writes');
+  const paneBox = h('div', { class: 'pane' });
+  const element = h('section', { class: 'keys' },
+    h('div', { class: 'side' },
+      h('div', { class: 'toolbar' },
+        searchInput, button(t('chooseRevision'), () => askForRevision(target, list.tree?.scope ?? [])), create),
+      pastNotice, status, list.list.element),
+    paneBox);
+
+  page.v3.listener = {
+    onevent: (event) => {
+      if (list.tree?.revision === 0) {
+        list.tree.apply(event);
+        pane?.onevent(event);
+      }
+    },
+    onreset: () => {
+      list.setTree(null);
+      open(pane instanceof KeyPane && pane.isUnsaved);
+    },
+  };
+  return { element, open: () => open(false), draw, close, isUnsaved: () => pane instanceof KeyPane && pane.isUnsaved };
+
+  /** @param {boolean} keepsPane */
+  async function open(keepsPane) {
+    const own = ++generation;
+    try {
+      target = currentTarget();
+      const scope = await page.v3.connect();
+      if (own !== generation) {
+        return;
+      }
+      const { key, prefix, revision } = target;
+      const isNewTree = list.tree?.revision !== revision;
+      const tree = list.tree && !isNewTree ? list.tree : new KeyTree(scope, revision, page.drawSoon);
+      if (isNewTree) {
+        list.setTree(tree);
+        search();
+      }
+      drawFrame();
+      if (!keepsPane) {
+        pane?.close();
+        const content = h('div', { class: 'pane-content' }); // A response for an earlier pane then changes nothing visible.
+        fill(paneBox, content);
+        pane = key ? new KeyPane(page, content, key, revision) : new PrefixPane(page, content, scope, prefix, revision);
+      }
+      if (key || prefix) {
+        const node = await tree.reveal(key || prefix, !key);
+        list.activate(own === generation ? node : null);
+      } else if (isNewTree) {
+        await tree.openSingleFolders();
+      }
+    } catch (error) {
+      if (own === generation) {
+        list.setTree(null);
+        pane?.close();
+        pane = null;
+        element.classList.add('has-choice');
+        fill(paneBox, problem(page, error));
+      }
+    }
+    page.drawSoon();
+  }
+
+  function drawFrame() {
+    const { key, prefix, revision } = target;
+    list.selected = { key: key || prefix, isFolder: !key };
+    element.classList.toggle('has-choice', Boolean(key || prefix));
+    [pastNotice.hidden, create.hidden] = [revision === 0, revision !== 0];
+    fill(pastNotice, h('span', { class: 'grow' }, t('viewingRevision', { revision })),
+      button(t('backToCurrent'), () => navigate('keys', { key, prefix })));
+    list.list.draw();
+  }
+
+  function draw() {
+    list.list.draw();
+    pane?.draw();
+    const { search: found, tree } = list;
+    const isLimited = tree && !tree.scope.some(isAllKeys);
+    element.classList.toggle('is-empty', !found && tree?.rows.length === 0);
+    const text = found
+      ? t(found.isComplete ? 'searchDone' : 'searchSoFar', { n: found.root.children.length, keys: number(found.scannedKeys) })
+      : isLimited ? t('limitedScope', { user: user() }) : '';
+    if (status.textContent !== text) {
+      fill(status, text);
+    }
+  }
+
+  function searchSoon() {
+    clearTimeout(searchTimer);
+    searchTimer = setTimeout(search, searchDelayMs);
+  }
+
+  function search() {
+    const { tree } = list;
+    list.search = tree && searchInput.value ? new KeySearch(tree.scope, tree.revision, parseKey(searchInput.value), page.drawSoon) : null;
+    list.list.element.scrollTop = 0;
+    page.drawSoon();
+  }
+
+  /** @param {KeyboardEvent} event */
+  function enterList(event) {
+    if (event.key === 'ArrowDown' && list.rows.length > 0) {
+      event.preventDefault();
+      list.list.element.focus();
+      list.list.activate(0);
+    }
+  }
+
+  function close() {
+    generation++;
+    clearTimeout(searchTimer);
+    pane?.close();
+    list.setTree(null);
+    page.v3.listener = null;
+  }
+}

@@ -1,0 +1,33 @@
+// Shows two values side by side.
+import { align } from '../../keys/merge.js';
+import { h, hint, readable, t } from '../ui.js';
+import { toLines } from './value-text.js';
+
+/** @import { Bytes } from '../../api/v3/bytes.js' */
+
+const contextLines = 3;
+const rowsMax = 2000;
+
+/** Shows the lines that differ, and a few around them. @param {[string, string]} titles @param {Bytes} left @param {Bytes} right */
+export function diffTable(titles, left, right) {
+  if (left === right) {
+    return hint(t('sameValue'));
+  }
+  /** @type {{ one: string | null, other: string | null }[]} */
+  const lines = align(toLines(left), toLines(right));
+  const differs = lines.map(({ one, other }) => one !== other);
+  if (!differs.includes(true)) {
+    return hint(t('onlyFormatting'));
+  }
+  const isShown = differs.map((_, index) => differs.slice(Math.max(0, index - contextLines), index + contextLines + 1).includes(true));
+  const indexes = [...lines.keys()].filter((index) => isShown[index] || index === 0 || isShown[index - 1]);
+  const cell = (/** @type {string | null} */ line) => h('td', { class: line === null && 'absent' }, readable(line ?? ''));
+  const row = (/** @type {number} */ index) => (isShown[index]
+    ? h('tr', { class: differs[index] && 'differs' }, cell(lines[index].one), cell(lines[index].other))
+    : h('tr', { class: 'unknown' }, h('td', { colspan: 2 }, '…')));
+  return h('div', { class: 'compared', tabindex: 0 },
+    h('table', null,
+      h('thead', null, h('tr', null, titles.map((title) => h('th', { scope: 'col' }, title)))),
+      h('tbody', null, indexes.slice(0, rowsMax).map(row))),
+    indexes.length > rowsMax && hint(t('andMore', { n: indexes.length - rowsMax })));
+}

@@ -1,0 +1,54 @@
+// Shows a value in each form that fits it, and its history.
+import { toArray } from '../../api/v3/bytes.js';
+import { moveTab } from '../../keys/key-pane.js';
+import { bestForm, hexDump, inPieces, show } from '../../keys/value-forms.js';
+import { fill, h, readable, t } from '../ui.js';
+import { parseEnvelope } from './kubernetes.js';
+import { asText, toLines } from './value-text.js';
+
+/** @import { Bytes } from '../../api/v3/bytes.js' */
+
+const [charactersShownMax, bytesShownMax] = [100_000, 10_000];
+
+/**
+ * @param {Bytes} value
+ * @param {{ form: string | null }} choice the tab that the user chose last; it outlives a redraw
+ * @param {() => HTMLElement} history
+ */
+export function valueTabs(value, choice, history) {
+  const text = asText(value);
+  const forms = [...(text !== null ? ['text', 'json', 'yaml'] : parseEnvelope(value) ? ['protobuf'] : []), 'bytes', 'base64', 'history'];
+  const panel = h('div', { class: 'value', id: 'value', role: 'tabpanel', 'aria-label': t('value') });
+  const tabs = forms.map((form) =>
+    h('button', { type: 'button', role: 'tab', 'aria-controls': 'value', onclick: () => choose(choice.form = form) }, t(`form_${form}`)));
+  let shown = '';
+  choose(choice.form && forms.includes(choice.form) ? choice.form : text === null ? forms[0] : bestForm(text));
+  return [h('div', { role: 'tablist', class: 'tabs', 'aria-label': t('showAs'), onkeydown: moveTab }, tabs), panel];
+
+  /** @param {string} form */
+  async function choose(form) {
+    shown = form;
+    tabs.forEach((tab, index) => {
+      tab.setAttribute('aria-selected', String(forms[index] === form));
+      tab.tabIndex = forms[index] === form ? 0 : -1;
+    });
+    const content = await render(form);
+    if (shown === form) {
+      fill(panel, content);
+    }
+  }
+
+  /** @param {string} form */
+  function render(form) {
+    switch (form) {
+      case 'history':
+        return history();
+      case 'bytes':
+        return inPieces(toArray(value), hexDump, bytesShownMax);
+      case 'json': case 'yaml':
+        return show(text, form);
+      default:
+        return inPieces(form === 'base64' ? btoa(value) : text ?? toLines(value), readable, charactersShownMax);
+    }
+  }
+}

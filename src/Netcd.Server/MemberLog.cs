@@ -131,6 +131,9 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3023, Level = LogLevel.Information, Message = "compacted raft log at {Index}")]
     public static partial void Compacted(ILogger logger, ulong index);
 
+    [LoggerMessage(EventId = 3470, Level = LogLevel.Information, Message = "finished scheduled compaction at {Revision}")]
+    public static partial void CompactionFinished(ILogger logger, long revision);
+
     [LoggerMessage(EventId = 3024, Level = LogLevel.Warning, Message = "could not purge old files: {Reason}")]
     public static partial void PurgeFailed(ILogger logger, string reason);
 

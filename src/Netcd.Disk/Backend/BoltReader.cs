@@ -30,8 +30,11 @@ internal sealed class BoltReader
             _ => first ?? second ?? throw Malformed("neither of its two meta pages is whole"),
         };
         (_pageBytes, _rootPage, _pages) = (current.PageBytes, current.RootPage, current.Pages);
-        IsUnmodified = current.Transaction <= BackendBuilder.LastTransactionId;
+        Transaction = current.Transaction;
     }
+
+    /// <summary>The ID of the commit that this reader sees.</summary>
+    public ulong Transaction { get; }
 
     public int PageBytes => _pageBytes;
 
@@ -39,7 +42,7 @@ internal sealed class BoltReader
     public long EndOffset => Offset(_pages);
 
     /// <summary>Whether netcd wrote the file and no other program has written to it since.</summary>
-    public bool IsUnmodified { get; }
+    public bool IsUnmodified => Transaction <= BackendBuilder.LastTransactionId;
 
     /// <summary>The names of all buckets, in order.</summary>
     public IReadOnlyList<string> Buckets =>

@@ -107,6 +107,7 @@ internal sealed class V3Applier(
         {
             _compactingSince = null;
             counts.Times.RecordCompaction(time.GetElapsedTime(since));
+            MemberLog.CompactionFinished(logger, state.Revisions.CompactedRevision);
         }
 
         return hasMore;

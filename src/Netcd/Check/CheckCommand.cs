@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Host.Tls;
 using Netcd.Logging;
+using Netcd.Raft;
 using Netcd.Server.Storage;
 using Netcd.Tls;
 
@@ -52,6 +53,10 @@ internal static class CheckCommand
         {
             report.Add(DirectoryTitle, [CheckFinding.Unknown($"{failure.Message} Run the check as etcd's user.")]);
         }
+        catch (TimeoutException busy)
+        {
+            report.Add(DirectoryTitle, [CheckFinding.Unknown($"{busy.Message} (check again when etcd is not compacting)")]);
+        }
         catch (IOException corrupt)
         {
             report.Add(DirectoryTitle, [CheckFinding.Stop(corrupt.Message)]);
@@ -71,12 +76,6 @@ internal static class CheckCommand
             $"{settings.DataDir} holds member {directory.Identity.Member} of cluster {directory.Identity.Cluster}"
             + (backend?.Version is { } version ? $", version {version.ToString(2)}" : "")
             + (backend?.Revisions is { } revisions ? $", with {revisions} v3 revisions" : ""));
-        if (backend is { Revisions: null })
-        {
-            yield return CheckFinding.Warning(
-                "the revisions could not be counted: the db changes too fast, or is corrupt. The estimates use the size of the file");
-        }
-
         if (backend is not null && settings.Dialect == "2.3")
         {
             yield return CheckFinding.Stop($"the directory belongs to etcd 3 (remove {settings.NameOf(EtcdFlags.Dialect)})");
@@ -109,14 +108,14 @@ internal static class CheckCommand
 
         var members = await new MemberSurvey(directory.Identity, new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)), time)
             .RunAsync(StoredMembers(settings, directory));
-        var versions = new VersionCheck(members, directory.Backend?.Version);
+        var versions = new VersionCheck(members, directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster);
         report.Add("Members", versions.Members());
         report.Add("Way back", versions.WayBack(settings.Dialect));
     }
 
-    /// <summary>Lists the members in the <c>db</c>. Without one, or before etcd has written them, only this member is known.</summary>
+    /// <summary>Lists the members in the <c>db</c>. Without one, or before etcd has written them, only this member's URLs are known.</summary>
     private static SurveyedMember[] StoredMembers(NetcdSettings settings, DirectorySurvey directory) =>
         directory.Backend is { PeerUrls.Count: > 0 } backend
             ? [.. backend.PeerUrls.Select(static member => new SurveyedMember(member.Key, member.Value))]
-            : [new SurveyedMember("?", settings.InitialAdvertisePeerUrls)];
+            : [new SurveyedMember(Id: "", settings.InitialAdvertisePeerUrls)];
 }

@@ -16,7 +16,7 @@ internal sealed class InquiryFailures : ILoggerFactory, ILogger
         var values = state as IReadOnlyList<KeyValuePair<string, object?>> ?? [];
         if (ValueOf("Url") is { } url && ValueOf("Reason") is { } reason)
         {
-            _reasons[url] = reason;
+            _reasons[url] = reason.Split("; ")[0]; // The advice after it is meant for a server.
         }
 
         string? ValueOf(string name) => values.FirstOrDefault(value => value.Key == name).Value as string;

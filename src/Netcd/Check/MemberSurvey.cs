@@ -22,7 +22,7 @@ internal sealed class MemberSurvey(WalMetadata identity, IPeerTls tls, TimeProvi
             {
                 Name = member.Name,
                 IsLearner = member.IsLearner,
-            }) ?? stored;
+            }) ?? stored.Where(static member => member.Id.Length > 0);
         return await Task.WhenAll(members.Select(member => AskAsync(member with { IsSelf = member.Id == identity.Member.ToString() })));
 
         async Task<SurveyedMember> AskAsync(SurveyedMember member)

@@ -1,7 +1,7 @@
 namespace Netcd.Check;
 
 /// <summary>A member of the cluster, and what it reports on its peer port.</summary>
-/// <param name="Id">Its ID, in hexadecimal.</param>
+/// <param name="Id">Its ID, in hexadecimal; empty if unknown.</param>
 /// <param name="PeerUrls">Its peer URLs.</param>
 internal sealed record SurveyedMember(string Id, IReadOnlyList<string> PeerUrls)
 {

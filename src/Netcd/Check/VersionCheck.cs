@@ -49,6 +49,8 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
         {
             _ when IsTooNew => CheckFinding.Ok("netcd refuses this directory and leaves it unchanged"),
             null => CheckFinding.Ok($"the cluster has no version yet: {Back} the same etcd on the same directory"),
+            _ when _cluster < Etcd30 && dialect is ("3.4" or "3.5") => CheckFinding.Warning(
+                $"--dialect {dialect} converts the directory, and etcd 2.3 then no longer starts (remove the flag to keep the way back)"),
             _ when _cluster < Etcd30 => CheckFinding.Ok(
                 $"the cluster stays at {_cluster.ToString(2)}: {Back} etcd 2.3 on the same directory"),
             _ when _cluster < Etcd35 && dialect == "3.5" => CheckFinding.Warning(
@@ -57,8 +59,8 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
             _ when _cluster < Etcd35 => CheckFinding.Ok($"{Back} etcd 3.4 or 3.5 on the same directory"),
             _ when _cluster < Etcd36 => CheckFinding.Ok($"the cluster stays at 3.5: {Back} etcd 3.5 on the same directory"),
             _ => CheckFinding.Warning(
-                $"the cluster becomes 3.5: {Back} etcd 3.5 on the same directory, or stop all members and start etcd 3.6. That fails "
-                + "after any v2 request (give --v2-deprecation=write-only)"),
+                "the cluster stays at 3.6: stop all members and start etcd 3.6 on the same directories. The first v2 write closes that "
+                + "way (give --v2-deprecation=write-only, and take a snapshot first)"),
         };
     }
 

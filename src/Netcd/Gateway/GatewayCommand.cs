@@ -19,8 +19,10 @@ internal static class GatewayCommand
     /// <param name="arguments">The arguments after "gateway".</param>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
-        var parsed = new FlagSet(GatewayFlags.All).Parse([.. arguments.Skip(1)]);
-        if (arguments is not ["start", ..] || parsed.HelpRequested)
+        var flagSet = new FlagSet(GatewayFlags.All);
+        var rest = flagSet.Parse(arguments).Positional; // As in etcd, flags may also come before "start".
+        var parsed = flagSet.Parse([.. arguments.SkipLast(rest.Count), .. rest.Skip(1)]);
+        if (rest is not ["start", ..] || parsed.HelpRequested)
         {
             return await RawStandardStream.PrintAsync(Help());
         }

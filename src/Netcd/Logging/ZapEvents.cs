@@ -76,6 +76,7 @@ internal static class ZapEvents
         [3081] = new("set cluster version from store", ("cluster-version", "Version")),
         [3444] = new("finished peer corruption check", ("number-of-peers-checked", "Count")),
         [3445] = new("finished compaction hash check", ("number-of-hashes-checked", "Count")),
+        [3470] = new("finished scheduled compaction", ("compact-revision", "Revision")),
         [5003] = new("server has been already initialized"),
         [5008] = new("received signal; shutting down", ("signal", "Signal")),
         [5024] = new("rejected connection on client endpoint", Rejection),

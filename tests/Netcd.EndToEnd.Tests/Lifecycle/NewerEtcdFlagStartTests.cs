@@ -134,6 +134,17 @@ public sealed class NewerEtcdFlagStartTests : IDisposable
     }
 
     [Fact]
+    public async Task The_end_of_a_compaction_is_logged_as_in_etcd()
+    {
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, Options("a", "--logger=zap"));
+
+        await EtcdctlAsync(server.Options.ClientUrl, "put", "a", "b");
+        await EtcdctlAsync(server.Options.ClientUrl, "compact", "2");
+
+        await WaitForLineAsync(server, "\"msg\":\"finished scheduled compaction\",\"compact-revision\":2");
+    }
+
+    [Fact]
     public async Task The_grpc_proxy_command_names_etcds()
     {
         var refused = await FailedStart.RunAsync(["grpc-proxy", "start"]);

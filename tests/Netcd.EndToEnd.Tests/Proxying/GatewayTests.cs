@@ -44,6 +44,18 @@ public sealed class GatewayTests
         Assert.Equal(143, await gateway.WaitForExitAsync());
     }
 
+    [Fact]
+    public async Task Flags_may_come_before_start()
+    {
+        var (member, port) = ($"127.0.0.1:{FreePorts.Take()}", FreePorts.Take());
+        using var gateway = ChildProcess.Start(
+            TestServers.Netcd.Path, ["gateway", "--endpoints", member, "start", $"--listen-addr=127.0.0.1:{port}"],
+            new Dictionary<string, string>());
+
+        await Poll.UntilAsync("it takes connections", () => CanConnectAsync(port), () => gateway.Output + gateway.Errors);
+        await Poll.UntilAsync("it names the member", () => gateway.Errors.Contains(member, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("--endpoints", "a:b:c")]
     [InlineData("--retry-delay", "soon")]

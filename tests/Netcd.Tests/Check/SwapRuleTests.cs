@@ -17,7 +17,7 @@ public sealed class SwapRuleTests
     [InlineData("3.5 3.5 3.5 3.5 -", "3.5", 3, "its version is unknown")]
     [InlineData("- 3.5 3.5", "3.5", 0, "it seems stopped")]
     [InlineData("3.5 3.6 3.5", "3.5", 1, "netcd does not start beside 3.6")]
-    [InlineData("3.6", "3.6", 0, "the cluster becomes 3.5")]
+    [InlineData("3.6", "3.6", 0, "The first v2 write closes that way")]
     [InlineData("- - -", "3.6", 3, "Go on only if it is stopped\n")]
     [InlineData("-", "3.7", 1, "the data is of etcd 3.7 or later")]
     [InlineData("2.3 2.3 2.3", "2.3", 0, "start etcd 2.3 on the same directory")]
@@ -32,9 +32,11 @@ public sealed class SwapRuleTests
         Assert.Equal(exitCode, report.ExitCode);
     }
 
-    [Fact]
-    public void Raising_the_version_closes_the_way_back() => Assert.Equal(
-        CheckLevel.Warning, Assert.Single(new VersionCheck([Member("3.4", 0)], new Version(3, 4, 0)).WayBack("3.5")).Level);
+    [Theory]
+    [InlineData("3.4", "3.5")]
+    [InlineData("2.3", "3.4")]
+    public void Raising_the_version_closes_the_way_back(string cluster, string dialect) => Assert.Equal(
+        CheckLevel.Warning, Assert.Single(new VersionCheck([Member(cluster, 0)], Version.Parse($"{cluster}.0")).WayBack(dialect)).Level);
 
     [Fact]
     public void A_removed_member_cannot_be_swapped() =>

@@ -108,12 +108,13 @@ internal static class CheckCommand
 
         var members = await new MemberSurvey(directory.Identity, new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)), time)
             .RunAsync(StoredMembers(settings, directory));
-        var versions = new VersionCheck(members, directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster);
+        var stored = directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster;
+        var versions = new VersionCheck(members, stored);
         report.Add("Members", versions.Members());
         report.Add("Way back", versions.WayBack(settings.Dialect));
     }
 
-    /// <summary>Lists the members in the <c>db</c>. Without one, or before etcd has written them, only this member's URLs are known.</summary>
+    /// <summary>Lists the members in the <c>db</c>. Without one, or before it has members, only this member's URLs are known.</summary>
     private static SurveyedMember[] StoredMembers(NetcdSettings settings, DirectorySurvey directory) =>
         directory.Backend is { PeerUrls.Count: > 0 } backend
             ? [.. backend.PeerUrls.Select(static member => new SurveyedMember(member.Key, member.Value))]

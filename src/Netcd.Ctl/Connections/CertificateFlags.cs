@@ -24,7 +24,7 @@ internal static class CertificateFlags
         return Load(options, caFile, FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));
     }
 
-    /// <summary>Loads the files whose paths are not empty.</summary>
+    /// <summary>Replaces the certificates for which a file is named.</summary>
     /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions Load(NetcdClientOptions options, string caFile, string certificate, string key)
     {
@@ -44,7 +44,7 @@ internal static class CertificateFlags
             };
         }
 
-        return options with { Authorities = caFile.Length == 0 ? null : LoadAll(Read(caFile), caFile) };
+        return caFile.Length == 0 ? options : options with { Authorities = LoadAll(Read(caFile), caFile) };
     }
 
     private static string FileOf(Invocation call, params string[] flags) =>

@@ -1,25 +1,27 @@
 namespace Netcd.Ctl.Output;
 
-/// <summary>A progress line for long operations. Shown only on a terminal, not in a file or pipe.</summary>
+/// <summary>A progress bar for long operations. Shown only on a terminal, not in a file or pipe.</summary>
 internal sealed class ProgressLine(Terminal console, int total) : IDisposable
 {
     private const int UpdateInterval = 100;
+    private const int BarWidth = 30;
 
-    private bool _isShown;
+    private int _shown;
 
     public void Show(int done)
     {
-        if (console.IsErrorTerminal && done % UpdateInterval == 0)
+        if (console.IsErrorTerminal && done - _shown >= UpdateInterval)
         {
-            console.Errors.Write($"\r{done} of {total}");
+            var filled = (int)((long)BarWidth * done / Math.Max(done, total));
+            console.Errors.Write($"\r{done} of {total} [{new string('#', filled),-BarWidth}]");
             console.Errors.Flush();
-            _isShown = true;
+            _shown = done;
         }
     }
 
     public void Dispose()
     {
-        if (_isShown)
+        if (_shown > 0)
         {
             console.Errors.Write("\r\u001b[K");
         }

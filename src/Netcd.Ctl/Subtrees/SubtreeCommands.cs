@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Migration;
 
 namespace Netcd.Ctl.Subtrees;
 
@@ -53,5 +54,6 @@ internal static class SubtreeCommands
             IsEtcdctlCommand = false,
             Run = EditCommand.RunAsync,
         },
+        MigrateCommand.Command,
     ];
 }

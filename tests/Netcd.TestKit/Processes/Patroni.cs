@@ -2,13 +2,12 @@ using System.Net;
 using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json;
-using Netcd.TestKit.Processes;
 
-namespace Netcd.Api.V3.Tests.Clients;
+namespace Netcd.TestKit.Processes;
 
 /// <summary>A PostgreSQL instance managed by Debian's Patroni, which uses netcd as its configuration store.</summary>
 [SupportedOSPlatform("linux")]
-internal sealed class Patroni : IDisposable
+public sealed class Patroni : IDisposable
 {
     /// <summary>The Patroni scope, which prefixes its keys.</summary>
     public const string Cluster = "test";
@@ -21,16 +20,30 @@ internal sealed class Patroni : IDisposable
         "/usr/bin/setpriv", "--reuid", "postgres", "--regid", "postgres", "--init-groups", "--pdeathsig", "KILL", "--",
     ];
 
+    // Stands in for systemd. PostgreSQL outlives Patroni, because this script is the namespace's first process.
+    private const string Supervisor =
+        """
+        while :; do
+            /usr/bin/patroni "$1" &
+            until [ -e "$1.stop" ]; do sleep 0.2; done
+            kill $!; wait $!; touch "$1.stopped"
+            while [ -e "$1.stop" ]; do sleep 0.2; done
+        done
+        """;
+
     private readonly HttpClient _http;
     private readonly ChildProcess _process;
 
-    private Patroni(string name, int port, ChildProcess process)
+    private Patroni(string name, string settings, int port, ChildProcess process)
     {
-        (Name, _process) = (name, process);
+        (Name, Settings, _process) = (name, settings, process);
         _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}/") };
     }
 
     public string Name { get; }
+
+    /// <summary>The path of its configuration file.</summary>
+    public string Settings { get; }
 
     public string Log => _process.Output + _process.Errors;
 
@@ -39,7 +52,9 @@ internal sealed class Patroni : IDisposable
     /// <param name="directory">A new directory for its data.</param>
     /// <param name="clientUrls">The client URLs of the netcd members.</param>
     /// <param name="discoversMembers">Whether it lists the members. It does so before its login, which authentication forbids.</param>
-    public static Patroni Start(string name, string directory, IEnumerable<string> clientUrls, bool discoversMembers)
+    /// <param name="section">The configuration section, which selects the API: <c>etcd</c> or <c>etcd3</c>.</param>
+    public static Patroni Start(
+        string name, string directory, IEnumerable<string> clientUrls, bool discoversMembers, string section = "etcd3")
     {
         var port = FreePorts.Take();
         var postgres = $"127.0.0.1:{FreePorts.Take()}";
@@ -52,7 +67,7 @@ internal sealed class Patroni : IDisposable
             scope: {{Cluster}}
             name: {{name}}
             restapi: { listen: "127.0.0.1:{{port}}", connect_address: "127.0.0.1:{{port}}" }
-            etcd3:
+            {{section}}:
               hosts: "{{string.Join(',', clientUrls.Select(static url => new Uri(url).Authority))}}"
               username: patroni
               password: p
@@ -72,10 +87,21 @@ internal sealed class Patroni : IDisposable
             """);
         var process = ChildProcess.Start(
             "/usr/bin/unshare",
-            [.. UnshareArguments, "/usr/bin/patroni", settings],
+            [.. UnshareArguments, "/bin/sh", "-c", Supervisor, "sh", settings],
             new Dictionary<string, string> { ["HOME"] = directory, ["PYTHONDONTWRITEBYTECODE"] = "1" });
-        return new Patroni(name, port, process);
+        return new Patroni(name, settings, port, process);
     }
+
+    /// <summary>Stops Patroni with SIGTERM. While the cluster is paused, that leaves PostgreSQL running.</summary>
+    public async Task StopAsync()
+    {
+        await File.WriteAllTextAsync($"{Settings}.stop", "");
+        await Poll.UntilAsync("Patroni has stopped", () => File.Exists($"{Settings}.stopped"));
+        File.Delete($"{Settings}.stopped");
+    }
+
+    /// <summary>Starts Patroni again after <see cref="StopAsync"/>.</summary>
+    public void Resume() => File.Delete($"{Settings}.stop");
 
     /// <summary>Returns whether the node is healthy and has the given role: <c>leader</c> or <c>replica</c>.</summary>
     public async Task<bool> HasRoleAsync(string role) => (await SendAsync(HttpMethod.Get, role, json: "")).Status == HttpStatusCode.OK;

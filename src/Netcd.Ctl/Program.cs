@@ -4,9 +4,11 @@ using Netcd.Ctl.Connections;
 using Netcd.Ctl.Diagnosis;
 using Netcd.Ctl.Keys;
 using Netcd.Ctl.Members;
+using Netcd.Ctl.Migration;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Recovery;
 using Netcd.Ctl.Subtrees;
+using Netcd.Ctl.Usage;
 using Netcd.Ctl.Users;
 using Netcd.Ctl.V3;
 using Netcd.Ctl.Watching;
@@ -24,6 +26,7 @@ internal static class Program
         RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
         MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
+        DiskUsageCommand.Command, MigrateCommand.Command,
     ];
 
     private static async Task<int> Main(string[] args)

@@ -59,7 +59,8 @@ public sealed class BothApisFixture : IAsyncLifetime, IDisposable
             V3.Keys.DeleteAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(key) });
 
         public async Task<IReadOnlyList<KeyValue>> RangeAsync(string prefix) =>
-            (await V3.Keys.RangeAsync(new RangeRequest { Key = V3KeyRange.Prefix(prefix).Key, RangeEnd = V3KeyRange.Prefix(prefix).End })).Kvs;
+            (await V3.Keys.RangeAsync(new RangeRequest { Key = V3KeyRange.Prefix(prefix).Key, RangeEnd = V3KeyRange.Prefix(prefix).End }))
+                .Kvs;
 
         /// <summary>Lists v3 keys as <c>key=value</c> without the prefix. A star marks a key with a lease.</summary>
         public async Task<string> ListAsync(string prefix) => string.Join(' ', (await RangeAsync(prefix))
@@ -68,7 +69,8 @@ public sealed class BothApisFixture : IAsyncLifetime, IDisposable
         public Task WaitForAsync(string prefix, string expected)
         {
             var listed = "";
-            return Poll.UntilAsync($"v3 has {expected}", async () => (listed = await ListAsync(prefix)) == expected ? "" : null, () => listed);
+            return Poll.UntilAsync(
+                $"v3 has {expected}", async () => (listed = await ListAsync(prefix)) == expected ? "" : null, () => listed);
         }
 
         public void Dispose()

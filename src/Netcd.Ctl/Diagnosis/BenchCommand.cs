@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Keys;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
@@ -23,6 +26,7 @@ internal static class BenchCommand
         IsEtcdctlCommand = false,
         Flags =
         [
+            ApiChoice.Flag,
             new(FlagKind.Number, "clients", "number of concurrent clients", "16"),
             new(FlagKind.Number, "seconds", "how long to write, and then to read", "5"),
             new(FlagKind.Number, "size", "how many bytes a value has", "100"),
@@ -33,25 +37,25 @@ internal static class BenchCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         using var interrupted = new CtrlCHandler(); // Handle Ctrl-C, so that the keys are still removed.
-        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
-        var keys = cluster.Client.Keys;
         var value = new string('x', (int)Math.Clamp(call.Flags.Number("size"), 0, 1_000_000));
         var folder = $"{Parent}/{Guid.NewGuid():n}"; // Unique, so that concurrent runs do not remove each other's keys.
-        (string Name, Func<string, Task> Request)[] kinds =
-        [
-            ("writes", key => keys.SetAsync(key, value)),
-            ("reads", key => keys.GetAsync(key)),
-            ("quorum reads", key => keys.GetAsync(key, new ReadOptions { Quorum = true })),
-        ];
+        var stop = interrupted.Token;
+        await (ApiChoice.IsV3(call) ? RunV3Async(call, folder, value, stop) : RunV2Async(call, folder, value, stop)).ConfigureAwait(false);
+        return ExitCode.Success;
+    }
+
+    private static async Task RunV2Async(Invocation call, string folder, string value, CancellationToken interrupted)
+    {
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        var keys = cluster.Client.Keys;
+        call.Console.Errors.WriteLine("Note: This measures v2. For v3, use --api 3.");
         try
         {
-            foreach (var (name, request) in kinds.TakeWhile(_ => !interrupted.Token.IsCancellationRequested))
-            {
-                Print(call, name, await MeasureAsync(call, folder, request, interrupted.Token).ConfigureAwait(false));
-                await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-
-            return ExitCode.Success;
+            await MeasureAllAsync(
+                call, folder, interrupted,
+                ("writes", key => keys.SetAsync(key, value)),
+                ("reads", key => keys.GetAsync(key)),
+                ("quorum reads", key => keys.GetAsync(key, new ReadOptions { Quorum = true }))).ConfigureAwait(false);
         }
         catch (NetcdException problem)
         {
@@ -60,6 +64,42 @@ internal static class BenchCommand
         finally
         {
             await RemoveAsync(keys, folder).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task RunV3Async(Invocation call, string folder, string value, CancellationToken interrupted)
+    {
+        using var client = V3Clients.Open(call);
+        var (keys, bytes, own) = (client.Keys, ByteString.CopyFromUtf8(value), V3KeyRange.Prefix($"{folder}/"));
+        call.Console.Errors.WriteLine("Note: This measures v3. Its writes count toward the quota until a compaction. For v2, use --api 2.");
+        try
+        {
+            try
+            {
+                await MeasureAllAsync(
+                    call, folder, interrupted,
+                    ("writes", key => keys.PutAsync(new() { Key = ByteString.CopyFromUtf8(key), Value = bytes })),
+                    ("reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key), Serializable = true })),
+                    ("quorum reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key) }))).ConfigureAwait(false);
+            }
+            finally
+            {
+                await keys.DeleteAsync(new() { Key = own.Key, RangeEnd = own.End }, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw ApiChoice.ErrorOf(problem);
+        }
+    }
+
+    private static async Task MeasureAllAsync(
+        Invocation call, string folder, CancellationToken interrupted, params (string Name, Func<string, Task> Request)[] kinds)
+    {
+        foreach (var (name, request) in kinds.TakeWhile(_ => !interrupted.IsCancellationRequested))
+        {
+            Print(call, name, await MeasureAsync(call, folder, request, interrupted).ConfigureAwait(false));
+            await call.Console.Output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
 

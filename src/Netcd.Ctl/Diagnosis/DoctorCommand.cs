@@ -3,7 +3,6 @@ using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Keys;
-using Netcd.Ctl.Users;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -95,10 +94,10 @@ internal static class DoctorCommand
                 "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
-        if (reached.Any(member => member.HasOpenV3))
-        {
-            findings.Add(new(FindingLevel.Warning, OpenV3Warning.Problem, OpenV3Warning.Remedy));
-        }
+        findings.AddRange(await V3Diagnosis.CheckAsync(
+            options,
+            [.. members.Zip(examined).Where(pair => pair.Second.Response is { ServesV3: true })
+                .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!))]).ConfigureAwait(false));
     }
 
     private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(

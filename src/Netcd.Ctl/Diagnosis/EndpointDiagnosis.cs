@@ -25,7 +25,7 @@ internal static class EndpointDiagnosis
         switch (problem)
         {
             case NetcdException { StatusCode: HttpStatusCode.NotFound }:
-                return "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2, and 3.6 has none. netcd has it unless --enable-v2=false.";
+                return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL.";
             case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
                 return "Nothing listens there. Start the member, or check its --listen-client-urls.";
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:

@@ -53,7 +53,7 @@ internal static class MemberDiagnosis
             yield return new(
                 FindingLevel.Warning,
                 $"Member {NameOf(member)} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
-                "With ETCDCTL_API=3, compact old revisions (etcdctl compaction), then clear the alarm (etcdctl alarm disarm).");
+                "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
         }
 
         if (probe.ClockSkew is { } ahead && ahead.Duration() > ClockSkewMax)

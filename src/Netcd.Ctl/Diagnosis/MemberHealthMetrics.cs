@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>The values that <c>doctor</c> reads from a member's metrics. Each is null if the member does not export it.</summary>
+/// <summary>The values that <c>doctor</c> and <c>top</c> read from a member's metrics. Each is null if it is not exported.</summary>
 internal sealed record MemberHealthMetrics
 {
     /// <summary>The average duration of a WAL fsync.</summary>
@@ -22,6 +22,27 @@ internal sealed record MemberHealthMetrics
     /// <summary>The size of its data directory; netcd only.</summary>
     public double? UsedBytes { get; private init; }
 
+    /// <summary>The size of the v3 data that counts toward the quota.</summary>
+    public double? V3Bytes { get; private init; }
+
+    public double? QuotaBytes { get; private init; }
+
+    public double? V3Keys { get; private init; }
+
+    public double? Revision { get; private init; }
+
+    public double? CompactedRevision { get; private init; }
+
+    /// <summary>The v3 puts and deletes since the member started.</summary>
+    public double? V3Writes { get; private init; }
+
+    /// <summary>The v3 ranges since the member started.</summary>
+    public double? V3Reads { get; private init; }
+
+    public double? V3Watchers { get; private init; }
+
+    public bool? IsLeader { get; private init; }
+
     /// <param name="metrics">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
     public static MemberHealthMetrics Parse(string metrics)
     {
@@ -32,6 +53,7 @@ internal sealed record MemberHealthMetrics
                 ? number
                 : null;
         bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
+        double? Counter(string name) => Number($"etcd_mvcc_{name}") ?? Number($"etcd_debugging_mvcc_{name}");
 
         var isDiskFull = Flag("netcd_server_refuses_writes");
 
@@ -47,6 +69,15 @@ internal sealed record MemberHealthMetrics
             IsDiskFull = isDiskFull,
             FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
             UsedBytes = used,
+            V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),
+            QuotaBytes = Number("etcd_server_quota_backend_bytes"),
+            V3Keys = Number("etcd_debugging_mvcc_keys_total"),
+            Revision = Number("etcd_debugging_mvcc_current_revision"),
+            CompactedRevision = Number("etcd_debugging_mvcc_compact_revision"),
+            V3Writes = Counter("put_total") + Counter("delete_total"),
+            V3Reads = Counter("range_total"),
+            V3Watchers = Number("etcd_debugging_mvcc_watcher_total"),
+            IsLeader = Flag("etcd_server_is_leader"),
         };
     }
 }

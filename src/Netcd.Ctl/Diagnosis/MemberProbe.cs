@@ -21,9 +21,8 @@ internal static class MemberProbe
         // An operator may serve /metrics on another port, and a proxy may pass only etcd's paths.
         var metrics = MemberHealthMetrics.Parse(await OptionalAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
         var netcd = await OptionalAsync(client.Statistics.GetNetcdInfoAsync()).ConfigureAwait(false);
-        var hasOpenV3 = netcd is { ServesV3: true, IsV3AuthEnabled: false }
-            && await OptionalAsync(client.Auth.IsEnabledAsync()).ConfigureAwait(false);
-        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics) { Netcd = netcd, HasOpenV3 = hasOpenV3 };
+        var hasV2Auth = await OptionalAsync(client.Auth.IsEnabledAsync()).ConfigureAwait(false);
+        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics) { Netcd = netcd, HasV2Auth = hasV2Auth };
     }
 
     private static async Task<T?> OptionalAsync<T>(Task<T> request)

@@ -15,8 +15,10 @@ internal sealed record MemberProbeResult(
     /// <summary>Which netcd it is; null for an etcd.</summary>
     public NetcdInfo? Netcd { get; init; }
 
-    /// <summary>Whether v2 authentication is on while it serves v3 keys to every client.</summary>
-    public bool HasOpenV3 { get; init; }
+    /// <summary>Whether v2 authentication is on.</summary>
+    public bool HasV2Auth { get; init; }
+
+    public bool ServesV3 => Netcd?.ServesV3 ?? Version.Server is [>= '3', ..];
 
     /// <summary>The etcd version that it reports, and which netcd it is.</summary>
     public string VersionText =>

@@ -4,9 +4,9 @@ using Netcd.Client.Members;
 
 namespace Netcd.Ctl.Diagnosis;
 
-/// <summary>A sample of one member's counters.</summary>
+/// <summary>A sample of one member's counters. Those of v2 are null if it does not serve v2; those of v3 are in its metrics.</summary>
 internal sealed record MemberSample(
-    DateTimeOffset At, string? Leader, ulong Writes, ulong Reads, ulong Watchers, TimeSpan Latency)
+    DateTimeOffset At, string? Leader, double? Writes, double? Reads, double? Watchers, TimeSpan Latency, MemberHealthMetrics Metrics)
 {
     private static readonly string[] WriteCounters =
     [
@@ -22,15 +22,19 @@ internal sealed record MemberSample(
             {
                 using var client = new NetcdClient(options with { Endpoints = [url] });
                 var clock = Stopwatch.StartNew();
-                var counters = await client.Statistics.GetStoreCountersAsync().ConfigureAwait(false);
+                var counters = await IfServedAsync(client.Statistics.GetStoreCountersAsync()).ConfigureAwait(false);
                 var time = clock.Elapsed;
+                var metrics = MemberHealthMetrics.Parse(
+                    await IfServedAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
                 return new MemberSample(
                     DateTimeOffset.UtcNow,
-                    await LeaderAsync(client).ConfigureAwait(false),
-                    WriteCounters.Aggregate(0UL, (sum, name) => sum + counters.GetValueOrDefault(name)),
-                    counters.GetValueOrDefault("getsSuccess") + counters.GetValueOrDefault("getsFail"),
-                    counters.GetValueOrDefault("watchers"),
-                    time);
+                    counters is not null ? await LeaderAsync(client).ConfigureAwait(false)
+                        : metrics.IsLeader == true ? member.Id
+                        : metrics.HasLeader == false ? null
+                        : "another",
+                    Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics);
+
+                double? Sum(params string[] names) => counters is null ? null : names.Sum(name => (double)counters.GetValueOrDefault(name));
             }
             catch (NetcdException)
             {
@@ -39,6 +43,19 @@ internal sealed record MemberSample(
         }
 
         return null;
+    }
+
+    private static async Task<T?> IfServedAsync<T>(Task<T> request)
+        where T : class
+    {
+        try
+        {
+            return await request.ConfigureAwait(false);
+        }
+        catch (NetcdException refused) when (refused is not ClusterUnavailableException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Returns the ID of the leader that the member knows; null if there is none.</summary>

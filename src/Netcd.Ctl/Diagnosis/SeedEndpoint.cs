@@ -15,11 +15,23 @@ internal sealed record SeedEndpoint(Uri Url, IReadOnlyList<ClusterMember> Member
     public static async Task<SeedEndpoint> ProbeAsync(NetcdClientOptions options, Uri url)
     {
         using var client = new NetcdClient(options with { Endpoints = [url] });
-        return new SeedEndpoint(
-            url,
-            await client.Members.ListAsync().ConfigureAwait(false),
-            await client.Members.ListLearnersAsync().ConfigureAwait(false),
-            await client.Statistics.GetSelfAsync().ConfigureAwait(false));
+        try
+        {
+            return new SeedEndpoint(
+                url,
+                await client.Members.ListAsync().ConfigureAwait(false),
+                await client.Members.ListLearnersAsync().ConfigureAwait(false),
+                await client.Statistics.GetSelfAsync().ConfigureAwait(false));
+        }
+        catch (NetcdException problem) when (V3MemberList.IsMissingV2(problem))
+        {
+            if (await V3MemberList.ReadAsync(options with { Endpoints = [url] }).ConfigureAwait(false) is { } seed)
+            {
+                return seed;
+            }
+
+            throw;
+        }
     }
 
     /// <summary>Returns whether both endpoints belong to the same cluster.</summary>

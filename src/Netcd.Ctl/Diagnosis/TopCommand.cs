@@ -26,8 +26,8 @@ internal static class TopCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         using var interrupted = new CtrlCHandler();
-        var options = ClusterSession.OptionsOf(call);
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        var options = cluster.Options;
         var interval = TimeSpan.FromSeconds(Math.Clamp(call.Flags.Number("interval"), 1, 3600));
         var before = new Dictionary<string, MemberSample>();
         IReadOnlyList<ClusterMember> members = [];
@@ -70,7 +70,8 @@ internal static class TopCommand
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            var seed = V3MemberList.IsMissingV2(problem) ? await V3MemberList.ReadAsync(cluster.Options).ConfigureAwait(false) : null;
+            return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 

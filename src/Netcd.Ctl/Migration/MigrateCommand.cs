@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Unicode;
 using Netcd.Client;
 using Netcd.Client.V3;
@@ -48,13 +47,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         var target = TargetCluster.OptionsOf(call, sameCluster: source);
         using var v2 = new NetcdClient(source.RequestTimeout < ListingTimeout ? source with { RequestTimeout = ListingTimeout } : source);
         using var v3 = V3Clients.Open(target);
-        using var terminated = new CancellationTokenSource();
-        using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
-        {
-            signal.Cancel = true;
-            terminated.Cancel();
-        });
-        using var interrupted = new CtrlCHandler(terminated.Token);
+        using var interrupted = new CtrlCHandler { HandlesSigterm = true };
         try
         {
             string[] members = [.. (await v2.Members.ListAsync(interrupted.Token).ConfigureAwait(false)).Select(member => member.Id)];
@@ -102,7 +95,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         return new MigrationPlan(top, prefix, hidden, stateKey);
     }
 
-    /// <summary>Returns whether a new attempt may succeed. A lease may expire, and a revision be compacted, while this one stalls.</summary>
+    /// <summary>Returns whether a new attempt may succeed. A stalled one may lose a lease or its revision.</summary>
     private static bool IsTransient(Exception problem) => FailureMessages.IsTransient(problem)
         || problem is NetcdV3Exception { IsTransient: true } or NetcdV3Exception { Message: V3Errors.LeaseNotFound or V3Errors.Compacted };
 

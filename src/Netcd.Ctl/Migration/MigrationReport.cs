@@ -90,6 +90,9 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
         var ttl = change.Expiry - migrator.Now is { } left ? Math.Max(1, (long)Math.Ceiling(left.TotalSeconds)) : (long?)null;
         return new SubtreeChange(
             migrator.Target.Keys.GetValueOrDefault(change.Key) is { } old ? new SubtreeEntry(path, old.Value.ToStringUtf8(), null) : null,
-            change.Value is null ? null : new SubtreeEntry(path, change.Value, ttl));
+            change.Value is null ? null : new SubtreeEntry(path, change.Value, ttl))
+        {
+            IsV3 = true,
+        };
     }
 }

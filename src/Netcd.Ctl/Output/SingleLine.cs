@@ -9,7 +9,7 @@ internal static class SingleLine
 {
     public static string Escape(string value)
     {
-        var line = value.ReplaceLineEndings("\\n");
+        var line = RawText.Printable(value).ReplaceLineEndings("\\n");
         return line.Any(char.IsControl)
             ? string.Concat(
                 line.Select(one => char.IsControl(one) ? string.Create(CultureInfo.InvariantCulture, $"\\x{(int)one:x2}") : one.ToString()))

@@ -51,7 +51,7 @@ internal sealed class DataCopy
         _cluster = RestoredMember.ClusterOf(store, initialMembers);
         _v3Entries =
         [
-            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry) && !V3Entries.IsLogin(entry))
+            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry) && !V3Entries.IsOfOldCluster(entry))
                 .Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } }),
         ];
         _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);

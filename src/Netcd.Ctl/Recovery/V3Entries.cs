@@ -11,7 +11,9 @@ internal static class V3Entries
     public static bool IsV3(Entry entry) =>
         entry.Type == EntryType.Normal && !entry.Data.IsEmpty && V2CommandCodec.Decode(entry.Data) is null;
 
-    public static bool IsLogin(Entry entry) => EntryEnvelope.Decode(entry.Data).Kind == EntryKind.Authenticate;
+    /// <summary>Whether an entry is a login, or etcd 3.6's update of a member. Neither belongs in a new cluster.</summary>
+    public static bool IsOfOldCluster(Entry entry) =>
+        EntryEnvelope.Decode(entry.Data).Kind is EntryKind.Authenticate or EntryKind.ClusterMemberAttrSet;
 
     /// <summary>The index after which v3 entries belong in a copy; null if there is no v3 data.</summary>
     public static ulong? FindStart(Disk.RecoveredState content, StoredV3Data backend) =>

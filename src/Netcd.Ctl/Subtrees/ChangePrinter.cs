@@ -12,9 +12,9 @@ internal static class ChangePrinter
         {
             JsonLine.Print(call.Console.Output, json => json.WriteObjects("changes", changes, change =>
             {
-                json.WriteString("key", change.FullKey(top));
-                json.WriteString("before", change.Before?.Value);
-                json.WriteString("after", change.After?.Value);
+                json.WriteString("key", Printable(change.FullKey(top)));
+                json.WriteString("before", Printable(change.Before?.Value));
+                json.WriteString("after", Printable(change.After?.Value));
             }));
             return;
         }
@@ -25,4 +25,6 @@ internal static class ChangePrinter
             call.Console.Output.WriteLine(call.Console.Colorize(change.Describe(top), color));
         }
     }
+
+    private static string? Printable(string? text) => text is null ? null : RawText.Printable(text);
 }

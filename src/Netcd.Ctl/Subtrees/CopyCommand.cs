@@ -15,13 +15,19 @@ internal static class CopyCommand
 
     public static async Task<int> RunAsync(Invocation call)
     {
+        if (ApiChoice.IsV3(call))
+        {
+            return await V3CopyCommand.RunAsync(call).ConfigureAwait(false);
+        }
+
         var top = KeyInvocation.KeyOf(call);
         var targetTop = call.Flags.Text("to-key") is { Length: > 0 } other ? KeyInvocation.Clean(other) : top;
         using var interrupted = new CtrlCHandler();
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
-        using var targetClient = new NetcdClient(TargetOf(call));
+        using var targetClient = new NetcdClient(TargetOf(call, cluster.Options));
         var (source, target) = (new Subtree(cluster.Client, top), new Subtree(targetClient, targetTop));
 
+        await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true).ConfigureAwait(false);
         await CheckAsync(call, cluster.Client, targetClient, source, target).ConfigureAwait(false);
 
         var options = new WatchOptions { Recursive = true };
@@ -53,6 +59,11 @@ internal static class CopyCommand
 
         return await CompareAsync(call, source, target).ConfigureAwait(false);
     }
+
+    /// <exception cref="CommandException"><c>--to</c> is missing.</exception>
+    public static NetcdClientOptions TargetOf(Invocation call, NetcdClientOptions source) => call.Flags.Text("to").Length > 0
+        ? TargetCluster.OptionsOf(call, source)
+        : throw new CommandException(ExitCode.BadArguments, "Error:  --to required: client URLs of the cluster to copy to");
 
     /// <summary>Checks that a misspelled source does not empty the target, and that the copy does not feed itself in a loop.</summary>
     private static async Task CheckAsync(
@@ -149,33 +160,5 @@ internal static class CopyCommand
             ? $"Both directories have the same {Pluralizer.Keys(wanted.Count)}. {SubtreeCommands.HiddenKeysNote}"
             : $"{Pluralizer.Of(differences.Count, "key differs", "keys differ")}; something else writes to one of the directories.");
         return differences.Count == 0 ? ExitCode.Success : ExitCode.ServerError;
-    }
-
-    private static NetcdClientOptions TargetOf(Invocation call)
-    {
-        var urls = call.Flags.Text("to");
-        if (urls.Length == 0)
-        {
-            throw new CommandException(ExitCode.BadArguments, "Error:  --to required: client URLs of the cluster to copy to");
-        }
-
-        var timeout = ClusterSession.TimeoutOf(call);
-        var options = CertificateFlags.AddTo(
-            new NetcdClientOptions
-            {
-                Endpoints = EndpointList.Parse(urls),
-                ConnectTimeout = timeout,
-                RequestTimeout = timeout,
-                Proxy = EnvironmentProxy.Find(call),
-            },
-            call);
-        if (call.Flags.Text("to-username") is not { Length: > 0 } user)
-        {
-            return options;
-        }
-
-        var (name, password) = Credentials.Of(
-            call, user, call.Flags.Text("to-password-file"), "NETCDCTL_TO_PASSWORD", "Password there: ");
-        return options with { UserName = name, Password = password };
     }
 }

@@ -15,9 +15,15 @@ internal static class EditCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
+        if (ApiChoice.IsV3(call))
+        {
+            return await V3EditCommand.RunAsync(call).ConfigureAwait(false);
+        }
+
         var key = KeyInvocation.KeyOf(call);
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         var before = await FindAsync(call, cluster, key).ConfigureAwait(false);
+        await ApiChoice.NoteV3KeysAsync(call, cluster, key, isRecursive: false).ConfigureAwait(false);
         if (before is { IsDirectory: true })
         {
             throw new CommandException(ExitCode.BadArguments, $"{key}: is a directory");
@@ -30,9 +36,20 @@ internal static class EditCommand
                 $"{key} has bytes that are not valid UTF-8, which the API does not show. Write it from a file: netcdctl set {key} < FILE");
         }
 
+        return await EditAsync(call, key, before?.Value, edited => SaveAsync(call, cluster, key, before, edited)).ConfigureAwait(false);
+    }
+
+    /// <summary>Opens a value in the editor, and shows and saves the change.</summary>
+    /// <param name="call">The command invocation.</param>
+    /// <param name="key">The key, for messages.</param>
+    /// <param name="before">The value; null if the key does not exist.</param>
+    /// <param name="save">Saves the new value. Returns the error, or null.</param>
+    public static async Task<int> EditAsync(Invocation call, string key, string? before, Func<string, Task<string?>> save)
+    {
         var folder = Directory.CreateTempSubdirectory("netcdctl-"); // Readable only by its owner.
         var file = Path.Combine(folder.FullName, "value");
-        await File.WriteAllTextAsync(file, before?.Value ?? "").ConfigureAwait(false);
+        await File.WriteAllTextAsync(file, before ?? "").ConfigureAwait(false);
+        await call.Console.Errors.FlushAsync().ConfigureAwait(false);
         try
         {
             await OpenEditorAsync(call, file).ConfigureAwait(false);
@@ -43,27 +60,31 @@ internal static class EditCommand
             throw;
         }
 
-        var edited = TrimEditorNewline(await ReadAsync(file).ConfigureAwait(false), before?.Value ?? "");
-        if (edited == (before?.Value ?? ""))
+        var edited = TrimEditorNewline(await ReadAsync(file).ConfigureAwait(false), before ?? "");
+        if (edited == (before ?? ""))
         {
             folder.Delete(recursive: true);
-            call.Console.Errors.WriteLine(before is null ? $"{key} was not created: it would be empty." : $"{key} is as it was.");
+            call.Console.Errors.WriteLine(
+                $"{SingleLine.Escape(key)} {(before is null ? "was not created: it would be empty" : "is as it was")}.");
             return ExitCode.Success;
         }
 
-        foreach (var line in LineDiff.Between(before?.Value ?? "", edited))
+        foreach (var line in LineDiff.Between(before ?? "", edited).Select(SingleLine.Escape))
         {
             call.Console.Output.WriteLine(call.Console.Colorize(line, line[0] == '+' ? TerminalColor.Good : TerminalColor.Bad));
         }
 
         await call.Console.Output.FlushAsync().ConfigureAwait(false);
-        await SaveAsync(call, cluster, key, before, edited, file).ConfigureAwait(false);
+        if (await save(edited).ConfigureAwait(false) is { } error)
+        {
+            throw new CommandException(ExitCode.ServerError, $"{error}. What you wrote is in {file}.");
+        }
+
         folder.Delete(recursive: true);
         return ExitCode.Success;
     }
 
-    private static async Task SaveAsync(
-        Invocation call, ClusterSession cluster, string key, KeyNode? before, string edited, string file)
+    private static async Task<string?> SaveAsync(Invocation call, ClusterSession cluster, string key, KeyNode? before, string edited)
     {
         var options = before is null
             ? new WriteOptions { PreviousExists = false }
@@ -71,13 +92,12 @@ internal static class EditCommand
         try
         {
             await cluster.Client.Keys.SetAsync(key, edited, options).ConfigureAwait(false);
+            return null;
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(
-                ExitCode.ServerError,
-                $"{FailureMessages.Describe(call, problem)}\n"
-                    + $"{(problem.MayBeDone ? "It may have been saved anyway" : "Nothing was saved")}. What you wrote is in {file}.");
+            return $"{FailureMessages.Describe(call, problem)}\n"
+                + (problem.MayBeDone ? "It may have been saved anyway" : "Nothing was saved");
         }
     }
 

@@ -11,15 +11,7 @@ internal static class ExportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var top = KeyInvocation.KeyOf(call);
-        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
-        var entries = await ReadAsync(call, new Subtree(cluster.Client, top), cluster.TimeoutToken).ConfigureAwait(false);
-        if (entries.Count == 0)
-        {
-            throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
-        }
-
-        WarnOfInvalidUtf8(call, entries);
+        var (top, entries) = await (ApiChoice.IsV3(call) ? ReadV3Async(call) : ReadV2Async(call)).ConfigureAwait(false);
         var file = call.Arguments.Count < 2 ? "-" : call.Arguments[1];
         var text = SubtreeFile.IsYaml(file) || call.Flags.Switch("yaml")
             ? SubtreeYaml.Write(entries)
@@ -49,7 +41,7 @@ internal static class ExportCommand
         foreach (var entry in entries.Where(entry => entry.Value?.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal) == true))
         {
             call.Console.Errors.WriteLine(
-                $"{entry.Path} has bytes that are not valid UTF-8, which the API shows as U+FFFD: they are not copied.");
+                $"{SingleLine.Escape(entry.Path)} has bytes that are not valid UTF-8, which the API shows as U+FFFD: they are not copied.");
         }
     }
 
@@ -67,5 +59,33 @@ internal static class ExportCommand
                 IsTransient = FailureMessages.IsTransient(problem),
             };
         }
+    }
+
+    private static async Task<(string Top, IReadOnlyList<SubtreeEntry> Entries)> ReadV2Async(Invocation call)
+    {
+        var top = KeyInvocation.KeyOf(call);
+        using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
+        try
+        {
+            var entries = await ReadAsync(call, new Subtree(cluster.Client, top), cluster.TimeoutToken).ConfigureAwait(false);
+            WarnOfInvalidUtf8(call, entries);
+            return entries.Count > 0 ? (top, entries) : throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
+        }
+        finally
+        {
+            await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<(string Top, IReadOnlyList<SubtreeEntry> Entries)> ReadV3Async(Invocation call)
+    {
+        var directory = call.Argument(index: 0, "key required");
+        var options = ClusterSession.OptionsOf(call);
+        using var client = V3Clients.Open(options);
+        var subtree = new V3Subtree(client, directory);
+        await ApiChoice.NoteV2KeysAsync(call, options, directory).ConfigureAwait(false);
+        return await subtree.ReadAsync().ConfigureAwait(false) is { Count: > 0 } entries
+            ? (subtree.Name, entries)
+            : throw new CommandException(ExitCode.ServerError, $"There is no key in {subtree.Name}.");
     }
 }

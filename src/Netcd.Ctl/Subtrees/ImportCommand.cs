@@ -15,17 +15,23 @@ internal static class ImportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
+        if (ApiChoice.IsV3(call) && (call.Flags.IsGiven("api") || !call.Flags.IsGiven("snap")))
+        {
+            return await ImportV3Async(call).ConfigureAwait(false);
+        }
+
         if (call.Flags.IsGiven("snap"))
         {
             return await SnapshotImport.RunAsync(call).ConfigureAwait(false);
         }
 
         var clients = ClientsOf(call);
-        var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required")).ConfigureAwait(false);
+        var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required"), isV3: false).ConfigureAwait(false);
         var top = KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         var subtree = new Subtree(cluster.Client, top);
         var existing = await ExportCommand.ReadAsync(call, subtree, cluster.TimeoutToken).ConfigureAwait(false);
+        await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true).ConfigureAwait(false);
         var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
         if (call.Flags.Switch("dry-run"))
         {
@@ -96,7 +102,46 @@ internal static class ImportCommand
         }
     }
 
-    private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file)
+    private static async Task<int> ImportV3Async(Invocation call)
+    {
+        if (call.Flags.IsGiven("snap"))
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                "Error:  --snap imports only v2 keys. For a file of \"snapshot save\", use netcdctl restore.");
+        }
+
+        var file = call.Argument(index: 0, "file required");
+        var directory = call.Argument(index: 1, "key required: the v3 prefix to import into, or \"\" for the keys as they are in the file");
+        var entries = await ReadFileAsync(call, file, isV3: true).ConfigureAwait(false);
+        if (entries.FirstOrDefault(entry => entry.IsDirectory || directory.Length + entry.Path.Length == 0) is { } unfit)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"{file} can't be imported: v3 has no directories and no empty key. Remove \"{SingleLine.Escape(unfit.Path)}\" from it, or "
+                    + "use netcdctl migrate.");
+        }
+
+        var options = ClusterSession.OptionsOf(call);
+        using var client = V3Clients.Open(options);
+        var subtree = new V3Subtree(client, directory);
+        await ApiChoice.NoteV2KeysAsync(call, options, directory).ConfigureAwait(false);
+        var changes = V3Subtree.Diff(await subtree.ReadAsync().ConfigureAwait(false), entries, call.Flags.Switch("delete"));
+        if (call.Flags.Switch("dry-run"))
+        {
+            ChangePrinter.Print(call, changes, subtree.Prefix);
+            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {subtree.Name}.");
+            return ExitCode.Success;
+        }
+
+        await subtree.ApplyAsync(changes, call.Console).ConfigureAwait(false);
+        call.Console.Errors.WriteLine(
+            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {subtree.Name}; "
+                + $"{Pluralizer.Of(entries.Count, "key is", "keys are")} as in the file.");
+        return ExitCode.Success;
+    }
+
+    private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file, bool isV3)
     {
         try
         {
@@ -104,11 +149,11 @@ internal static class ImportCommand
             using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
             using var content = new MemoryStream();
             await input.CopyToAsync(content).ConfigureAwait(false);
-            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)));
+            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)), isV3);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
         {
-            throw new CommandException(ExitCode.BadArguments, $"{file} can't be imported: {problem.Message}");
+            throw new CommandException(ExitCode.BadArguments, $"{file} can't be imported: {SingleLine.Escape(problem.Message)}");
         }
     }
 }

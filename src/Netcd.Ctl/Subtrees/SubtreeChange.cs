@@ -13,7 +13,10 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
     /// <summary>Whether it deletes a key rather than a directory. These can also run in parallel, before all other changes.</summary>
     public bool IsValueDeletion => After is null && Before is { IsDirectory: false };
 
-    private string Path => (After ?? Before)!.Path;
+    /// <summary>Whether the path follows a v3 prefix directly, instead of lying in a v2 directory.</summary>
+    public bool IsV3 { get; init; }
+
+    public string Path => (After ?? Before)!.Path;
 
     /// <summary>Computes the changes in an order in which they can be applied: deletions first, children before their parents.</summary>
     /// <param name="existing">The current entries.</param>
@@ -35,12 +38,12 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
     }
 
     /// <summary>Returns the full key, for a subtree rooted at <paramref name="top"/>.</summary>
-    public string FullKey(string top) => $"{top.TrimEnd('/')}/{Path}".TrimEnd('/');
+    public string FullKey(string top) => IsV3 ? top + Path : $"{top.TrimEnd('/')}/{Path}".TrimEnd('/');
 
     /// <summary>Formats the change as one line: <c>+</c> for added, <c>~</c> for modified, <c>-</c> for deleted.</summary>
     public string Describe(string top)
     {
-        var key = FullKey(top);
+        var key = SingleLine.Escape(FullKey(top));
         return (Before, After) switch
         {
             (null, { } added) => $"+ {key}{Text(added)}",
@@ -79,6 +82,8 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
     private static string Truncate(string line)
     {
         const int LengthMax = 60;
-        return line.Length > LengthMax ? $"{line[..LengthMax]}... ({line.Length} characters)" : line;
+        return line.Length > LengthMax
+            ? $"{line[..(char.IsLowSurrogate(line[LengthMax]) ? LengthMax - 1 : LengthMax)]}... ({line.Length} characters)"
+            : line;
     }
 }

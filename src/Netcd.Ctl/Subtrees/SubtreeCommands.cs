@@ -1,5 +1,5 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Migration;
+using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Subtrees;
 
@@ -16,7 +16,7 @@ internal static class SubtreeCommands
             Arguments = "<key> [file]",
             Description = HiddenKeysNote,
             IsEtcdctlCommand = false,
-            Flags = [new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
+            Flags = [ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
             Run = ExportCommand.RunAsync,
         },
         new("import", "import the keys of an exported file into a directory")
@@ -25,6 +25,7 @@ internal static class SubtreeCommands
             IsEtcdctlCommand = false,
             Flags =
             [
+                ApiChoice.Flag,
                 new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
                 new(FlagKind.Switch, "delete", "also remove the keys below the directory that the file does not have"),
                 new(FlagKind.Text, "snap", "instead of an exported file, a snapshot of any etcd"),
@@ -40,10 +41,9 @@ internal static class SubtreeCommands
             IsEtcdctlCommand = false,
             Flags =
             [
-                new(FlagKind.Text, "to", "comma-separated client URLs of the target cluster"),
+                ApiChoice.Flag,
+                .. TargetCluster.Flags,
                 new(FlagKind.Text, "to-key", "the target directory, if it differs"),
-                new(FlagKind.Text, "to-username", "name[:password] there"),
-                new(FlagKind.Text, "to-password-file", "read the target cluster's password from this `file`"),
                 new(FlagKind.Switch, "once", "copy once, compare, and end"),
             ],
             Run = CopyCommand.RunAsync,
@@ -52,8 +52,8 @@ internal static class SubtreeCommands
         {
             Arguments = "<key>",
             IsEtcdctlCommand = false,
+            Flags = [ApiChoice.Flag],
             Run = EditCommand.RunAsync,
         },
-        MigrateCommand.Command,
     ];
 }

@@ -1,4 +1,6 @@
 using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Subtrees;
 
@@ -12,6 +14,26 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
     public const char ReplacementChar = '\ufffd';
 
     public bool IsDirectory => Value is null;
+
+    /// <summary>The name in a file. If that is not exact, <see cref="Fields"/> has the bytes.</summary>
+    public string Name => RawText.Printable(Path);
+
+    /// <summary>Whether a file can hold it as a plain string.</summary>
+    public bool IsPlain => Value is not null && TimeToLive is null && !RawText.IsBinary(Path) && !RawText.IsBinary(Value);
+
+    /// <summary>Returns the text fields of its object in a file. Only v3 entries have bytes that need base64.</summary>
+    public IEnumerable<(string Field, string Text)> Fields()
+    {
+        if (RawText.IsBinary(Path))
+        {
+            yield return ("keyBase64", Convert.ToBase64String(ArgumentBytes.Encode(Path)));
+        }
+
+        if (Value is not null)
+        {
+            yield return RawText.IsBinary(Value) ? ("base64", Convert.ToBase64String(ArgumentBytes.Encode(Value))) : ("value", Value);
+        }
+    }
 
     /// <summary>Compares the values and whether both have a TTL. The remaining seconds are ignored.</summary>
     public bool IsSameAs(SubtreeEntry other) => Value == other.Value && TimeToLive is null == other.TimeToLive is null;

@@ -1,11 +1,15 @@
+using System.Buffers.Text;
 using System.Globalization;
+using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Subtrees;
 
 /// <summary>Collects the fields of one key in a file: <c>value</c>, <c>ttl</c> and <c>dir</c>.</summary>
 /// <param name="path">The key, as written in the file.</param>
-internal sealed class SubtreeEntryBuilder(string path)
+/// <param name="isV3">Whether any bytes are allowed, in the key and in the value.</param>
+internal sealed class SubtreeEntryBuilder(string path, bool isV3)
 {
+    private string? _binaryPath;
     private string? _value;
     private long? _timeToLive;
     private bool _isDirectory;
@@ -17,6 +21,14 @@ internal sealed class SubtreeEntryBuilder(string path)
         {
             case "value":
                 _value = text;
+                break;
+            case "base64" or "keyBase64" when !isV3:
+                throw new FormatException($"key {path}: {field} is for v3 keys; add --api 3");
+            case "base64":
+                _value = Decode(field, text);
+                break;
+            case "keyBase64":
+                _binaryPath = Decode(field, text);
                 break;
             case "ttl" when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0:
                 _timeToLive = seconds;
@@ -37,8 +49,8 @@ internal sealed class SubtreeEntryBuilder(string path)
     /// <exception cref="FormatException">It is a directory with a value, it is ambiguous, or no key has this name.</exception>
     public SubtreeEntry ToEntry()
     {
-        var name = path.Trim('/');
-        if (name.Length > 0 && name.Split('/').Any(part => part is "" or "." or ".."))
+        var name = isV3 ? _binaryPath ?? path : path.Trim('/');
+        if (!isV3 && name.Length > 0 && name.Split('/').Any(part => part is "" or "." or ".."))
         {
             throw new FormatException($"key {path}: no part of a key is empty, . or ..");
         }
@@ -55,4 +67,8 @@ internal sealed class SubtreeEntryBuilder(string path)
             ? throw new FormatException($"key {path}: a directory has no value")
             : new SubtreeEntry(name, _value, _timeToLive);
     }
+
+    private string Decode(string field, string text) => Base64.IsValid(text)
+        ? ArgumentBytes.Decode(Convert.FromBase64String(text))
+        : throw new FormatException($"key {path}: {field} is not base64");
 }

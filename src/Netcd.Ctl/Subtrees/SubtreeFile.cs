@@ -7,11 +7,11 @@ internal static class SubtreeFile
 
     /// <summary>Parses either format. Text that starts like JSON is parsed as JSON, unless the file has a YAML extension.</summary>
     /// <exception cref="FormatException">The text is not a subtree in JSON or YAML.</exception>
-    public static IReadOnlyList<SubtreeEntry> Read(string name, string text)
+    public static IReadOnlyList<SubtreeEntry> Read(string name, string text, bool isV3 = false)
     {
         var entries = !IsYaml(name) && text.AsSpan().TrimStart() is ['{' or '[', ..] or ['/', '/' or '*', ..]
-            ? SubtreeJson.Read(text)
-            : SubtreeYaml.Read(text);
+            ? SubtreeJson.Read(text, isV3)
+            : SubtreeYaml.Read(text, isV3);
         return entries.CountBy(entry => entry.Path).FirstOrDefault(path => path.Value > 1) is { Key: { } duplicate }
             ? throw new FormatException($"key {duplicate} is there twice")
             : entries;

@@ -31,14 +31,14 @@ internal static class SubtreeJson
     }
 
     /// <exception cref="FormatException">The document is invalid; the message says where.</exception>
-    public static IReadOnlyList<SubtreeEntry> Read(string text)
+    public static IReadOnlyList<SubtreeEntry> Read(string text, bool isV3 = false)
     {
         try
         {
             using var document = JsonDocument.Parse(
                 text, new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
             return document.RootElement.ValueKind == JsonValueKind.Object
-                ? [.. document.RootElement.EnumerateObject().Select(member => ReadEntry(member.Name, member.Value))]
+                ? [.. document.RootElement.EnumerateObject().Select(member => ReadEntry(member.Name, member.Value, isV3))]
                 : throw new FormatException("it holds no object with keys and values");
         }
         catch (JsonException problem)
@@ -53,20 +53,21 @@ internal static class SubtreeJson
 
     private static void WriteEntry(Utf8JsonWriter json, SubtreeEntry entry)
     {
-        if (entry is { IsDirectory: false, TimeToLive: null })
+        if (entry.IsPlain)
         {
             json.WriteString(entry.Path, entry.Value);
             return;
         }
 
-        json.WriteStartObject(entry.Path);
+        json.WriteStartObject(entry.Name);
         if (entry.IsDirectory)
         {
             json.WriteBoolean("dir", value: true);
         }
-        else
+
+        foreach (var (field, text) in entry.Fields())
         {
-            json.WriteString("value", entry.Value);
+            json.WriteString(field, text);
         }
 
         if (entry.TimeToLive is { } seconds)
@@ -77,9 +78,9 @@ internal static class SubtreeJson
         json.WriteEndObject();
     }
 
-    private static SubtreeEntry ReadEntry(string path, JsonElement value)
+    private static SubtreeEntry ReadEntry(string path, JsonElement value, bool isV3)
     {
-        var fields = new SubtreeEntryBuilder(path);
+        var fields = new SubtreeEntryBuilder(path, isV3);
         if (value.ValueKind != JsonValueKind.Object)
         {
             fields.SetField("value", TextOf(path, value));

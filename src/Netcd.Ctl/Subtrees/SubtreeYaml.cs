@@ -29,7 +29,7 @@ internal static class SubtreeYaml
     }
 
     /// <exception cref="FormatException">The document is invalid; the message says where.</exception>
-    public static IReadOnlyList<SubtreeEntry> Read(string text)
+    public static IReadOnlyList<SubtreeEntry> Read(string text, bool isV3 = false)
     {
         try
         {
@@ -50,7 +50,7 @@ internal static class SubtreeYaml
             var entries = new List<SubtreeEntry>();
             while (!yaml.TryConsume<MappingEnd>(out _))
             {
-                entries.Add(ReadEntry(yaml, ReadText(yaml, "a key")));
+                entries.Add(ReadEntry(yaml, ReadText(yaml, "a key"), isV3));
             }
 
             yaml.Consume<DocumentEnd>();
@@ -64,22 +64,24 @@ internal static class SubtreeYaml
 
     private static void WriteEntry(Emitter yaml, SubtreeEntry entry)
     {
-        WriteText(yaml, entry.Path);
-        if (entry is { IsDirectory: false, TimeToLive: null })
+        WriteText(yaml, entry.Name);
+        if (entry.IsPlain)
         {
             WriteText(yaml, entry.Value!);
             return;
         }
 
         BeginObject(yaml);
-        WritePlain(yaml, entry.IsDirectory ? "dir" : "value");
         if (entry.IsDirectory)
         {
+            WritePlain(yaml, "dir");
             WritePlain(yaml, "true");
         }
-        else
+
+        foreach (var (field, text) in entry.Fields())
         {
-            WriteText(yaml, entry.Value!);
+            WritePlain(yaml, field);
+            WriteText(yaml, text);
         }
 
         if (entry.TimeToLive is { } seconds)
@@ -99,9 +101,9 @@ internal static class SubtreeYaml
     private static void WriteText(Emitter yaml, string text) => yaml.Emit(
         new Scalar(AnchorName.Empty, TagName.Empty, text, ScalarStyle.DoubleQuoted, isPlainImplicit: false, isQuotedImplicit: true));
 
-    private static SubtreeEntry ReadEntry(Parser yaml, string path)
+    private static SubtreeEntry ReadEntry(Parser yaml, string path, bool isV3)
     {
-        var fields = new SubtreeEntryBuilder(path);
+        var fields = new SubtreeEntryBuilder(path, isV3);
         if (!yaml.TryConsume<MappingStart>(out _))
         {
             fields.SetField("value", ReadText(yaml, $"the value of {path}"));

@@ -5,5 +5,6 @@ internal static class OpenV3Warning
 {
     public const string Problem = "Authentication protects only v2 keys: every client can read and write all v3 keys";
 
-    public const string Remedy = "To close the v3 API, start every member with --enable-v3=false. To protect it, run etcdctl auth enable.";
+    public const string Remedy =
+        "To close the v3 API, start every member with --enable-v3=false. To protect it, run ETCDCTL_API=3 netcdctl auth enable.";
 }

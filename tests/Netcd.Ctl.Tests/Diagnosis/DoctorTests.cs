@@ -271,17 +271,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task An_etcd_without_the_v2_API_is_a_fault()
-    {
-        using var directory = new TemporaryDirectory();
-        using var etcd = await ServerProcess.StartAsync(
-            ServerProgram.Etcd with { Arguments = [] }, new ServerOptions { DataDir = directory.Path });
-
-        Expect(await Netcdctl.RunAtAsync(etcd.Options.ClientUrl, "doctor"), ExitUnhealthy, "fault",
-            "It serves no v2 API: etcd 3.4 and 3.5 need --enable-v2");
-    }
-
-    [Fact]
     public async Task A_wrong_password_or_missing_permission_is_reported()
     {
         using var directory = new TemporaryDirectory();

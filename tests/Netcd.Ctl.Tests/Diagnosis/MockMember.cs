@@ -109,6 +109,7 @@ internal sealed class MockMember : IDisposable
             "/v2/members" => $$"""{"members":[{{string.Join(',', Members.Count > 0 ? Members : [Member(Id, "one", Url)])}}]}""",
             "/netcd/members"
                 when Learner.Length > 0 => $$"""{"members":[{"id":"{{Id}}","role":"voter"},{"id":"{{Learner}}","role":"learner"}]}""",
+            "/netcd/members" => """{"members":[]}""", // A netcd without v3, so that no gRPC is expected of it.
             "/v2/stats/self" => $$"""{"name":"one","id":"{{Id}}","startTime":"{{Url}}"}""",
             "/version" => $$"""{"etcdserver":"{{Version}}","etcdcluster":"3.4.0"}""",
             "/metrics" when Metrics.Length > 0 => Metrics,

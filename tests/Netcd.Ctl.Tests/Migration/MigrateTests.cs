@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Netcd.Client.Auth;
 using Netcd.Client.Keys;
+using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.Processes;
@@ -45,7 +47,8 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         var lease = await target.V3.Leases.TimeToLiveAsync(new() { ID = (await target.RangeAsync($"new{top}/own"))[0].Lease });
         Assert.InRange(lease.GrantedTTL, 3500, 3607);
         Assert.All(
-            (string[])[$"the directory {top}/empty:", $"invalid UTF-8 in {top}/raw:", $"hidden keys (_name) in {top} other than those named"],
+            (string[])
+                [$"the directory {top}/empty:", $"invalid UTF-8 in {top}/raw:", $"hidden keys (_name) in {top} other than those named"],
             omitted => Assert.Contains($"Not carried: {omitted}", migrated.Errors, StringComparison.Ordinal));
 
         Succeeded(await Source.RunAsync([.. command, "--data-dir", Source.Server.Options.DataDir]));
@@ -84,7 +87,8 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         second.Signal(UnixSignal.Stop);
         await Parallel.ForAsync(0, 1100, async (number, stop) => await Keys.SetAsync($"/live/n/{number}", "x", stop));
         second.Signal(UnixSignal.Continue);
-        await Poll.UntilAsync("it has caught up", async () => (await target.RangeAsync("/live/n/")).Count == 1100 ? "" : null, () => second.Errors);
+        await Poll.UntilAsync(
+            "it has caught up", async () => (await target.RangeAsync("/live/n/")).Count == 1100 ? "" : null, () => second.Errors);
         second.Signal(UnixSignal.Interrupt);
 
         Assert.True(await second.WaitForExitAsync() == 0, second.Errors);
@@ -134,7 +138,8 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         await Keys.SetAsync($"{top}/a", "v2");
         await Keys.SetAsync($"{top}-other/b", "v2");
         Succeeded(await Source.RunAsync("migrate", top, "--once"));
-        await (change == "put" ? Source.PutAsync($"{top}/a", "v3") : change == "delete" ? Source.DeleteAsync($"{top}/a") : Task.CompletedTask);
+        await (change == "put" ? Source.PutAsync($"{top}/a", "v3")
+            : change == "delete" ? Source.DeleteAsync($"{top}/a") : Task.CompletedTask);
 
         var again = await Source.RunAsync("migrate", change == "source" ? $"{top}-other" : top, top, "--once");
 
@@ -181,16 +186,18 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
             ? null
             : await TestMember.StartAsync(server == "3.5" ? ServerProgram.Etcd35 : ServerProgram.Etcd, directory.Child("target"));
         var target = other ?? source;
+        using var admin = new NetcdV3Client(target.V3.Options with { UserName = "root", Password = "secret" });
         await source.V2.Keys.SetAsync("/app/a", "1");
         await source.V2.Auth.CreateRoleAsync(new Role("app", Read: ["/*", "/app/rw/*"], Write: ["/app/rw/*", "/app/one", "/else"]));
         await source.V2.Auth.CreateUserAsync("al", "wonder", ["app"]);
         await source.V2.Auth.CreateUserAsync("root", "secret", []);
         await source.V2.Auth.EnableAsync();
-        string[] command = ["--username", "root:secret", "migrate", "/app", "/v3", "--once", "--to", target.Url];
+        string[] command =
+            ["--username", "root:secret", "migrate", "/app", "/v3", "--once", .. other is null ? [] : (string[])["--to", other.Url]];
         Assert.Contains("Not carried: users and roles", Succeeded(await source.RunAsync(command)).Errors, StringComparison.Ordinal);
         command = [.. command, "--with-users", "--data-dir", directory.Child("source")];
         Succeeded(await source.RunAsync([.. command, "--dry-run"]));
-        Assert.Empty((await target.V3.Auth.RoleListAsync()).Roles);
+        Assert.Empty((await admin.Auth.RoleListAsync()).Roles);
 
         var migrated = Succeeded(await source.RunAsync(command));
 
@@ -199,16 +206,16 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         Succeeded(await source.RunAsync(command));
         Assert.Equal(
             ["Read /v3/ /v30", "Write /v3/one ", "Readwrite /v3/rw/ /v3/rw0"],
-            (await target.V3.Auth.RoleGetAsync(new AuthRoleGetRequest { Role = "app" })).Perm
+            (await admin.Auth.RoleGetAsync(new AuthRoleGetRequest { Role = "app" })).Perm
                 .Select(permission => $"{permission.PermType} {permission.Key.ToStringUtf8()} {permission.RangeEnd.ToStringUtf8()}"));
-        await target.V3.Auth.EnableAsync();
+        await admin.Auth.EnableAsync();
         Assert.Equal((keepsPasswords, false), (await MayReadAsync("wonder"), await MayReadAsync("")));
-        Assert.Contains("Give --to-username", (await source.RunAsync(command)).Errors, StringComparison.Ordinal);
+        Assert.Equal(other is not null, (await source.RunAsync(command)).Errors.Contains("Give --to-username", StringComparison.Ordinal));
 
         async Task<bool> MayReadAsync(string password)
         {
-            using var client = new Client.V3.NetcdV3Client(target.V3.Options with { UserName = "al", Password = password });
-            var request = new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("/v3/a") };
+            using var client = new NetcdV3Client(target.V3.Options with { UserName = "al", Password = password });
+            var request = new RangeRequest { Key = ByteString.CopyFromUtf8("/v3/a") };
             return await Record.ExceptionAsync(() => client.Keys.RangeAsync(request)) is null;
         }
     }

@@ -1,0 +1,87 @@
+using System.Net;
+using Google.Protobuf;
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Keys;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>Selects the API of netcdctl's own commands, and reports the keys that the other API has in the same place.</summary>
+internal static class ApiChoice
+{
+    public static CommandFlag Flag { get; } =
+        new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: ETCDCTL_API, or else 2)") { Choices = ["2", "3"] };
+
+    /// <exception cref="CommandException">The API is unknown.</exception>
+    public static bool IsV3(Invocation call) => (call.Flags.IsGiven("api") ? call.Flags.Text("api") : call.Variable("ETCDCTL_API")) switch
+    {
+        "" or "2" => false,
+        "3" => true,
+        var other => throw new CommandException(ExitCode.BadArguments, $"Error:  --api is 2 or 3, not {SingleLine.Escape(other)}"),
+    };
+
+    /// <summary>Converts a failed v3 request to the error of a command.</summary>
+    public static CommandException ErrorOf(NetcdV3Exception problem, string context = "") => new(
+        ExitCode.ServerError,
+        $"{context}Error:  {problem.Message}{(problem.MayHaveBeenApplied ? "\nThe change may have been applied anyway." : "")}")
+    {
+        IsTransient = problem.IsTransient || problem.Message is V3Errors.Compacted or V3Errors.LeaseNotFound,
+    };
+
+    /// <summary>Notes the v3 keys at a v2 path: the key itself and, if <paramref name="isRecursive"/>, those below it.</summary>
+    public static async Task NoteV3KeysAsync(Invocation call, ClusterSession cluster, string path, bool isRecursive)
+    {
+        var exact = new V3KeyRange(V3KeyRange.Prefix(path).Key, ByteString.Empty);
+        V3KeyRange[] ranges = !isRecursive ? [exact] : path == "/" ? [V3KeyRange.All] : [exact, V3KeyRange.Prefix($"{path}/")];
+        try
+        {
+            var counts = await V3Probe.SendAsync(cluster.Options with { Endpoints = cluster.Client.Endpoints }, async (client, stop) =>
+            {
+                var found = new List<long>();
+                foreach (var range in ranges)
+                {
+                    var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, CountOnly = true, Serializable = true };
+                    found.Add((await client.Keys.RangeAsync(request, stop).ConfigureAwait(false)).Count);
+                }
+
+                return found;
+            }).ConfigureAwait(false);
+            if (counts?.Sum() is > 0 and var count)
+            {
+                Note(call, $"Only v2 keys are meant. v3 has {Pluralizer.Keys(count)} {(path == "/" ? "too" : $"at {path}")}: use --api 3.");
+            }
+        }
+        catch (NetcdV3Exception problem)
+        {
+            Note(call, $"Only v2 keys are meant. v3 may have keys at {path} too, but they cannot be counted: {problem.Message}");
+        }
+    }
+
+    /// <summary>Notes whether v2 has something at a v3 key or prefix.</summary>
+    public static async Task NoteV2KeysAsync(Invocation call, NetcdClientOptions options, string key)
+    {
+        var path = KeyInvocation.Clean(key);
+        try
+        {
+            using var client = new NetcdClient(options);
+            if ((await client.Keys.GetAsync(path).ConfigureAwait(false)).Node is { IsDirectory: false } or { Nodes.Count: > 0 })
+            {
+                Note(call, $"Only v3 keys are meant. v2 has keys at {path} too: use --api 2.");
+            }
+        }
+        catch (NetcdException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized)
+        {
+            Note(call, $"Only v3 keys are meant. v2 may have keys at {path} too, but this user may not read them.");
+        }
+        catch (NetcdException)
+        {
+            // There is no such key, or no v2 API. The command itself reports a cluster that is down.
+        }
+    }
+
+    private static void Note(Invocation call, string text) => call.Console.Errors.WriteLine(SingleLine.Escape($"Note: {text}"));
+}

@@ -1,0 +1,46 @@
+using Grpc.Core;
+using Netcd.Client;
+using Netcd.Client.V3;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>Sends v3 requests to a cluster that may not serve v3, without waiting for it.</summary>
+internal static class V3Probe
+{
+    /// <summary>Tries each endpoint once. Logs in only if that is required: a v2 user may be no v3 user.</summary>
+    /// <returns>Null if no endpoint serves v3.</returns>
+    /// <exception cref="NetcdV3Exception">A member refused the request, or did not respond in time.</exception>
+    public static async Task<T?> SendAsync<T>(NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send)
+        where T : class
+    {
+        try
+        {
+            return await SendOnceAsync(options with { UserName = null }, send).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception refused) when (options.UserName is not null && IsDenied(refused))
+        {
+            return await SendOnceAsync(options, send).ConfigureAwait(false);
+        }
+    }
+
+    public static bool IsDenied(NetcdV3Exception refused) => refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied;
+
+    private static async Task<T?> SendOnceAsync<T>(NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send)
+        where T : class
+    {
+        using var stop = new CancellationTokenSource();
+        var failures = 0;
+        using var client = new NetcdV3Client(V3Clients.OptionsOf(options) with
+        {
+            OnTransientFailure = _ => stop.CancelAfter(++failures >= options.Endpoints.Count ? 0 : Timeout.Infinite),
+        });
+        try
+        {
+            return await send(client, stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or NetcdV3Exception { Status: StatusCode.Unimplemented })
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Diagnosis;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Recovery;
+using Netcd.Ctl.Tests.Recovery;
+using Netcd.TestKit.Processes;
+using static Netcd.Ctl.Tests.BothApisFixture;
+
+namespace Netcd.Ctl.Tests.Diagnosis;
+
+/// <summary>Tests what <c>doctor</c>, <c>top</c>, <c>bench</c> and <c>du</c> report about v3, at a netcd and an etcd.</summary>
+[Trait("Takes", "Long")]
+public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("netcd")]
+    [InlineData("etcd")]
+    public async Task Top_counts_what_bench_does_and_bench_leaves_no_key(string server)
+    {
+        var member = MemberOf(server);
+        using var top = NetcdctlProcess.Start("--endpoints", member.Url, "--output", "json", "top", "--interval", "1");
+        await Poll.UntilAsync("top has a sample", () => top.Output.Contains("\"state\":\"leader\"", StringComparison.Ordinal));
+
+        var bench = await member.RunAsync("bench", "--api", "3", "--seconds", "1", "--clients", "1", "--size", "1");
+
+        Assert.Matches(@"^writes +\d+ a second.*\nreads +.*\nquorum reads +", bench.Output);
+        Assert.Empty(await member.RangeAsync("/netcdctl-bench"));
+        await Poll.UntilAsync("top shows both", () => Regex.IsMatch(
+            top.Output, "(?s)\"v3WritesPerSecond\":[1-9].*\"v3ReadsPerSecond\":[1-9]"));
+        Assert.Equal(server == "netcd", top.Output.Contains("\"writesPerSecond\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("netcd")]
+    [InlineData("etcd")]
+    public async Task Du_counts_old_revisions_alike_live_and_in_a_snapshot(string server)
+    {
+        var (member, file) = (MemberOf(server), _directory.Child("snapshot.db"));
+        await member.PutAsync("/du/big/a", "compacted");
+        var compacted = (await member.PutAsync("/du/big/a", "12345")).Header.Revision;
+        await member.V3.Keys.CompactAsync(new CompactionRequest { Revision = compacted, Physical = true });
+        await member.PutAsync("/du/big/a", "1");
+        await member.PutAsync("/du/big/gone", "123");
+        await member.DeleteAsync("/du/big/gone");
+        await member.PutAsync("/du/\u001b", "1");
+        await member.PutAsync("/elsewhere", "1");
+        await members.Netcd.V2.Keys.SetAsync("/du/v2/k", "12");
+        await EtcdctlV3.RunAsync(member.Server.Options, "snapshot", "save", file);
+
+        var live = await member.RunAsync("du", "/du");
+        var stored = await member.RunAsync("du", "/du", "--snapshot", file);
+        var json = await member.RunAsync("--output", "json", "du", "/du/", "--limit", "1");
+
+        string[] v2 = server == "netcd" ? ["v2 1 10 0 0 /du/v2/", "v2 1 10 0 0 (total)"] : [];
+        string[] v3 = ["v3 1 10 3 41 /du/big/", "v3 1 6 0 0 /du/\\x1b", "v3 2 16 3 41 (total)"];
+        Assert.Equal([.. v2, .. v3], RowsOf(live.Output));
+        Assert.Equal(v3, RowsOf(stored.Output));
+        using var last = JsonDocument.Parse(json.Output.TrimEnd().Split('\n')[^1]);
+        Assert.Equal((2, 1), (last.RootElement.GetProperty("keys").GetInt32(), last.RootElement.GetProperty("prefixes").GetArrayLength()));
+        Assert.Equal(1, (await member.RunAsync("du", "--snapshot", _directory.Path)).ExitCode);
+
+        static IEnumerable<string> RowsOf(string table) =>
+            table.TrimEnd().Split('\n').Skip(1).Select(row => string.Join(' ', row.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+    }
+
+    [Theory]
+    [InlineData("netcd")]
+    [InlineData("etcd")]
+    public async Task Doctor_reports_open_keys_the_quota_alarms_and_a_missing_login(string server)
+    {
+        using var member = await TestMember.StartAsync(
+            MemberOf(server).Server.Program, _directory.Path, "--quota-backend-bytes=1000000", "--backend-batch-limit=1");
+        var healthy = await member.RunAsync("doctor");
+        Assert.Contains("v3 has 0 keys at revision 1, open to every client", healthy.Output, StringComparison.Ordinal);
+        Assert.Equal(0, healthy.ExitCode);
+
+        await member.PutAsync("large", new string('x', 850_000));
+        await member.V3.Auth.UserAddAsync(new() { Name = "root", Password = "p" });
+        await member.V3.Auth.UserGrantRoleAsync(new() { User = "root", Role = "root" });
+        await member.V3.Auth.EnableAsync();
+        using var root = new Client.V3.NetcdV3Client(member.V3.Options with { UserName = "root", Password = "p" });
+        await root.Maintenance.AlarmAsync(
+            new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = 7 });
+        var sick = await member.RunAsync("--username", "root:p", "doctor");
+
+        Assert.Equal(5, sick.ExitCode);
+        Assert.Matches(
+            @"(?s)uses \d+ % of its v3 quota of 1 MB.*v3 keys require a login.*The alarm CORRUPT stands for member 7", sick.Output);
+        var anonymous = await member.RunAsync("doctor");
+        Assert.Contains("--username", anonymous.Output + anonymous.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "All members have the same v3 hash")]
+    [InlineData(true, "The members have different v3 keys")]
+    public async Task Doctor_compares_hashes(bool differs, string expected)
+    {
+        ServerOptions[] options = [.. ((string[])["a", "b"]).Select(name => new ServerOptions
+        {
+            Name = name,
+            DataDir = _directory.Child(name),
+            HeartbeatMs = 100,
+            ElectionMs = 1000,
+        })];
+        using var console = new Terminal(Stream.Null, TextWriter.Null, TextWriter.Null);
+        foreach (var member in options)
+        {
+            var file = _directory.Child($"{member.Name}.db");
+            using var origin = await TestMember.StartNetcdAsync(_directory.Child($"origin-{member.Name}"));
+            await origin.PutAsync("k", differs ? member.Name : "same");
+            await EtcdctlV3.RunAsync(origin.Server.Options, "snapshot", "save", file);
+            var cluster = string.Join(',', options.Select(other => $"{other.Name}={other.PeerUrl}"));
+            await SnapshotRestore.RunAsync(
+                new(file) { Name = member.Name, DataDir = member.DataDir, PeerUrls = member.PeerUrl, InitialCluster = cluster }, console);
+        }
+
+        using var first = ServerProcess.Launch(members.Netcd.Server.Program, options[0]);
+        using var second = await ServerProcess.StartAsync(members.Netcd.Server.Program, options[1]);
+        await Poll.UntilAsync(
+            "both have published their URLs",
+            async () => (await second.GetAsync("/v2/members")).Body.Contains(options[0].ClientUrl, StringComparison.Ordinal) ? "" : null,
+            () => first.Log);
+
+        Assert.Contains(expected, (await Netcdctl.RunAtAsync(options[1].ClientUrl, "doctor")).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(200_000, 0, 100, "it was never compacted")]
+    [InlineData(900_000, 700_000, 100, "it is rarely compacted")]
+    [InlineData(900_000, 850_000, 100, null)]
+    [InlineData(200_000, 0, 150_000, null)]
+    public void Doctor_reports_a_long_history(long revision, long compacted, long keys, string? expected)
+    {
+        var metrics = MemberHealthMetrics.Parse(
+            $"etcd_debugging_mvcc_current_revision {revision}\netcd_debugging_mvcc_compact_revision {compacted}\n"
+            + $"etcd_debugging_mvcc_keys_total {keys}\n");
+
+        Assert.Equal(expected, V3Diagnosis.CheckCompaction(metrics).SingleOrDefault()?.Text.Split("because ")[1]);
+    }
+
+    private TestMember MemberOf(string server) => server == "netcd" ? members.Netcd : members.Etcd;
+}

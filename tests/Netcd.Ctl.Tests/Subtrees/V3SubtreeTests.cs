@@ -1,0 +1,148 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
+using Netcd.TestKit.Processes;
+using static Netcd.Ctl.Tests.BothApisFixture;
+
+namespace Netcd.Ctl.Tests.Subtrees;
+
+/// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>edit</c> with v3 keys, and their notes about the other API.</summary>
+[Trait("Takes", "Long")]
+public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    private TestMember Source => members.Netcd;
+
+    private TestMember Target => members.Etcd;
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("json")]
+    [InlineData("yaml")]
+    public async Task Export_and_import_keep_every_byte_and_the_leases(string format)
+    {
+        var (prefix, file) = ($"{format}/", _directory.Child($"keys.{format}"));
+        await Source.PutAsync(prefix, "");
+        await Source.PutAsync($"{prefix}/a//../", "😀\0\u001b\n");
+        await Source.PutAsync($"{prefix}leased", "1", (await Source.V3.Leases.GrantAsync(new() { TTL = 3600 })).ID);
+        var binary = ByteString.CopyFrom([.. ByteString.CopyFromUtf8(prefix), 0xff, 0x1b]);
+        await Source.V3.Keys.PutAsync(new PutRequest { Key = binary, Value = ByteString.CopyFrom(0xc3, 0, 0xed, 0xb2, 0x80) });
+        await Parallel.ForAsync(0, 150, async (number, _) => await Source.PutAsync($"{prefix}n{number}", "x"));
+        await Target.PutAsync($"{prefix}stale", "1");
+
+        var exported = await Source.RunAsync("export", "--api", "3", format, file);
+        var dryRun = await Target.RunAsync("import", "--api", "3", "--delete", "--dry-run", file, format);
+        Assert.Equal("stale=1", await Target.ListAsync(prefix));
+        var imported = await Target.RunAsync("import", "--api", "3", "--delete", file, format);
+
+        Assert.Equal($"154 keys of the v3 prefix {prefix} are in {file}.\n", exported.Errors);
+        Assert.Contains($"+ {prefix}\\xff\\x1b = \\xc3\\x00\\xed\\xb2\\x80\n", dryRun.Output, StringComparison.Ordinal);
+        Assert.StartsWith("155 changes were made", imported.Errors, StringComparison.Ordinal);
+        Assert.Equal(
+            (await Source.RangeAsync(prefix)).Select(key => (key.Key, key.Value, key.Lease != 0)),
+            (await Target.RangeAsync(prefix)).Select(key => (key.Key, key.Value, key.Lease != 0)));
+        Assert.StartsWith("0 changes", (await Target.RunAsync("import", "--api", "3", file, format)).Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"a":"1","d":{"dir":true}}""", "3", "v3 has no directories")]
+    [InlineData("""{"a":"1","b":{"base64":"!"}}""", "3", "key b: base64 is not base64")]
+    [InlineData("""{"a":"1","b":{"base64":"/w=="}}""", "2", "key b: base64 is for v3 keys; add --api 3")]
+    public async Task An_invalid_file_changes_nothing(string content, string api, string error)
+    {
+        await File.WriteAllTextAsync(_directory.Child("bad.json"), content);
+
+        var result = await Source.RunAsync("import", "--api", api, _directory.Child("bad.json"), "bad");
+
+        Assert.Equal((1, ""), (result.ExitCode, await Source.ListAsync("bad/")));
+        Assert.Contains(error, result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_command_is_silent_about_the_other_API()
+    {
+        var file = _directory.Child("keys.json");
+        await Source.V2.Keys.SetAsync("/both/a", "v2");
+        await Source.PutAsync("/both/a", "v3");
+        string[][] commands =
+        [
+            ["export", "/both", file], ["import", file, "/both"], ["copy", "/both", "--to", Source.Url, "--to-key", "/copy", "--once"],
+            ["edit", "/both/a"],
+        ];
+        foreach (var (api, note) in new[] { ("2", "v3 has 1 key at /both"), ("3", "v2 has keys at /both") })
+        {
+            foreach (var command in commands)
+            {
+                var result = await Netcdctl.RunAsync(
+                    "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, .. command], input: "",
+                    new Dictionary<string, string> { ["ETCDCTL_API"] = api, ["EDITOR"] = "true" });
+
+                Assert.True(result.ExitCode == 0 && result.Errors.Contains(note, StringComparison.Ordinal), $"{command[0]}: {result}");
+            }
+        }
+
+        Assert.Equal(("v2", "a=v3"), (await Source.V2.Keys.FindValueAsync("/copy/a"), await Source.ListAsync("/copy/")));
+    }
+
+    [Fact]
+    public async Task Copy_follows_changes_renews_leases_and_waits_for_the_target()
+    {
+        using var relay = new TcpRelay(Target.Server.Options.ClientPort);
+        await Source.PutAsync("live/a", "1");
+        await Target.PutAsync("live/stale", "1");
+        using var copy = NetcdctlProcess.Start("--endpoints", Source.Url, "copy", "--api", "3", "live", "--to", relay.Url);
+        await Target.WaitForAsync("live/", "a=1");
+
+        await relay.CutAsync();
+        await Source.DeleteAsync("live/a");
+        await Source.PutAsync("live/b", "2");
+        relay.Restore();
+        await Target.WaitForAsync("live/", "b=2");
+        await using var session = await Source.V3.Leases.OpenSessionAsync(ttlSeconds: 6);
+        await Source.PutAsync("live/c", "3", session.Id);
+        await Poll.UntilAsync(
+            "the copy has renewed a lease",
+            async () => (await Target.V2.Statistics.GetMetricsAsync()).Contains("lease_renewed_total 0", StringComparison.Ordinal)
+                ? null
+                : "",
+            () => copy.Errors);
+        copy.Signal(UnixSignal.Interrupt);
+
+        Assert.True(await copy.WaitForExitAsync() == 0, copy.Errors);
+        Assert.EndsWith("Both sides have the same 2 v3 keys.\n", copy.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("misspelled", "guard", "There is no key in the v3 prefix misspelled/")]
+    [InlineData("guard", "guard/inner", "--to leads to the same cluster")]
+    public async Task Copy_refuses_an_empty_source_and_a_loop(string from, string to, string error)
+    {
+        await Source.PutAsync("guard/a", "1");
+
+        var result = await Source.RunAsync("copy", "--api", "3", from, "--to", Source.Url, "--to-key", to, "--once");
+
+        Assert.StartsWith(error, result.Errors, StringComparison.Ordinal);
+        Assert.Equal("a=1", await Source.ListAsync("guard/"));
+    }
+
+    [Theory]
+    [InlineData(false, 0, "k=mine*")]
+    [InlineData(true, 4, "k=theirs")]
+    public async Task Edit_keeps_the_lease_and_never_overwrites_another_change(bool isChangedMeanwhile, int exitCode, string expected)
+    {
+        var key = $"edit-{isChangedMeanwhile}/k";
+        await Source.PutAsync(key, "old", (await Source.V3.Leases.GrantAsync(new() { TTL = 3600 })).ID);
+        var meanwhile = isChangedMeanwhile ? $"ETCDCTL_API=3 /usr/bin/etcdctl --endpoints {Source.Url} put {key} theirs >/dev/null; " : "";
+
+        var result = await Netcdctl.RunAsync(
+            "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, "edit", "--api", "3", key], input: "",
+            new Dictionary<string, string> { ["EDITOR"] = $"{meanwhile}sed -i s/old/mine/" });
+
+        Assert.Equal((exitCode, "- old\n+ mine\n", expected), (result.ExitCode, result.Output, await Source.ListAsync(key[..^1])));
+        if (isChangedMeanwhile)
+        {
+            Directory.Delete(result.Errors.Split("What you wrote is in ")[1].Split("/value")[0], recursive: true);
+        }
+    }
+}

@@ -32,7 +32,7 @@ public sealed class V3LargeStoreTests(BrowserFixture browser, ITestOutputHelper 
 
         await session.Tree.EvaluateAsync("(tree) => { tree.scrollTop = 195 * 26; }"); // To the end of the first page.
         await Expect(session.Row("k000210")).ToBeVisibleAsync();
-        Assert.InRange(requests, 1, 60);
+        Assert.InRange(requests, 1, 70);
 
         var search = session.Main.GetByRole(AriaRole.Searchbox);
         var last = $"k{Half - 1:d6}";

@@ -10,8 +10,11 @@ import { summarize } from '../values/value-text.js';
 
 const pageSize = 200;
 
-/** How many pages of one folder are read to reach a key that the address names. */
-const revealPagesMax = 25;
+/** A page may add only one subfolder. Reading on to this many rows saves waiting for a frame between the pages. */
+const rowsPerLoad = 12;
+
+/** How many loads of one folder are made to reach a key that the address names. */
+const revealLoadsMax = 25;
 
 /** A key, or a folder: a prefix that ends in `/`. A key and a folder may have the same name. */
 export class KeyNode {
@@ -97,9 +100,9 @@ export class KeyTree {
     this.#invalidate();
   }
 
-  /** Reads the next page of a folder. A failure stays with the folder until it is opened again. @param {KeyNode} folder */
+  /** Reads the next rows of a folder. A failure stays with the folder until it is opened again. @param {KeyNode} folder */
   loadMore(folder) {
-    return folder.loading ??= this.#readPage(folder).catch((error) => { folder.error = error; }).finally(() => {
+    return folder.loading ??= this.#readRows(folder).catch((error) => { folder.error = error; }).finally(() => {
       [folder.loading, folder.buffered] = [null, []];
       this.pendingPages--;
       this.#invalidate();
@@ -118,7 +121,7 @@ export class KeyTree {
       if (isFolder && node.key === key) {
         break;
       }
-      for (let pages = 0; pages < revealPagesMax && !node.error && !node.childFor(key, false) && !isRead(node, key); pages++) {
+      for (let loads = 0; loads < revealLoadsMax && !node.error && !node.childFor(key, false) && !isRead(node, key); loads++) {
         await this.loadMore(node);
       }
       node = node.childFor(key, false);
@@ -130,9 +133,7 @@ export class KeyTree {
   async openSingleFolders() {
     for (let folder = this.root; folder?.isFolder; [folder] = folder.children) {
       this.setOpen(folder, true);
-      while (folder.next !== null && folder.children.length < 2 && !folder.error) {
-        await this.loadMore(folder);
-      }
+      await this.loadMore(folder);
       if (folder.children.length !== 1) {
         return;
       }
@@ -171,8 +172,16 @@ export class KeyTree {
   }
 
   /** @param {KeyNode} folder */
-  async #readPage(folder) {
+  async #readRows(folder) {
     this.pendingPages++;
+    for (const wanted = folder.children.length + rowsPerLoad; folder.next !== null && folder.children.length < wanted;) {
+      await this.#readPage(folder);
+    }
+  }
+
+  /** @param {KeyNode} folder */
+  async #readPage(folder) {
+    folder.buffered = [];
     const end = prefixEnd(folder.key);
     const options = { limit: pageSize, revision: this.revision, keysOnly: true };
     const page = await readPage(this.scope, { from: folder.next ?? end, end }, options);

@@ -50,10 +50,7 @@ internal static class MemberDiagnosis
             : ExplainUnhealthy(NameOf(member), probe.Metrics);
         if (probe.HasSpaceAlarm)
         {
-            yield return new(
-                FindingLevel.Warning,
-                $"Member {NameOf(member)} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
-                "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
+            yield return SpaceAlarmFinding(NameOf(member));
         }
 
         if (probe.ClockSkew is { } ahead && ahead.Duration() > ClockSkewMax)
@@ -81,6 +78,11 @@ internal static class MemberDiagnosis
                 "Free space before it is full: a full disk rejects all writes.");
         }
     }
+
+    public static Finding SpaceAlarmFinding(string member) => new(
+        FindingLevel.Warning,
+        $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
+        "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
 
     /// <summary>Explains why a member responds but accepts no writes.</summary>
     private static Finding ExplainUnhealthy(string name, MemberHealthMetrics metrics) => metrics switch

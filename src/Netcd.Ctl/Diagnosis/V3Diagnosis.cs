@@ -34,6 +34,12 @@ internal static class V3Diagnosis
             var alarms = await V3Probe.SendAsync(cluster, (client, stop) => client.Maintenance.AlarmAsync(new AlarmRequest(), stop))
                 .ConfigureAwait(false);
             findings.AddRange(alarms?.Alarms.Where(alarm => alarm.Alarm == AlarmType.Corrupt).Select(CorruptAlarmFinding) ?? []);
+            if (alarms?.Alarms.FirstOrDefault(alarm => alarm.Alarm == AlarmType.Nospace) is { } full
+                && !members.Any(member => member.Probe.HasSpaceAlarm)) // etcd 3.4's health check does not tell it from other faults.
+            {
+                findings.Add(MemberDiagnosis.SpaceAlarmFinding($"{full.MemberID:x}"));
+            }
+
             findings.AddRange(await CheckHashesAsync(options, members).ConfigureAwait(false));
         }
         catch (NetcdV3Exception problem)

@@ -158,6 +158,16 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         : [.. migrator.Diff().Where(key =>
             !migrator.Target.HasValue(key) && (migrator.Target.HasState || migrator.Target.Keys.ContainsKey(key.Key)))];
 
+    /// <summary>Names the hidden keys that were created during the migration. No watch has shown them.</summary>
+    private void OmitNewHiddenKeys()
+    {
+        var hidden = call.Flags.IsGiven("data-dir") ? StoredV2Data.Read(call, state.Members).FindHidden(plan.Top) : [];
+        foreach (var path in hidden.Except(plan.Hidden))
+        {
+            _report.Omit($"the hidden key {path}", "it is newer than this run. Run the command again before v3 clients start");
+        }
+    }
+
     private async Task<int> MigrateAsync(Migrator migrator, CancellationToken stop)
     {
         for (var (isLoaded, hasReported) = (true, false); ; isLoaded = false)
@@ -177,6 +187,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
 
                 var differences = await migrator.VerifyAsync().ConfigureAwait(false);
                 _report.OmitKeys(migrator);
+                OmitNewHiddenKeys();
                 return _report.PrintResult(migrator, differences);
             }
             catch (MigrationConflictException conflict)

@@ -50,12 +50,12 @@ internal static class LiveUsage
         {
             await ReadEventsAsync(client, from: 1, revision, counter).ConfigureAwait(false);
         }
-        catch (WatchCanceledException compacted) when (compacted.CompactRevision > 0)
+        catch (WatchCanceledException compacted) when (compacted.CompactRevision > 0 && counter.IsEmpty)
         {
             await ReadKeysAsync(client, prefix, compacted.CompactRevision, counter).ConfigureAwait(false);
             await ReadEventsAsync(client, compacted.CompactRevision + 1, revision, counter).ConfigureAwait(false);
         }
-        catch (WatchCanceledException)
+        catch (WatchCanceledException) when (counter.IsEmpty)
         {
             await ReadKeysAsync(client, prefix, revision, counter).ConfigureAwait(false);
             return false;

@@ -11,6 +11,8 @@ internal sealed class UsageCounter(byte[] prefix, int depth)
     private readonly Dictionary<string, int> _currentBytes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PrefixUsage> _groups = new(StringComparer.Ordinal);
 
+    public bool IsEmpty => _groups.Count == 0;
+
     /// <summary>The groups, largest first.</summary>
     public IReadOnlyList<PrefixUsage> Groups =>
         [.. _groups.Values.OrderByDescending(group => group.TotalBytes).ThenBy(group => group.Prefix, StringComparer.Ordinal)];

@@ -96,6 +96,30 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Contains("--username", anonymous.Output + anonymous.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task At_an_etcd_3_4_doctor_names_NOSPACE_and_du_serves_a_user_with_one_prefix()
+    {
+        using var member = await TestMember.StartAsync(ServerProgram.Etcd with { Arguments = [] }, _directory.Path);
+        await member.PutAsync("app/k", "1");
+        await member.PutAsync("app/k", "2");
+        await member.V3.Maintenance.AlarmAsync(new() { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace });
+        Assert.Contains("has the alarm NOSPACE", (await member.RunAsync("doctor")).Output, StringComparison.Ordinal);
+        foreach (var command in (string[])
+        [
+            "user add root:p", "user grant-role root root", "role add app", "role grant-permission --prefix app read app/", "user add al:p",
+            "user grant-role al app", "auth enable",
+        ])
+        {
+            await EtcdctlV3.RunAsync(member.Server.Options, command.Split(' '));
+        }
+
+        var (own, all) = (await member.RunAsync("--username", "al:p", "du", "app/"), await member.RunAsync("--username", "al:p", "du"));
+
+        Assert.Matches("v3 +1 +6 +0 +0  app/k\n", own.Output);
+        Assert.StartsWith("Note: Old v3 revisions are not counted", own.Errors, StringComparison.Ordinal);
+        Assert.Equal((4, "The v3 keys are not counted: etcdserver: permission denied\n"), (all.ExitCode, all.Errors));
+    }
+
     [Theory]
     [InlineData(false, "All members have the same v3 hash")]
     [InlineData(true, "The members have different v3 keys")]

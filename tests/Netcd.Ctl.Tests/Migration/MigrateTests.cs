@@ -4,6 +4,7 @@ using Netcd.Client.Keys;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
 
@@ -110,6 +111,41 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
                 && (await Source.V3.Leases.TimeToLiveAsync(new() { ID = key.Lease })).TTL > 3000 ? key : null,
             () => migration.Errors);
         await Source.WaitForAsync("/ttl/", "refreshed=1* stays=1");
+    }
+
+    [Fact]
+    public async Task A_hidden_key_that_is_created_meanwhile_is_named()
+    {
+        await Keys.SetAsync("/late/a", "1");
+        using var migration = await FollowAsync("migrate", "/late", "--data-dir", Source.Server.Options.DataDir);
+
+        await Keys.SetAsync("/late/_new", "1");
+        migration.Signal(UnixSignal.Terminate);
+
+        await migration.WaitForExitAsync();
+        Assert.Contains("Not carried: the hidden key /late/_new", migration.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_target_may_have_its_own_certificates()
+    {
+        using var directory = new TemporaryDirectory();
+        using var authority = new TestAuthority("ca", directory.Path);
+        var (server, client) = (authority.Issue("server"), authority.Issue("client"));
+        using var target = new TestMember(await ServerProcess.StartAsync(Source.Server.Program, new ServerOptions
+        {
+            DataDir = directory.Child("data"),
+            SecureClientPort = FreePorts.Take(),
+            Extra =
+                ["--cert-file", server.CertFile, "--key-file", server.KeyFile, "--client-cert-auth", $"--trusted-ca-file={authority.File}"],
+        }));
+        await Keys.SetAsync("/tls/a", "1");
+
+        Succeeded(await Source.RunAsync(
+            "migrate", "/tls", "--once", "--to", target.Server.Options.SecureClientUrl, "--to-ca-file", authority.File,
+            "--to-cert-file", client.CertFile, "--to-key-file", client.KeyFile));
+
+        Assert.Equal("a=1", await target.ListAsync("/tls/"));
     }
 
     [Fact]

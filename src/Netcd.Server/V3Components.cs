@@ -51,12 +51,8 @@ public sealed class V3Components
         AutoCompaction = new AutoCompaction(shared.Node, Revisions, options.CompactionRule, shared.RequestIds, clock);
     }
 
-    /// <summary>Raised on the driver thread with the user and the token's letters when a login at an etcd is applied.</summary>
-    public event Action<string, string>? LoggedInAtEtcd
-    {
-        add => Applier.LoggedInAtEtcd += value;
-        remove => Applier.LoggedInAtEtcd -= value;
-    }
+    /// <summary>The logins at etcd members.</summary>
+    public EtcdLogins EtcdLogins => Applier.EtcdLogins;
 
     /// <inheritdoc cref="EtcdReleaseHistory.Latest"/>
     public Version? EtcdRelease => _etcdReleases.Latest;

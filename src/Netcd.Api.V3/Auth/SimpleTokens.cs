@@ -17,7 +17,7 @@ namespace Netcd.Api.V3.Auth;
 /// Logins and renewals go through the log, so every member accepts a token, also after a restart or a snapshot. A token in use is
 /// renewed once per quarter of its TTL, so it expires between 1 and 1.25 TTLs after its last use.
 /// </remarks>
-internal sealed class SimpleTokens
+internal sealed class SimpleTokens(Member member, V3Options options)
 {
     private const string Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private const int LetterCount = 16;
@@ -27,17 +27,9 @@ internal sealed class SimpleTokens
 
     private readonly ConcurrentDictionary<string, CachedToken> _cache = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
-    private readonly Member _member;
-    private readonly V3Options _options;
     private volatile TokenTable _localTokens = TokenTable.Empty;
 
-    public SimpleTokens(Member member, V3Options options)
-    {
-        (_member, _options) = (member, options);
-        member.V3.LoggedInAtEtcd += AcceptFromEtcd;
-    }
-
-    private long NowMs => _member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => member.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Issues a token for a user whose password was just verified.</summary>
     /// <param name="user">The user, with the hash that the password matched.</param>
@@ -46,14 +38,14 @@ internal sealed class SimpleTokens
     public async ValueTask<string> IssueAsync(AuthUser user, bool isV3User, CancellationToken cancellationToken)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
-        var record = CreateRecord(letters, user.Name, user.PasswordHash, isV3User ? _options.TokenTtl : V2TokenTtl);
-        var auth = _member.V3.Revisions.Auth;
+        var record = CreateRecord(letters, user.Name, user.PasswordHash, NowMs, isV3User ? options.TokenTtl : V2TokenTtl);
+        var auth = member.V3.Revisions.Auth;
         var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
         switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
                 // An etcd accepts only the number that its release would issue.
-                var isEtcd35 = _member.Cluster.IsEtcd35 || _member.V3.EtcdRelease?.Minor >= 5;
+                var isEtcd35 = member.Cluster.IsEtcd35 || member.V3.EtcdRelease?.Minor >= 5;
                 return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index - (isEtcd35 ? 1UL : 0)}");
             case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
@@ -77,8 +69,8 @@ internal sealed class SimpleTokens
         }
 
         var now = NowMs;
-        var replicated = _member.V3.Revisions.Tokens.Find(cached.Digest);
-        if ((replicated ?? _localTokens.Find(cached.Digest)) is not { } record || cached.HasExpired(record, now)
+        var replicated = member.V3.Revisions.Tokens.Find(cached.Digest);
+        if ((replicated ?? FindLocal(cached.Digest)) is not { } record || cached.HasExpired(record, now)
             || users.PeekUser(cached.UserName ??= Encoding.UTF8.GetBytes(record.User))?.User is not { } user)
         {
             return null;
@@ -107,7 +99,7 @@ internal sealed class SimpleTokens
     }
 
     /// <summary>Whether this member may not have applied the login yet. The token of an etcd 3.5 names the index before it.</summary>
-    public bool IsAheadOfLog(string token) => TryParse(token, out _, out var index) && index >= _member.Progress.AppliedIndex;
+    public bool IsAheadOfLog(string token) => TryParse(token, out _, out var index) && index >= member.Progress.AppliedIndex;
 
     private static bool TryParse(string token, out string letters, out ulong index)
     {
@@ -116,18 +108,25 @@ internal sealed class SimpleTokens
             && ulong.TryParse(token.AsSpan(LetterCount + 1), NumberStyles.None, CultureInfo.InvariantCulture, out index);
     }
 
-    private TokenRecord CreateRecord(string letters, string user, string passwordHash, TimeSpan ttl)
-    {
-        var (now, ttlMs) = (NowMs, (long)ttl.TotalMilliseconds);
-        return new TokenRecord(TokenRecord.DigestOf(letters), user, TokenRecord.DigestOf(passwordHash), now, now + ttlMs + (ttlMs / 4));
-    }
+    private static TokenRecord CreateRecord(string letters, string user, string passwordHash, long nowMs, TimeSpan ttl) => new(
+        TokenRecord.DigestOf(letters), user, TokenRecord.DigestOf(passwordHash), nowMs, nowMs + (long)(ttl.TotalMilliseconds * 1.25));
 
-    /// <summary>The entry of an etcd has no time, so each member times its token alone, as etcd does.</summary>
-    private void AcceptFromEtcd(string name, string letters)
+    /// <summary>Finds a token that only this member times. Those of etcds are among them, as their entries have no time.</summary>
+    private TokenRecord? FindLocal(string digest)
     {
-        if (_member.V3.Revisions.Auth is { IsEnabled: true } auth && auth.Users.TryGetValue(name, out var user))
+        if (_localTokens.Find(digest) is { } known)
         {
-            ApplyLocally(CreateRecord(letters, name, user.PasswordHash, _options.TokenTtl));
+            return known;
+        }
+
+        lock (_gate)
+        {
+            foreach (var (user, letters, hash, appliedAt) in member.V3.EtcdLogins.TakeAll())
+            {
+                ApplyLocally(CreateRecord(letters, user, hash, appliedAt.ToUnixTimeMilliseconds(), options.TokenTtl));
+            }
+
+            return _localTokens.Find(digest);
         }
     }
 
@@ -147,8 +146,8 @@ internal sealed class SimpleTokens
     }
 
     private ValueTask<ProposalResult> ProposeAsync(byte[] body, ulong authRevision, CancellationToken cancellationToken) =>
-        _member.Proposals.ProposeRequestAsync(
-            EntryKind.Authenticate, body, new(User: null, authRevision), _options.RequestBytesMax, completeInline: false,
+        member.Proposals.ProposeRequestAsync(
+            EntryKind.Authenticate, body, new(User: null, authRevision), options.RequestBytesMax, completeInline: false,
             cancellationToken);
 
     private void ApplyLocally(TokenRecord record)

@@ -30,8 +30,7 @@ internal sealed class V3Applier(
 
     private long? _compactingSince; // When the compaction was applied. Null once its memory is freed.
 
-    /// <inheritdoc cref="V3Components.LoggedInAtEtcd"/>
-    public event Action<string, string>? LoggedInAtEtcd;
+    public EtcdLogins EtcdLogins { get; } = new();
 
     /// <summary>Whether the store already reflects an entry. It may have been loaded from a file that is ahead of the log.</summary>
     public bool HasApplied(ulong index) => index <= state.ConsistentIndex;
@@ -71,9 +70,10 @@ internal sealed class V3Applier(
             leases.Remove(revocation.Lease);
             counts.CountRevocation(leasedKeys);
         }
-        else if (command is V3Command.Login { AtEtcd: var (user, letters) })
+        else if (command is V3Command.Login { AtEtcd: var (name, letters) }
+            && state.Revisions.Auth is { IsEnabled: true } auth && auth.Users.TryGetValue(name, out var user))
         {
-            LoggedInAtEtcd?.Invoke(user, letters);
+            EtcdLogins.Add(new EtcdLogin(name, letters, user.PasswordHash, time.GetUtcNow()));
         }
         else if (result is V3Result.Compacted)
         {

@@ -44,7 +44,7 @@ internal static class V3Workloads
         yield return new CheckpointWorkload(api, options.KeyCount);
         yield return new FillWorkload("v3load", api, options.KeyCount);
         yield return new CatchUpWorkload("v3catchup", api, options.KeyCount);
-        yield return new TakeOverWorkload(options.Etcd, options.KeyCount);
+        yield return new V3TakeOverWorkload(options.Etcd, options.KeyCount);
 
         KeyValueWorkload Calls(string name, int connectionCount, int concurrency, Func<GrpcCallTemplate> template) => new(
             name, api, (server, keys) => ClosedLoop.RunGrpc(server, connectionCount, concurrency, template, keys, duration));

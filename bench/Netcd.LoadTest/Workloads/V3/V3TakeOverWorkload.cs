@@ -7,7 +7,7 @@ using Netcd.LoadTest.Servers;
 namespace Netcd.LoadTest.Workloads.V3;
 
 /// <summary>Starts a server on a copy of a directory in which etcd has stored 2 GB, and measures the time to the first read.</summary>
-internal sealed class TakeOverWorkload(string? etcdCommand, int keyCount) : BenchWorkload("v3takeover")
+internal sealed class V3TakeOverWorkload(string? etcdCommand, int keyCount) : BenchWorkload("v3takeover")
 {
     private const string Prefix = "big";
     private const string QuotaFlag = "--quota-backend-bytes 8000000000";

@@ -40,7 +40,7 @@ internal sealed class V3Session : IDisposable
     /// <param name="result">Describes the response.</param>
     /// <param name="fail">Creates the exception from the text of a failure; null for exit code 1 and the text alone.</param>
     public static async Task<int> RunAsync<T>(
-        Invocation call, bool waitsForever, Func<NetcdV3Client, Task<T>> send, Func<T, V3Result> result,
+        Invocation call, bool waitsForever, Func<NetcdV3Client, Task<T>> send, Func<T, V3Report> result,
         Func<string, Exception>? fail = null)
     {
         using var session = new V3Session(call, waitsForever);

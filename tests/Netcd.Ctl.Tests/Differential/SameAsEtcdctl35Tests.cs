@@ -23,9 +23,7 @@ public sealed partial class SameAsEtcdctl35Tests
     {
         var program = server == "etcd" ? ServerProgram.Etcd35 : ServerProgram.Netcd(typeof(SameAsEtcdctl35Tests).Assembly);
         using var certificates = new CertificateFolder();
-
-        // etcdctl crashes on a list of alarms without a header, which is how netcd responds as etcd 3.4.
-        var calls = V3Call.Load(file).Where(call => server != "netcd" || call.Line != "alarm list -w fields").ToArray();
+        var calls = V3Line.Load(file);
         var options = new ServerOptions { DataDir = certificates.Child("run/data"), SecureClientPort = FreePorts.Take() };
         var placeholders = new Dictionary<string, string>
         {
@@ -43,6 +41,7 @@ public sealed partial class SameAsEtcdctl35Tests
         {
             Extra =
             [
+                .. server == "netcd" ? (string[])["--dialect", "3.5"] : [],
                 "--bcrypt-cost", "4", "--cert-file", placeholders["cert"], "--key-file", placeholders["key"], "--client-cert-auth",
                 "--trusted-ca-file", placeholders["ca"],
                 "--listen-client-urls", $"{options.ClientUrl},{options.SecureClientUrl},unix://{placeholders["dir"]}/socket",
@@ -96,7 +95,7 @@ public sealed partial class SameAsEtcdctl35Tests
 
         foreach (var line in (string[])["member list -w table", "endpoint status -w table", "endpoint hashkv -w table"])
         {
-            var call = new V3Call(line, IsRead: true, Differs: false);
+            var call = new V3Line(line, IsRead: true, Differs: false);
             Assert.Equal(await call.RunAsync(placeholders, _ => "/usr/bin/etcdctl"), await call.RunAsync(placeholders, original: null));
         }
     }
@@ -122,7 +121,7 @@ public sealed partial class SameAsEtcdctl35Tests
     }
 
     /// <summary>Removes times, Debian's table borders, and from writes the IDs that a server draws and the order that they cause.</summary>
-    private static CtlResult Normalize(CtlResult result, V3Call call)
+    private static CtlResult Normalize(CtlResult result, V3Line call)
     {
         var output = Times().Replace(result.Output, "...");
         output = string.Concat(output.Select(letter => letter switch { '─' => '-', '│' => '|', >= '┌' and <= '┼' => '+', _ => letter }));

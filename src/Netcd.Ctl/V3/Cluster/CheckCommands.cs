@@ -15,6 +15,7 @@ internal static class CheckCommands
     private const string MemoryMetric = "process_resident_memory_bytes";
 
     private static readonly TimeSpan PerfDuration = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
     public static Command Group { get; } = new("check", "commands for checking properties of the etcd cluster")
     {
@@ -119,13 +120,15 @@ internal static class CheckCommands
     {
         var (range, prefix) = (PrefixOf(call), call.Flags.Text("prefix"));
         V3Exit.Require(prefix.Length > 0, "--prefix is empty: the check would delete all keys at its end");
+        var options = session.Target.Options;
+        options = call.Global.IsGiven("command-timeout") ? options : options with { RequestTimeout = RequestTimeout };
         var clients = new List<NetcdV3Client>();
         while (clients.Count < workload.Clients)
         {
             // Spread the clients over the endpoints.
             var (endpoints, first) = (session.Target.Endpoints, clients.Count % Math.Max(session.Target.Endpoints.Count, 1));
-            clients.Add(await session.ConnectAsync(session.Target with { Endpoints = [.. endpoints.Skip(first), .. endpoints.Take(first)] })
-                .ConfigureAwait(false));
+            var target = session.Target with { Endpoints = [.. endpoints.Skip(first), .. endpoints.Take(first)], Options = options };
+            clients.Add(await session.ConnectAsync(target).ConfigureAwait(false));
             var probe = new RangeRequest { Key = range.Key, RangeEnd = range.End, Limit = 1 };
             if ((await clients[^1].Keys.RangeAsync(probe).ConfigureAwait(false)).Kvs.Count > 0)
             {

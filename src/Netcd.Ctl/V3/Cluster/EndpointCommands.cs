@@ -59,7 +59,7 @@ internal static class EndpointCommands
             : session.Target.Endpoints;
         var all = await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(session.CreateClient(endpoint), endpoint)))
             .ConfigureAwait(false);
-        session.Output.Print(new V3Result(output =>
+        session.Output.Print(new V3Report(output =>
         {
             output.Lines(all.Where(one => one.IsHealthy)
                 .Select(one => $"{one.Endpoint} is healthy: successfully committed proposal: took = {one.Took}"));
@@ -125,7 +125,7 @@ internal static class EndpointCommands
         var table = new TextTable(
             ["endpoint", "ID", "version", "db size", "is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"],
             [.. all.Select(one => RowOf(one.Endpoint, one.Response))]);
-        session.Output.Print(V3Result.OfTable(table) with
+        session.Output.Print(V3Report.OfTable(table) with
         {
             Fields = output => all.ForEach(one => PrintFields(output, one.Endpoint, one.Response)),
             Json = () => GoJsonObject.ArrayOf(
@@ -156,7 +156,7 @@ internal static class EndpointCommands
         output.Line("");
     }
 
-    private static GoJsonObject JsonOf(StatusResponse status) => V3Result.JsonWith(status.Header)
+    private static GoJsonObject JsonOf(StatusResponse status) => V3Report.JsonWith(status.Header)
         .Text("version", status.Version).Number("dbSize", status.DbSize).Number("leader", status.Leader)
         .Number("raftIndex", status.RaftIndex).Number("raftTerm", status.RaftTerm).Number("raftAppliedIndex", status.RaftAppliedIndex)
         .List("errors", status.Errors.Select(GoJsonObject.Quote)).Number("dbSizeInUse", status.DbSizeInUse)
@@ -169,7 +169,7 @@ internal static class EndpointCommands
         var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request))
             .ConfigureAwait(false);
         var table = new TextTable(["endpoint", "hash"], [.. all.Select(one => (string[])[one.Endpoint, $"{one.Response.Hash}"])]);
-        session.Output.Print(V3Result.OfTable(table) with
+        session.Output.Print(V3Report.OfTable(table) with
         {
             Fields = output => all.ForEach(one =>
             {
@@ -180,7 +180,7 @@ internal static class EndpointCommands
             }),
             Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object(
                 "HashKV",
-                V3Result.JsonWith(one.Response.Header).Number("hash", one.Response.Hash)
+                V3Report.JsonWith(one.Response.Header).Number("hash", one.Response.Hash)
                     .Number("compact_revision", one.Response.CompactRevision)))),
         });
         return failure is null ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, failure);

@@ -47,7 +47,7 @@ internal static class MaintenanceCommands
     private static Task<int> AlarmAsync(Invocation call, string name, Func<NetcdV3Client, Task<AlarmResponse>> send)
     {
         V3Exit.Require(call.Arguments.Count == 0, $"alarm {name} command accepts no arguments");
-        return V3Session.RunAsync(call, waitsForever: false, send, response => new V3Result(output => output.Lines(
+        return V3Session.RunAsync(call, waitsForever: false, send, response => new V3Report(output => output.Lines(
             response.Alarms.Select(alarm => $"{(alarm.MemberID == 0 ? "" : $"memberID:{alarm.MemberID} ")}alarm:{NameOf(alarm.Alarm)} ")))
         {
             Fields = output =>
@@ -60,7 +60,7 @@ internal static class MaintenanceCommands
                     output.Line("");
                 }
             },
-            Json = () => V3Result.JsonWith(response.Header).List(
+            Json = () => V3Report.JsonWith(response.Header).List(
                 "alarms",
                 response.Alarms.Select(alarm => new GoJsonObject().Number("memberID", alarm.MemberID).Number("alarm", (int)alarm.Alarm))),
             Protobuf = response,
@@ -121,7 +121,7 @@ internal static class MaintenanceCommands
             {
                 var moved = await member.MoveLeaderAsync(new MoveLeaderRequest { TargetID = target }).ConfigureAwait(false);
                 var line = $"Leadership transferred from {status.Leader:x} to {target:x}";
-                session.Output.Print(V3Result.Confirm(line, moved, moved.Header) with { Fields = null });
+                session.Output.Print(V3Report.Confirm(line, moved, moved.Header) with { Fields = null });
                 return ExitCode.Success;
             }
         }

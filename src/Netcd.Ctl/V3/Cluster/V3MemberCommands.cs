@@ -57,7 +57,7 @@ internal static class V3MemberCommands
         V3Exit.Require(
             call.Arguments.Count == 1, $"too many arguments{string.Concat(urls.Select(url => $", did you mean --peer-urls={url}"))}");
         var request = new MemberAddRequest { PeerURLs = { PeerUrlsOf(call) }, IsLearner = call.Flags.Switch("learner") };
-        return V3Session.RunAsync(call, waitsForever: false, client => client.Members.AddAsync(request), added => new V3Result(output =>
+        return V3Session.RunAsync(call, waitsForever: false, client => client.Members.AddAsync(request), added => new V3Report(output =>
         {
             var name = call.Arguments[0];
             var cluster = added.Members.SelectMany(
@@ -69,7 +69,7 @@ internal static class V3MemberCommands
             output.Line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
         })
         {
-            Json = () => V3Result.JsonWith(added.Header).Object("member", JsonOf(added.Member))
+            Json = () => V3Report.JsonWith(added.Header).Object("member", JsonOf(added.Member))
                 .List("members", added.Members.Select(JsonOf)),
             Protobuf = added,
         });
@@ -120,14 +120,14 @@ internal static class V3MemberCommands
             : urls;
     }
 
-    private static V3Result Changed(ulong id, string change, IMessage response, ResponseHeader header, IEnumerable<Member> members) =>
+    private static V3Report Changed(ulong id, string change, IMessage response, ResponseHeader header, IEnumerable<Member> members) =>
         new(output => output.Line($"Member {id,16:x} {change} cluster {header.ClusterId,16:x}"))
         {
-            Json = () => V3Result.JsonWith(header).List("members", members.Select(JsonOf)),
+            Json = () => V3Report.JsonWith(header).List("members", members.Select(JsonOf)),
             Protobuf = response,
         };
 
-    private static V3Result Of(Invocation call, MemberListResponse list) => V3Result.OfTable(new TextTable(
+    private static V3Report Of(Invocation call, MemberListResponse list) => V3Report.OfTable(new TextTable(
         ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"],
         [
             .. list.Members.Select(member => (string[])
@@ -151,7 +151,7 @@ internal static class V3MemberCommands
             }
         },
         Json = () =>
-            call.Global.Switch("hex") ? HexJsonOf(list) : V3Result.JsonWith(list.Header).List("members", list.Members.Select(JsonOf)),
+            call.Global.Switch("hex") ? HexJsonOf(list) : V3Report.JsonWith(list.Header).List("members", list.Members.Select(JsonOf)),
         Protobuf = list,
     };
 

@@ -6,9 +6,9 @@ namespace Netcd.Ctl.V3.Keys;
 /// <summary>Describes the responses about keys in each output format.</summary>
 internal static class KeyResults
 {
-    public static V3Result Of(RangeResponse response) => Of(response, valuesOnly: false);
+    public static V3Report Of(RangeResponse response) => Of(response, valuesOnly: false);
 
-    public static V3Result Of(RangeResponse response, bool valuesOnly) => new(output => PrintSimple(output, response.Kvs, valuesOnly))
+    public static V3Report Of(RangeResponse response, bool valuesOnly) => new(output => PrintSimple(output, response.Kvs, valuesOnly))
     {
         Fields = output =>
         {
@@ -17,12 +17,12 @@ internal static class KeyResults
             output.Field("More", response.More);
             output.Field("Count", response.Count);
         },
-        Json = () => V3Result.JsonWith(response.Header).List("kvs", response.Kvs.Select(JsonOf))
+        Json = () => V3Report.JsonWith(response.Header).List("kvs", response.Kvs.Select(JsonOf))
             .Flag("more", response.More).Number("count", response.Count),
         Protobuf = response,
     };
 
-    public static V3Result Of(PutResponse response) => new(output =>
+    public static V3Report Of(PutResponse response) => new(output =>
     {
         output.Line("OK");
         PrintSimple(output, [response.PrevKv], valuesOnly: false);
@@ -33,11 +33,11 @@ internal static class KeyResults
             output.Header(response.Header);
             PrintFields(output, "Prev", [response.PrevKv]);
         },
-        Json = () => V3Result.JsonWith(response.Header).Object("prev_kv", response.PrevKv is { } previous ? JsonOf(previous) : null),
+        Json = () => V3Report.JsonWith(response.Header).Object("prev_kv", response.PrevKv is { } previous ? JsonOf(previous) : null),
         Protobuf = response,
     };
 
-    public static V3Result Of(DeleteRangeResponse response) => new(output =>
+    public static V3Report Of(DeleteRangeResponse response) => new(output =>
     {
         output.Line($"{response.Deleted}");
         PrintSimple(output, response.PrevKvs, valuesOnly: false);
@@ -49,18 +49,18 @@ internal static class KeyResults
             output.Field("Deleted", response.Deleted);
             PrintFields(output, "Prev", response.PrevKvs);
         },
-        Json = () => V3Result.JsonWith(response.Header).Number("deleted", response.Deleted)
+        Json = () => V3Report.JsonWith(response.Header).Number("deleted", response.Deleted)
             .List("prev_kvs", response.PrevKvs.Select(JsonOf)),
         Protobuf = response,
     };
 
-    public static V3Result Of(TxnResponse response)
+    public static V3Report Of(TxnResponse response)
     {
         var parts = response.Responses.Select(op =>
             op.ResponseRange is { } range ? (Name: "response_range", Result: Of(range))
             : op.ResponsePut is { } put ? (Name: "response_put", Result: Of(put))
             : (Name: "response_delete_range", Result: Of(op.ResponseDeleteRange))).ToList();
-        return new V3Result(output =>
+        return new V3Report(output =>
         {
             output.Line(response.Succeeded ? "SUCCESS" : "FAILURE");
             foreach (var part in parts)
@@ -76,7 +76,7 @@ internal static class KeyResults
                 output.Field("Succeeded", response.Succeeded);
                 parts.ForEach(part => part.Result.Fields?.Invoke(output));
             },
-            Json = () => V3Result.JsonWith(response.Header).Flag("succeeded", response.Succeeded).List(
+            Json = () => V3Report.JsonWith(response.Header).Flag("succeeded", response.Succeeded).List(
                 "responses",
                 parts.Select(part => new GoJsonObject().Object(
                     "Response", new GoJsonObject().Raw(part.Name, $"{part.Result.Json?.Invoke()}")))),
@@ -85,7 +85,7 @@ internal static class KeyResults
     }
 
     /// <summary>Describes a watch response. One without a header stands for a watch that was refused or broke.</summary>
-    public static V3Result Of(WatchResponse response) => new(output =>
+    public static V3Report Of(WatchResponse response) => new(output =>
     {
         foreach (var change in response.Events)
         {
@@ -104,7 +104,7 @@ internal static class KeyResults
                 PrintFields(output, "", [change.Kv]);
             }
         },
-        Json = () => new GoJsonObject().Object("Header", V3Result.JsonOf(response.Header ?? new()))
+        Json = () => new GoJsonObject().Object("Header", V3Report.JsonOf(response.Header ?? new()))
             .Raw("Events", response.Header is null ? "null" : GoJsonObject.ArrayOf(response.Events.Select(JsonOf)))
             .Raw("CompactRevision", $"{response.CompactRevision}").Raw("Canceled", V3Output.Bool(response.Canceled))
             .Raw("Created", "false"),

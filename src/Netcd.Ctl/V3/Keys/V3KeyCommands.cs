@@ -104,7 +104,7 @@ internal static class V3KeyCommands
                 call,
                 waitsForever: false,
                 client => client.Keys.CompactAsync(new() { Revision = revision, Physical = call.Flags.Switch("physical") }),
-                _ => V3Result.Always($"compacted revision {revision}"));
+                _ => V3Report.Always($"compacted revision {revision}"));
         },
     };
 

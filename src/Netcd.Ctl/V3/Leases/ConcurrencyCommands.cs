@@ -41,7 +41,7 @@ internal static class ConcurrencyCommands
     {
         using var session = new V3Session(call, waitsForever: true);
         var client = await session.ConnectAsync().ConfigureAwait(false);
-        var queue = new ContenderQueue(client, call.Arguments[0]);
+        var queue = new LeaseKeyQueue(client, call.Arguments[0]);
         var lease = await client.Leases.OpenSessionAsync(ttlSeconds).ConfigureAwait(false);
         await using var revoker = lease.ConfigureAwait(false);
         using var stop = new CtrlCHandler(lease.Lost) { HandlesSigterm = true };
@@ -83,7 +83,7 @@ internal static class ConcurrencyCommands
     private static async Task<int> ObserveAsync(Invocation call)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var queue = new ContenderQueue(await session.ConnectAsync().ConfigureAwait(false), call.Arguments[0]);
+        var queue = new LeaseKeyQueue(await session.ConnectAsync().ConfigureAwait(false), call.Arguments[0]);
         using var stop = new CtrlCHandler { HandlesSigterm = true };
         try
         {

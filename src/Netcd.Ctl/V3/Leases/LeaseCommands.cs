@@ -54,7 +54,7 @@ internal static class LeaseCommands
             call,
             waitsForever: false,
             client => client.Leases.RevokeAsync(new LeaseRevokeRequest { ID = id }),
-            response => V3Result.Confirm($"lease {Hex(id)} revoked", response, response.Header),
+            response => V3Report.Confirm($"lease {Hex(id)} revoked", response, response.Header),
             problem => V3Exit.Error(V3Exit.Failure, $"failed to revoke lease ({problem})"));
     }
 
@@ -67,7 +67,7 @@ internal static class LeaseCommands
         };
         return V3Session.RunAsync(call, waitsForever: true, client => client.Leases.TimeToLiveAsync(request), ResultOf, BadConnection);
 
-        V3Result ResultOf(LeaseTimeToLiveResponse lease) => new(output => output.Line(lease is { GrantedTTL: 0, TTL: -1 }
+        V3Report ResultOf(LeaseTimeToLiveResponse lease) => new(output => output.Line(lease is { GrantedTTL: 0, TTL: -1 }
             ? $"lease {Hex(lease.ID)} already expired"
             : $"lease {Hex(lease.ID)} granted with TTL({lease.GrantedTTL}s), remaining({lease.TTL}s)"
                 + (request.Keys ? $", attached keys([{string.Join(' ', lease.Keys.Select(key => ArgumentBytes.Decode(key.Span)))}])" : "")))
@@ -78,7 +78,7 @@ internal static class LeaseCommands
                 output.Field("GrantedTTL", lease.GrantedTTL);
                 lease.Keys.ToList().ForEach(key => output.Field("Key", key));
             },
-            Json = () => V3Result.JsonOf(lease.Header)
+            Json = () => V3Report.JsonOf(lease.Header)
                 .Raw("id", $"{lease.ID}").Raw("ttl", $"{lease.TTL}").Raw("granted-ttl", $"{lease.GrantedTTL}")
                 .Raw("keys", lease.Keys.Count == 0 ? "null" : GoJsonObject.ArrayOf(lease.Keys.Select(GoJsonObject.Base64))),
             Protobuf = lease.Header,
@@ -89,14 +89,14 @@ internal static class LeaseCommands
         call,
         waitsForever: true,
         client => client.Leases.ListAsync(),
-        list => new V3Result(output => output.Lines([$"found {list.Leases.Count} leases", .. list.Leases.Select(lease => Hex(lease.ID))]))
+        list => new V3Report(output => output.Lines([$"found {list.Leases.Count} leases", .. list.Leases.Select(lease => Hex(lease.ID))]))
         {
             Fields = output =>
             {
                 output.Header(list.Header);
                 list.Leases.ToList().ForEach(lease => output.Field("ID", lease.ID));
             },
-            Json = () => V3Result.JsonOf(list.Header)
+            Json = () => V3Report.JsonOf(list.Header)
                 .Raw("leases", GoJsonObject.ArrayOf(list.Leases.Select(lease => new GoJsonObject().Raw("id", $"{lease.ID}")))),
             Protobuf = list.Header,
         },
@@ -133,11 +133,11 @@ internal static class LeaseCommands
 
         return ExitCode.Success;
 
-        static V3Result ResultOf(LeaseKeepAliveResponse lease) =>
+        static V3Report ResultOf(LeaseKeepAliveResponse lease) =>
             Renewal($"lease {Hex(lease.ID)} keepalived with TTL({lease.TTL})", lease.Header, lease.ID, lease.TTL);
     }
 
-    private static V3Result Renewal(string line, ResponseHeader header, long id, long ttl) => new(output => output.Line(line))
+    private static V3Report Renewal(string line, ResponseHeader header, long id, long ttl) => new(output => output.Line(line))
     {
         Fields = output => PrintFields(output, header, id, ttl),
         Json = () => JsonOf(header, id, ttl),
@@ -145,7 +145,7 @@ internal static class LeaseCommands
     };
 
     private static GoJsonObject JsonOf(ResponseHeader header, long id, long ttl) =>
-        V3Result.JsonOf(header).Raw("ID", $"{id}").Raw("TTL", $"{ttl}");
+        V3Report.JsonOf(header).Raw("ID", $"{id}").Raw("TTL", $"{ttl}");
 
     private static void PrintFields(V3Output output, ResponseHeader header, long id, long ttl)
     {

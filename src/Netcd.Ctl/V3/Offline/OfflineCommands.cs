@@ -148,7 +148,7 @@ internal static class OfflineCommands
         var table = new TextTable(
             ["hash", "revision", "total keys", "total size"],
             [[$"{status.Hash:x}", $"{status.Revision}", $"{status.TotalKey}", V3Output.Size(status.TotalSize)]]);
-        printer.Print(V3Result.OfTable(table) with
+        printer.Print(V3Report.OfTable(table) with
         {
             Fields = output =>
             {

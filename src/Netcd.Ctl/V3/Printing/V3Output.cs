@@ -45,7 +45,7 @@ internal sealed class V3Output
 
     /// <summary>Prints a result and flushes it. Results of concurrent callers do not mix.</summary>
     /// <exception cref="CommandException">The result does not have this format.</exception>
-    public void Print(V3Result result)
+    public void Print(V3Report result)
     {
         lock (_buffer)
         {
@@ -75,7 +75,7 @@ internal sealed class V3Output
     }
 
     /// <summary>Prints a line in any format.</summary>
-    public void Print(string line) => Print(V3Result.Always(line));
+    public void Print(string line) => Print(V3Report.Always(line));
 
     public void Line(string text) => Line(ArgumentBytes.Encode(text));
 

@@ -14,22 +14,22 @@ internal static class V3AuthCommands
         Arguments = "<enable or disable>",
         Subcommands =
         [
-            Define("enable", "Enables authentication", EnableAsync, _ => V3Result.Always("Authentication Enabled")),
+            Define("enable", "Enables authentication", EnableAsync, _ => V3Report.Always("Authentication Enabled")),
             Define(
                 "disable",
                 "Disables authentication",
                 client => client.Auth.DisableAsync(),
-                _ => V3Result.Always("Authentication Disabled")),
-            Define("status", "Returns authentication status", client => client.Auth.StatusAsync(), status => new V3Result(
+                _ => V3Report.Always("Authentication Disabled")),
+            Define("status", "Returns authentication status", client => client.Auth.StatusAsync(), status => new V3Report(
                 output => output.Line($"Authentication Status: {V3Output.Bool(status.Enabled)}\nAuthRevision: {status.AuthRevision}"))
             {
-                Json = () => V3Result.JsonWith(status.Header).Flag("enabled", status.Enabled).Number("authRevision", status.AuthRevision),
+                Json = () => V3Report.JsonWith(status.Header).Flag("enabled", status.Enabled).Number("authRevision", status.AuthRevision),
                 Protobuf = status,
             }),
         ],
     };
 
-    private static Command Define<T>(string name, string usage, Func<NetcdV3Client, Task<T>> send, Func<T, V3Result> result) =>
+    private static Command Define<T>(string name, string usage, Func<NetcdV3Client, Task<T>> send, Func<T, V3Report> result) =>
         new(name, usage)
         {
             Run = call =>

@@ -38,7 +38,7 @@ internal static class V3RoleCommands
         ],
     };
 
-    public static V3Result ResultOf(string name, AuthRoleGetResponse role) => new(output => output.Lines(
+    public static V3Report ResultOf(string name, AuthRoleGetResponse role) => new(output => output.Lines(
     [
         $"Role {name}",
         "KV Read:", .. role.Perm.Where(permission => permission.PermType != Permission.Types.Type.Write).Select(LineOf),
@@ -55,7 +55,7 @@ internal static class V3RoleCommands
                 output.Field("RangeEnd", permission.RangeEnd);
             }
         },
-        Json = () => V3Result.JsonWith(role.Header).List("perm", role.Perm.Select(permission => new GoJsonObject()
+        Json = () => V3Report.JsonWith(role.Header).List("perm", role.Perm.Select(permission => new GoJsonObject()
             .Number("permType", (int)permission.PermType).Bytes("key", permission.Key).Bytes("range_end", permission.RangeEnd))),
         Protobuf = role,
     };
@@ -73,7 +73,7 @@ internal static class V3RoleCommands
             call,
             waitsForever: true,
             client => client.Auth.RoleAddAsync(new() { Name = name }),
-            response => V3Result.Confirm($"Role {name} created", response, response.Header));
+            response => V3Report.Confirm($"Role {name} created", response, response.Header));
     }
 
     private static Task<int> DeleteAsync(Invocation call)
@@ -83,7 +83,7 @@ internal static class V3RoleCommands
             call,
             waitsForever: true,
             client => client.Auth.RoleDeleteAsync(new() { Role = name }),
-            response => V3Result.Confirm($"Role {name} deleted", response, response.Header));
+            response => V3Report.Confirm($"Role {name} deleted", response, response.Header));
     }
 
     private static Task<int> GetAsync(Invocation call)
@@ -97,14 +97,14 @@ internal static class V3RoleCommands
     {
         V3Exit.Require(call.Arguments.Count == 0, "role list command requires no arguments");
         return V3Session.RunAsync(
-            call, waitsForever: true, client => client.Auth.RoleListAsync(), list => new V3Result(output => output.Lines(list.Roles))
+            call, waitsForever: true, client => client.Auth.RoleListAsync(), list => new V3Report(output => output.Lines(list.Roles))
             {
                 Fields = output =>
                 {
                     output.Header(list.Header);
                     output.Line($"\"Roles\" :{string.Concat(list.Roles.Select(role => $" {GoStrings.Quote(role)}"))}");
                 },
-                Json = () => V3Result.JsonWith(list.Header).List("roles", list.Roles.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(list.Header).List("roles", list.Roles.Select(GoJsonObject.Quote)),
                 Protobuf = list,
             });
     }
@@ -121,7 +121,7 @@ internal static class V3RoleCommands
             call,
             waitsForever: true,
             client => client.Auth.RoleGrantPermissionAsync(new() { Name = name, Perm = permission }),
-            response => V3Result.Confirm($"Role {name} updated", response, response.Header));
+            response => V3Report.Confirm($"Role {name} updated", response, response.Header));
     }
 
     private static Task<int> RevokeAsync(Invocation call)
@@ -133,7 +133,7 @@ internal static class V3RoleCommands
             call,
             waitsForever: true,
             client => client.Auth.RoleRevokePermissionAsync(new() { Role = name, Key = range.Key, RangeEnd = range.End }),
-            response => V3Result.Confirm($"Permission of {subject} is revoked from role {name}", response, response.Header));
+            response => V3Report.Confirm($"Permission of {subject} is revoked from role {name}", response, response.Header));
     }
 
     private static V3KeyRange RangeOf(Invocation call, int keyIndex)

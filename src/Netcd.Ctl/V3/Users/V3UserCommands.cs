@@ -67,7 +67,7 @@ internal static class V3UserCommands
             call,
             waitsForever: true,
             client => client.Auth.UserAddAsync(request),
-            response => V3Result.Confirm($"User {name} created", response, response.Header));
+            response => V3Report.Confirm($"User {name} created", response, response.Header));
     }
 
     private static Task<int> DeleteAsync(Invocation call)
@@ -77,7 +77,7 @@ internal static class V3UserCommands
             call,
             waitsForever: true,
             client => client.Auth.UserDeleteAsync(new() { Name = name }),
-            response => V3Result.Confirm($"User {name} deleted", response, response.Header));
+            response => V3Report.Confirm($"User {name} deleted", response, response.Header));
     }
 
     private static async Task<int> GetAsync(Invocation call)
@@ -89,9 +89,9 @@ internal static class V3UserCommands
         if (!call.Flags.Switch("detail"))
         {
             var roles = string.Concat(user.Roles.Select(role => $" {role}"));
-            session.Output.Print(new V3Result(output => output.Line($"User: {name}\nRoles:{roles}"))
+            session.Output.Print(new V3Report(output => output.Line($"User: {name}\nRoles:{roles}"))
             {
-                Json = () => V3Result.JsonWith(user.Header).List("roles", user.Roles.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(user.Header).List("roles", user.Roles.Select(GoJsonObject.Quote)),
                 Protobuf = user,
             });
             return ExitCode.Success;
@@ -112,9 +112,9 @@ internal static class V3UserCommands
     {
         V3Exit.Require(call.Arguments.Count == 0, "user list command requires no arguments");
         return V3Session.RunAsync(
-            call, waitsForever: true, client => client.Auth.UserListAsync(), list => new V3Result(output => output.Lines(list.Users))
+            call, waitsForever: true, client => client.Auth.UserListAsync(), list => new V3Report(output => output.Lines(list.Users))
             {
-                Json = () => V3Result.JsonWith(list.Header).List("users", list.Users.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(list.Header).List("users", list.Users.Select(GoJsonObject.Quote)),
                 Protobuf = list,
             });
     }
@@ -127,7 +127,7 @@ internal static class V3UserCommands
             call,
             waitsForever: true,
             client => client.Auth.UserChangePasswordAsync(new() { Name = name, Password = password }),
-            response => V3Result.Confirm("Password updated", response, response.Header));
+            response => V3Report.Confirm("Password updated", response, response.Header));
     }
 
     private static Task<int> GrantAsync(Invocation call) => call.Arguments is [var user, var role]
@@ -135,7 +135,7 @@ internal static class V3UserCommands
             call,
             waitsForever: true,
             client => client.Auth.UserGrantRoleAsync(new() { User = user, Role = role }),
-            response => V3Result.Confirm($"Role {role} is granted to user {user}", response, response.Header))
+            response => V3Report.Confirm($"Role {role} is granted to user {user}", response, response.Header))
         : throw V3Exit.Usage("user grant command requires user name and role name as its argument");
 
     private static Task<int> RevokeAsync(Invocation call) => call.Arguments is [var user, var role]
@@ -143,7 +143,7 @@ internal static class V3UserCommands
             call,
             waitsForever: true,
             client => client.Auth.UserRevokeRoleAsync(new() { Name = user, Role = role }),
-            response => V3Result.Confirm($"Role {role} is revoked from user {user}", response, response.Header))
+            response => V3Report.Confirm($"Role {role} is revoked from user {user}", response, response.Header))
         : throw V3Exit.Usage("user revoke-role requires user name and role name as its argument");
 
     private static string NameOf(Invocation call, string command) => call.Arguments is [var name]

@@ -8,11 +8,11 @@ namespace Netcd.Ctl.Tests.Differential;
 /// <param name="Line">The line, in shell syntax.</param>
 /// <param name="IsRead">Whether it follows <c>reads:</c>, not <c>writes:</c>. Both programs then run it on the same server.</param>
 /// <param name="Differs">Whether it follows a line <c>differs: why</c>, so that the results must differ.</param>
-internal sealed partial record V3Call(string Line, bool IsRead, bool Differs)
+internal sealed partial record V3Line(string Line, bool IsRead, bool Differs)
 {
-    public static IReadOnlyList<V3Call> Load(string name)
+    public static IReadOnlyList<V3Line> Load(string name)
     {
-        var (calls, isRead, differs) = (new List<V3Call>(), false, false);
+        var (calls, isRead, differs) = (new List<V3Line>(), false, false);
         var lines = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Differential", "V3Calls", $"{name}.txt"));
         foreach (var line in lines.Where(line => line is not ([] or ['#', ..])))
         {
@@ -23,7 +23,7 @@ internal sealed partial record V3Call(string Line, bool IsRead, bool Differs)
             }
             else if (!isMarker)
             {
-                calls.Add(new V3Call(line, isRead, differs));
+                calls.Add(new V3Line(line, isRead, differs));
             }
 
             differs = isMarker;
@@ -87,7 +87,7 @@ internal sealed partial record V3Call(string Line, bool IsRead, bool Differs)
     [GeneratedRegex(@"\{([a-z0-9-]+)\}")]
     private static partial Regex Placeholder();
 
-    /// <summary>Matches log lines, the summaries that netcdctl prints instead, and stty's complaint that the input is no terminal.</summary>
+    /// <summary>Matches log lines, the summaries that netcdctl prints instead, and stty's complaint about the input.</summary>
     [GeneratedRegex(@"^(\{""level"":|stty: |\d{4}-\d\d-\d\dT\S+\t|restored snapshot |finished defragmenting ).*\n", RegexOptions.Multiline)]
     private static partial Regex LogLine();
 }

@@ -5,7 +5,7 @@ namespace Netcd.Ctl.V3.Printing;
 
 /// <summary>The result of a v3 command in each format of <c>--write-out</c>. Null marks a format that etcdctl lacks for it.</summary>
 /// <param name="Simple">Prints the default format.</param>
-internal sealed record V3Result(Action<V3Output> Simple)
+internal sealed record V3Report(Action<V3Output> Simple)
 {
     public Action<V3Output>? Fields { get; init; }
 
@@ -16,12 +16,12 @@ internal sealed record V3Result(Action<V3Output> Simple)
     public IMessage? Protobuf { get; init; }
 
     /// <summary>Describes a line that is printed in all formats.</summary>
-    public static V3Result Always(string line) => new(output => output.Line(line)) { IgnoresFormat = true };
+    public static V3Report Always(string line) => new(output => output.Line(line)) { IgnoresFormat = true };
 
     public bool IgnoresFormat { get; private init; }
 
     /// <summary>Describes a response that holds only a header.</summary>
-    public static V3Result Confirm(string line, IMessage response, ResponseHeader header) => new(output => output.Line(line))
+    public static V3Report Confirm(string line, IMessage response, ResponseHeader header) => new(output => output.Line(line))
     {
         Fields = output => output.Header(header),
         Json = () => JsonWith(header),
@@ -29,7 +29,7 @@ internal sealed record V3Result(Action<V3Output> Simple)
     };
 
     /// <summary>Describes a result whose simple format is the rows of its table.</summary>
-    public static V3Result OfTable(TextTable table) =>
+    public static V3Report OfTable(TextTable table) =>
         new(output => output.Lines(table.Rows.Select(row => string.Join(", ", row)))) { Table = table };
 
     /// <summary>Starts the JSON of a response.</summary>

@@ -8,7 +8,7 @@ using Netcd.Ctl.V3.Keys;
 namespace Netcd.Ctl.V3.Leases;
 
 /// <summary>The contenders for a lock or a leadership, as etcd's clients store them: <c>name/lease</c>; the oldest key wins.</summary>
-internal sealed class ContenderQueue(NetcdV3Client client, string name)
+internal sealed class LeaseKeyQueue(NetcdV3Client client, string name)
 {
     private readonly V3KeyRange _range = V3KeyRange.Prefix(V3KeyCommands.BytesOf($"{name}/"));
 

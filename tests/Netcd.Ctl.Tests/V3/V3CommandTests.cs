@@ -58,9 +58,15 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     [Fact]
     public async Task A_mirror_copies_and_follows_a_prefix_even_if_a_revision_exceeds_one_transaction()
     {
-        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => PutAsync($"from/{number}", "x")));
+        await PutAsync("from/old", "x");
         using var mirror = server.Start($"make-mirror --prefix from/ --dest-prefix to/ {server.Url}");
-        await UntilKeysAsync("to/", count: 200);
+        await UntilKeysAsync("to/old", count: 1);
+        foreach (var numbers in Enumerable.Range(0, 200).Chunk(100))
+        {
+            await server.RunAsync("netcdctl txn", $"\n{string.Concat(numbers.Select(number => $"put from/{number} x\n"))}\n\n");
+        }
+
+        await UntilKeysAsync("to/", count: 201);
 
         await server.RunAsync("netcdctl del from/ --prefix");
         await PutAsync("from/new", "y");

@@ -101,8 +101,12 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     {
         var read = await ChildProcess.RunAsync(
             "/usr/bin/etcdctl",
-            ["--endpoints", server.ClientUrl, "--user", "patroni:p", "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}"],
+            [
+                "--endpoints", server.ClientUrl, "--dial-timeout=30s", "--command-timeout=30s", "--user", "patroni:p",
+                "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}",
+            ],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        Assert.True(read.Status == 0, read.Errors);
         return read.Output;
     }
 

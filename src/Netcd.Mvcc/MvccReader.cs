@@ -2,7 +2,6 @@ using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
-using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
 
@@ -121,17 +120,6 @@ public class MvccReader
         }
 
         var at = revision == 0 ? view.Current : revision;
-        var hasKeys = view.HasKeys(at);
-        var hasher = new MvccHasher();
-        foreach (var record in new RecordCursor(data.Log.Blocks, from: 0, at))
-        {
-            // etcd omits the records that a compaction at this revision would remove, unless it would remove all of them.
-            if (record.Main > view.Compacted || (record.IsNewestAt(view.Compacted) && (!hasKeys || record.IsNewestAt(at))))
-            {
-                hasher.Add(record);
-            }
-        }
-
-        return new MvccHash(hasher.Result, view.Compacted, view.Current);
+        return new MvccHash(MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at)), view.Compacted, view.Current);
     }
 }

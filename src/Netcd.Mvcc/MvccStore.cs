@@ -34,7 +34,7 @@ public sealed class MvccStore : MvccReader
     }
 
     /// <summary>Whether a snapshot has the checkpointed TTLs of leases. Otherwise they last until a restart, as in etcd.</summary>
-    public bool PersistsLeaseCheckpoints { get; set; }
+    public Func<bool> PersistsLeaseCheckpoints { get; set; } = static () => false;
 
     /// <summary>The hashes of the last compactions since the store was loaded, oldest first. Readable from any thread.</summary>
     public ImmutableList<CompactionHash> CompactionHashes
@@ -48,7 +48,7 @@ public sealed class MvccStore : MvccReader
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
     public MvccSnapshot Freeze() => new(
-        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(PersistsLeaseCheckpoints), Alarms.List(AlarmKind.None), Auth,
+        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(PersistsLeaseCheckpoints()), Alarms.List(AlarmKind.None), Auth,
         Tokens);
 
     /// <summary>

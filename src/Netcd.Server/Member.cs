@@ -169,9 +169,10 @@ public sealed class Member : IAsyncDisposable
 
             var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
             var member = new Member(parts, start, MeasureData);
-            if (options.CorruptionChecks.ChecksAtStart && isRestart && member.V3.IsKept)
+            if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
             {
-                await member.V3.Corruption.Checks.CheckAtStartAsync(cancellationToken);
+                await InitialCorruptionCheck.RunAsync(
+                    member.V3.Revisions, new PeerHashes(parts.Membership, inquiry), options.RequestTimeout, logger, cancellationToken);
             }
 
             instruments?.Observe(member);

@@ -12,12 +12,15 @@ using Netcd.Server.Snapshots;
 using Netcd.Server.State;
 using Netcd.Server.Stats;
 using Netcd.Server.Storage;
+using Netcd.Transport;
 
 namespace Netcd.Server;
 
 /// <summary>A member's v3 components: keys, leases, users and counters. Thread-safe.</summary>
 public sealed class V3Components
 {
+    private static readonly Version AlwaysPersistsCheckpointsFrom = new(3, 6);
+
     private readonly RaftNode _node;
     private readonly AppliedState _state;
     private readonly DriverInbox _inbox;
@@ -32,7 +35,8 @@ public sealed class V3Components
         IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
         IsKept = shared.Directory.KeepsV3Data;
         Revisions = shared.State.Revisions;
-        shared.State.Revisions.PersistsLeaseCheckpoints = options.PersistsLeaseCheckpoints;
+        shared.State.Revisions.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
+            || (EtcdVersion.TryParse(shared.Membership.Current.Version, out var version) && version >= AlwaysPersistsCheckpointsFrom);
         Hashes = new KeyHashes(shared.State.Revisions, shared.Membership, MvccCounters, clock);
         Corruption = new CorruptionMonitor(shared, Hashes);
         Users = new V3UserDirectory(Revisions);

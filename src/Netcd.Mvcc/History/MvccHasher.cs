@@ -36,9 +36,7 @@ internal struct MvccHasher
         return ~hasher._crc;
     }
 
-    public readonly uint Result => ~_crc;
-
-    public void Add(KeyRecord record)
+    private void Add(KeyRecord record)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         Add(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)]);

@@ -5,13 +5,12 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.Transport.Inquiry;
 using Netcd.Wire;
 
 namespace Netcd.Server.Corruption;
 
-/// <summary>etcd's three corruption checks, which compare this member's v3 keys with those of all others.</summary>
+/// <summary>The leader's corruption checks, which compare its v3 keys with those of all others.</summary>
 /// <remarks>Different checks may run at once, but each only once at a time.</remarks>
 internal sealed class CorruptionChecks(
     ClusterMembership membership,
@@ -26,29 +25,6 @@ internal sealed class CorruptionChecks(
 
     private int MemberCount => membership.Current.Members.Count;
 
-    /// <summary>Compares the recovered store with the peers that run. Call it before the member takes part in Raft.</summary>
-    /// <exception cref="MemberStartException">A peer differs, and no majority agrees with this member.</exception>
-    public async Task CheckAtStartAsync(CancellationToken cancellationToken)
-    {
-        MemberLog.InitialCheckStarts(logger);
-        var hash = (await own.ComputeAsync(revision: 0, cancellationToken)).Hash!.Value;
-        var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
-        if (Compare(hash.Hash, hash.Compacted, others) is not { } dispute)
-        {
-            MemberLog.InitialCheckPassed(logger);
-        }
-        else if (dispute.Blamed.Contains(membership.Id) || dispute.Blamed.Contains(MemberId.None))
-        {
-            throw new MemberStartException(
-                $"{membership.Id} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}. "
-                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup");
-        }
-        else
-        {
-            MemberLog.OthersDifferAtStart(logger, hash.Revision, dispute.Description);
-        }
-    }
-
     /// <summary>Compares the newest revision, and raises the CORRUPT alarm at a difference.</summary>
     public async Task CheckNewestAsync(CancellationToken cancellationToken)
     {
@@ -59,7 +35,7 @@ internal sealed class CorruptionChecks(
             return;
         }
 
-        if ((Compare(hash.Hash, hash.Compacted, others) ?? FindMembersAhead(others)) is { } dispute)
+        if ((peers.Compare(hash.Hash, hash.Compacted, others) ?? FindMembersAhead(others)) is { } dispute)
         {
             await RaiseAlarmAsync(hash.Revision, dispute, cancellationToken);
         }
@@ -80,7 +56,7 @@ internal sealed class CorruptionChecks(
 
             count++;
             var others = await peers.FetchAllAsync(compaction.Revision, timeout, cancellationToken);
-            var dispute = Compare(hash, compaction.Previous, others);
+            var dispute = peers.Compare(hash, compaction.Previous, others);
             if (dispute is null
                 ? others.Values.Count(other => other.Compacted == compaction.Previous) == MemberCount - 1
                 : await RaiseAlarmAsync(compaction.Revision, dispute, cancellationToken))
@@ -91,11 +67,6 @@ internal sealed class CorruptionChecks(
 
         MemberLog.CompactionCheckFinished(logger, count);
     }
-
-    private HashDispute? Compare(uint hash, long compacted, Dictionary<MemberId, RemoteHash> others) => HashDispute.Find(
-        others.Where(other => other.Value.Compacted == compacted).Select(static other => (other.Key, $"hash {other.Value.Hash}"))
-            .Prepend((membership.Id, $"hash {hash}")),
-        MemberCount);
 
     /// <summary>After a read index, this member has applied all that the others had when they responded.</summary>
     private HashDispute? FindMembersAhead(Dictionary<MemberId, RemoteHash> others)

@@ -6,11 +6,7 @@ namespace Netcd.Server.Corruption;
 /// <summary>Starts the recurring comparisons with other members when they are due. Driver thread only.</summary>
 internal sealed class CorruptionMonitor
 {
-    /// <summary>The comparison with etcd pauses for this many times its duration, since a hash delays etcd's writes.</summary>
-    private const int EtcdPauseFactor = 200;
-
-    private static readonly TimeSpan EtcdPauseMin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan EtcdPauseMax = TimeSpan.FromHours(1);
+    private const long EtcdPauseSecondsMin = 10;
 
     private readonly List<Job> _jobs = [];
     private readonly RaftProgress _progress;
@@ -22,7 +18,8 @@ internal sealed class CorruptionMonitor
         (_progress, _time, _stopping) = (shared.Progress, shared.Time, shared.Lifetime.Stopping);
         var (store, options) = (shared.State.Revisions, shared.Options.CorruptionChecks);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry);
-        Checks = new CorruptionChecks(shared.Membership, store, own, peers, shared.Proposals, shared.Options.RequestTimeout, shared.Logger);
+        var checks = new CorruptionChecks(
+            shared.Membership, store, own, peers, shared.Proposals, shared.Options.RequestTimeout, shared.Logger);
         Etcds = new EtcdHashComparison(
             shared.Membership, shared.PeerCapabilities, shared.Peers, store, own, peers, shared.Proposals, shared.Logger);
         if (!shared.Directory.KeepsV3Data)
@@ -30,20 +27,18 @@ internal sealed class CorruptionMonitor
             return;
         }
 
-        Add(Etcds.RunAsync, PauseForEtcd, needsLeadership: false);
+        Add(Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
         if (options.PeriodicInterval is { } periodic)
         {
             MemberLog.PeriodicCheckEnabled(shared.Logger);
-            Add(Checks.CheckNewestAsync, _ => periodic, needsLeadership: true);
+            Add(checks.CheckNewestAsync, () => periodic, needsLeadership: true);
         }
 
         if (options.CompactionInterval is { } compaction)
         {
-            Add(Checks.CheckCompactionsAsync, _ => compaction, needsLeadership: true);
+            Add(checks.CheckCompactionsAsync, () => compaction, needsLeadership: true);
         }
     }
-
-    public CorruptionChecks Checks { get; }
 
     public EtcdHashComparison Etcds { get; }
 
@@ -52,7 +47,7 @@ internal sealed class CorruptionMonitor
     {
         foreach (var job in _jobs)
         {
-            if (job.Run.IsCompleted && _time.GetElapsedTime(job.FinishedAt) >= job.PauseAfter(job.Duration)
+            if (job.Run.IsCompleted && _time.GetElapsedTime(job.FinishedAt) >= job.Pause()
                 && (!job.NeedsLeadership || _progress.Role == RaftRole.Leader))
             {
                 job.Run = RunAsync(job);
@@ -60,15 +55,14 @@ internal sealed class CorruptionMonitor
         }
     }
 
-    private static TimeSpan PauseForEtcd(TimeSpan duration) =>
-        TimeSpan.FromTicks(Math.Clamp(duration.Ticks * EtcdPauseFactor, EtcdPauseMin.Ticks, EtcdPauseMax.Ticks));
+    /// <summary>A second per MiB, since etcd reads all its data for a hash and delays its commits meanwhile.</summary>
+    private static TimeSpan PauseForEtcd(long dataBytes) => TimeSpan.FromSeconds(Math.Max(dataBytes >> 20, EtcdPauseSecondsMin));
 
-    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan, TimeSpan> pauseAfter, bool needsLeadership) =>
-        _jobs.Add(new Job(check, pauseAfter, needsLeadership) { FinishedAt = _time.GetTimestamp() });
+    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan> pause, bool needsLeadership) =>
+        _jobs.Add(new Job(check, pause, needsLeadership) { FinishedAt = _time.GetTimestamp() });
 
     private async Task RunAsync(Job job)
     {
-        var startedAt = _time.GetTimestamp();
         try
         {
             await job.Check(_stopping);
@@ -79,16 +73,14 @@ internal sealed class CorruptionMonitor
         }
         finally
         {
-            (job.FinishedAt, job.Duration) = (_time.GetTimestamp(), _time.GetElapsedTime(startedAt));
+            job.FinishedAt = _time.GetTimestamp();
         }
     }
 
-    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan, TimeSpan> PauseAfter, bool NeedsLeadership)
+    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan> Pause, bool NeedsLeadership)
     {
         public Task Run { get; set; } = Task.CompletedTask;
 
         public long FinishedAt { get; set; }
-
-        public TimeSpan Duration { get; set; }
     }
 }

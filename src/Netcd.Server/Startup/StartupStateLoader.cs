@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Apply;
+using Netcd.Server.Corruption;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
@@ -70,6 +71,14 @@ internal sealed class StartupStateLoader(
         }
 
         var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
+        if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
+            && directory is { KeepsV3Data: true, IsFromEtcd: true })
+        {
+            // An etcd's db is current. netcd's own may be far behind the log, so the member checks that after the replay.
+            var peers = new PeerHashes(identity.Member, identity.Cluster, () => recovered.View, inquiry);
+            await InitialCorruptionCheck.RunAsync(applied.Revisions, peers, options.RequestTimeout, logger, cancellationToken);
+        }
+
         directory.BeginWriting(); // Every check has passed.
         if (directory.IsFromEtcd)
         {

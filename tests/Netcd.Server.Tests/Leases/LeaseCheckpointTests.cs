@@ -1,4 +1,6 @@
 using System.Buffers;
+using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Wire;
 
@@ -58,6 +60,18 @@ public sealed class LeaseCheckpointTests
         await cluster.StopAsync("a");
 
         Assert.Equal(persists ? checkpoint : 0, CheckpointOf(await cluster.RestartAsync("a"), LongLease));
+    }
+
+    [Fact]
+    public async Task At_cluster_version_3_6_a_checkpoint_is_persisted_without_the_flag()
+    {
+        await using var cluster = await RunFiveMinutesAsync(static options => options with { CheckpointsLeases = true }, "a");
+        await cluster.DoAsync(
+            cluster["a"], new V2Command { Method = V2Method.Put, Path = ClusterKeys.Version, Value = "3.6.0"u8.ToArray() });
+
+        await cluster.StopAsync("a");
+
+        Assert.InRange(CheckpointOf(await cluster.RestartAsync("a"), LongLease), Hour - 305, Hour - 295);
     }
 
     private static async Task<RunningCluster> RunFiveMinutesAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)

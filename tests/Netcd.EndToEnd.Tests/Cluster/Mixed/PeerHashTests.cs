@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -55,6 +56,48 @@ public sealed class PeerHashTests
 
         Assert.Equal(404, probe.Status);
     }
+
+    /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
+    [Fact]
+    [Trait("Takes", "Long")]
+    public async Task A_real_drift_is_reported_unasked_and_an_etcd_leader_raises_the_alarm_only_then()
+    {
+        var checking = TestServers.Etcd with { Arguments = [.. TestServers.Etcd.Arguments, "--experimental-corrupt-check-time=300ms"] };
+        await using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions { Programs = [checking, TestServers.Netcd] });
+        var (etcd, netcd) = (cluster.Members[0], cluster.Members[1]);
+        await cluster.MoveLeaderAsync(etcd);
+        await etcd.PutV3Async("k", "v");
+        await WaitForMetricAsync(netcd, $"netcd_hash_compared_revision{{To=\"{etcd.Id}\"}} 2");
+        Assert.Contains("finished peer corruption check", etcd.Log, StringComparison.Ordinal);
+        await etcd.PutV3Async("k", "no alarm yet");
+
+        await cluster.MoveLeaderAsync(netcd);
+        Assert.Null(await etcd.TryCallAsync(
+            "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"eA=="}}]}"""));
+        await netcd.PutV3Async("k", "at different revisions");
+        await WaitForMetricAsync(netcd, $"netcd_hash_mismatch{{To=\"{etcd.Id}\"}} 1");
+        Assert.Contains($"DATA INCONSISTENCY: the v3 keys of member {etcd.Id}", netcd.Log, StringComparison.Ordinal);
+        await netcd.PutV3Async("k", "still no alarm");
+
+        await cluster.MoveLeaderAsync(etcd);
+        await Poll.UntilAsync("etcd raises the alarm", () => etcd.Log.Contains("alarm CORRUPT raised", StringComparison.Ordinal));
+        Assert.Null(await netcd.TryCallAsync("kv/put", """{"key":"aw=="}"""));
+
+        // The initial check refuses to take over the etcd that differs, and leaves its directory alone.
+        await etcd.StopAsync();
+        var files = HashFiles(etcd.Options.DataDir);
+        etcd.LaunchAs(TestServers.Netcd with { Arguments = ["--feature-gates=InitialCorruptCheck=true"] });
+        Assert.Equal(1, await etcd.WaitForExitAsync());
+        Assert.Contains($"{etcd.Id} found data inconsistency with peers", etcd.Log, StringComparison.Ordinal);
+        Assert.Equal(files, HashFiles(etcd.Options.DataDir));
+    }
+
+    private static Dictionary<string, string> HashFiles(string directory) =>
+        Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories)
+            .ToDictionary(static path => path, static path => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))));
+
+    private static Task<string> WaitForMetricAsync(ProcessMember member, string sample) => Poll.UntilAsync(
+        sample, async () => (await member.GetAsync("/metrics")).Body.Split('\n').FirstOrDefault(line => line == sample), member.LogTail);
 
     private static async Task AssertSameAsync(
         ProcessMember[] both, string method, string path, string body, params (string, string)[] headers)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.RawHttp;
@@ -22,6 +23,21 @@ internal static class V3Gateway
 
     public static Task<JsonNode> PutV3Async(this ProcessMember member, string key, string value) =>
         member.CallAsync("kv/put", $$"""{"key":"{{Base64(key)}}","value":"{{Base64(value)}}"}""");
+
+    /// <summary>Transfers leadership. Unlike an election, that works with two voters.</summary>
+    public static async Task MoveLeaderAsync(
+        this ProcessCluster cluster, ProcessMember wanted, Func<ProcessMember, Task<string>>? logIn = null)
+    {
+        if (await cluster.LeaderAsync() is var leader && leader != wanted)
+        {
+            var token = logIn is null ? null : await logIn(leader);
+            await leader.CallAsync("maintenance/transfer-leadership", $$"""{"targetID":"{{wanted.V3Id()}}"}""", token);
+        }
+
+        Assert.Same(wanted, await cluster.LeaderAsync());
+    }
+
+    public static ulong V3Id(this ProcessMember member) => ulong.Parse(member.Id, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     private static Task<RawResponse> SendAsync(ProcessMember member, string method, string json, string? token) =>
         member.SendAsync(RawRequest.Create("POST", $"/v3/{method}", token is null ? [] : [("Authorization", token)], json));

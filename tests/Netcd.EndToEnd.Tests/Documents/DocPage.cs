@@ -4,7 +4,10 @@ using System.Text.RegularExpressions;
 namespace Netcd.EndToEnd.Tests.Documents;
 
 /// <summary>A page of the manual and the commands it tells readers to paste: its <c>sh</c> blocks and its command tables.</summary>
-/// <remarks><c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them.</remarks>
+/// <remarks>
+/// <c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them. <c>eng/kubernetes.sh</c> runs the
+/// <c>sh kubernetes</c> blocks.
+/// </remarks>
 internal sealed partial class DocPage(string name)
 {
     /// <summary>The repository root, found by searching upwards from the test assembly.</summary>
@@ -27,6 +30,9 @@ internal sealed partial class DocPage(string name)
 
     /// <summary>The headings of the sections whose commands modify the machine.</summary>
     public IEnumerable<string> ServerBlockHeadings => ServerBlock().Matches(Text).Select(block => block.Groups[1].Value);
+
+    /// <summary>The headings of the sections whose commands need Kubernetes.</summary>
+    public IEnumerable<string> KubernetesBlockHeadings => KubernetesBlock().Matches(Text).Select(block => block.Groups[1].Value);
 
     private string Text { get; } = File.ReadAllText(Path.Combine(Repository, name));
 
@@ -71,6 +77,9 @@ internal sealed partial class DocPage(string name)
 
     [GeneratedRegex("^## ([^\n]+)\n(?:(?!^## ).*\n)*? *```sh server$", RegexOptions.Multiline)]
     private static partial Regex ServerBlock();
+
+    [GeneratedRegex("^#+ ([^\n]+)\n(?:(?!^##).*\n)*?```sh kubernetes$", RegexOptions.Multiline)]
+    private static partial Regex KubernetesBlock();
 
     [GeneratedRegex(@"^\| To do \| Command \|\n(\|.*\n)+", RegexOptions.Multiline)]
     private static partial Regex TableOfCommands();

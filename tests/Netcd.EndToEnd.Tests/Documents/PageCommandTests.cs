@@ -56,6 +56,16 @@ public sealed class PageCommandTests
             block => Assert.Matches($"follow {block.Page} '?{Regex.Escape(block.Heading)}'?\n", scripts));
     }
 
+    [Fact]
+    public void Commands_that_need_Kubernetes_are_covered_by_its_script()
+    {
+        var script = File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", "proof.py"));
+        var headings = new DocPage("docs/kubernetes.md").KubernetesBlockHeadings.ToArray();
+
+        Assert.NotEmpty(headings);
+        Assert.All(headings, heading => Assert.Contains($"\"{heading}\"", script, StringComparison.Ordinal));
+    }
+
     /// <summary>Returns the path of a program that was built with the tests.</summary>
     private static string BuiltProgram(string name) =>
         typeof(DocPage).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == name).Value!;

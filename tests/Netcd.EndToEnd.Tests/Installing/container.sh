@@ -46,3 +46,7 @@ fi
 engine rm netcd
 docker run --name netcd --volume netcd:/var/lib/etcd netcd
 expect kept "$(value)"
+
+engine rm --force netcd
+. "$3/static-pod.sh"
+run_static_pod "$repository/tests/Netcd.EndToEnd.Tests/Installing/kubeadm-etcd.yaml"

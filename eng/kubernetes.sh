@@ -1,0 +1,34 @@
+#!/bin/sh
+# Runs a real Kubernetes control plane on netcd, with the commands of docs/kubernetes.md. Takes a few minutes.
+#   eng/kubernetes.sh [stacked] [external] [replace]      the scenarios to run; default: all
+# NETCD_PROGRAM names the netcd to test; without it, one is built. Needs root, micromamba, Python 3.11, curl and ip.
+# Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
+set -eu
+root=$(cd "$(dirname "$0")/.." && pwd)
+version=1.34.3
+programs=$root/artifacts/kubernetes
+work=$root/artifacts/kubernetes-run
+
+fail() {
+    echo "kubernetes: $1" >&2
+    exit 1
+}
+
+[ "$(id -u)" = 0 ] || fail "run it as root: it creates network and mount namespaces"
+if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$version" ]; then
+    command -v micromamba >/dev/null || fail "micromamba is missing: see https://mamba.readthedocs.io"
+    micromamba create --yes --quiet --prefix "$programs" --override-channels --channel conda-forge \
+        "kubernetes-server=$version" "kubernetes-client=$version"
+fi
+"$root/eng/etcd35.sh"
+if [ -z "${NETCD_PROGRAM:-}" ]; then
+    dotnet build "$root/src/Netcd" --configuration Release --verbosity quiet --nologo
+    NETCD_PROGRAM=$root/src/Netcd/bin/Release/net10.0/netcd
+fi
+netcd=$(realpath "$NETCD_PROGRAM")
+
+# kubeadm fixes ports and paths. The namespaces keep them off this machine, and end all processes at the exit.
+rm -rf "$work"
+mkdir -p "$work"
+exec unshare --net --mount --pid --fork --kill-child --mount-proc \
+    python3 "$root/eng/kubernetes/proof.py" --netcd "$netcd" --work "$work" "$@"

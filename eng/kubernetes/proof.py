@@ -1,0 +1,149 @@
+"""Runs the scenarios of eng/kubernetes.sh, inside its namespaces."""
+
+import argparse
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from api import Api
+from load import Load
+from machine import Machine, ProofError, require, wait_until
+from members import Members
+
+DEPLOYMENT = "/apis/apps/v1/namespaces/proof/deployments"
+WRITES_PER_STEP = 150
+STARTED_AT = time.monotonic()
+
+
+def report(text: str) -> None:
+    print(f"{time.monotonic() - STARTED_AT:4.0f} s  {text}", flush=True)
+
+
+def stacked(machines: list[Machine]) -> None:
+    machines[0].follow("A new cluster with stacked members")
+    Members(machines[:1]).check()
+    require("netcd" in machines[0].shell("curl -fsS http://127.0.0.1:2381/metrics | grep netcd_build_info"), "the member is no netcd")
+    check_control_plane(connect(machines[0]))
+
+
+def external(machines: list[Machine]) -> None:
+    start_external(machines, edit=str)
+    report("kubeadm accepts netcd as an external etcd")
+    Members(machines).check()
+    check_control_plane(connect(machines[0]))
+
+
+def replace(machines: list[Machine]) -> None:
+    start_external(machines, edit=lambda commands: commands.replace("/netcd\n", "/upstream\n"))
+    api, members = connect(machines[0]), Members(machines)
+    check_control_plane(api)
+    cache_fills = api.metric("apiserver_watch_cache_initializations_total")
+    require(cache_fills > 0, "the API server does not count how often it fills its caches")
+    load = Load(api)
+    for heading, program in (("Replace a member", "netcd"), ("Go back to etcd", "etcd")):
+        for number, machine in enumerate(machines):
+            machine.follow(heading)
+            members.move_leader(machines[(0, 2, 1)[number]])  # Each program leads a mixed cluster in each direction.
+            load.wait_for_writes(WRITES_PER_STEP)
+            revision, compacted = members.check()
+            scale(api, replicas=number + 2)
+            fills = api.metric("apiserver_watch_cache_initializations_total")
+            require(fills == cache_fills, f"the API server listed again for {fills - cache_fills:.0f} of its watches")
+            report(f"{machine.name} runs {program}: equal hashes at revision {revision} (compacted: {compacted}), no watch listed again")
+        api.check_lists()
+        report(f"on {program} alone, consistent lists come from the cache, and streaming lists work")
+
+    versions = load.finish()
+    for machine in machines:
+        stored = members.read_versions(machine, "/registry/configmaps/proof/")
+        require(stored == versions, f"{machine.name} and the watches disagree on {set(stored.items()) ^ set(versions.items())}")
+    report(f"all {len(load.acknowledged)} acknowledged writes reached each watch and member; {len(load.failures)} requests failed")
+    for failure in load.failures[:5]:
+        report(f"  {failure}")
+
+
+def start_external(machines: list[Machine], edit: Callable[[str], str]) -> None:
+    machines[0].follow("The certificate authority")
+    for machine in machines[1:]:
+        shutil.copytree(machines[0].config / "pki/etcd", machine.config / "pki/etcd")
+    for machine in machines:
+        machine.follow("The members", edit)
+    for machine in machines:
+        wait_until(f"the probes of {machine.name}", machine.passes_probes)
+    machines[0].follow("The control plane")
+    preflight = (machines[0].home / "preflight.log").read_text()
+    require("validating the external etcd version" in preflight, f"kubeadm did not check the version:\n{preflight}")
+    require("ExternalEtcd" not in preflight, "kubeadm refuses the members:\n" + "\n".join(
+        line for line in preflight.splitlines() if "ExternalEtcd" in line))
+
+
+def connect(machine: Machine) -> Api:
+    api = Api(machine)
+    api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "proof"}})
+    return api
+
+
+def check_control_plane(api: Api) -> None:
+    labels = {"app": "proof"}
+    template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "none", "image": "none"}]}}
+    api.call("POST", DEPLOYMENT, {"metadata": {"name": "proof"}, "spec": {"selector": {"matchLabels": labels}, "template": template}})
+    scale(api, replicas=1)
+    api.check_lists()
+    report("the controller manager works, consistent lists come from the cache, and streaming lists work")
+
+
+def scale(api: Api, replicas: int) -> None:
+    """Checks that the controller manager's watches and writes work. The pods are never scheduled."""
+    api.call("PATCH", f"{DEPLOYMENT}/proof", {"spec": {"replicas": replicas}})
+    wait_until(f"{replicas} pods", lambda: len(api.call("GET", "/api/v1/namespaces/proof/pods")["items"]) == replicas)
+
+
+def isolate(work: Path) -> None:
+    """Creates kubeadm's folders without changing this machine."""
+    subprocess.run(["sh", "-ec", """
+        ip link set lo up
+        # Members check a peer's source address against its certificate. kubeadm puts 127.0.0.1 into each.
+        ip route add local 192.0.2.0/24 dev lo src 127.0.0.1
+        mkdir layers && mount -t tmpfs tmpfs layers
+        for folder in /etc /var/lib; do
+            mkdir -p "layers/upper$folder" "layers/work$folder"
+            mount -t overlay overlay -o "lowerdir=$folder,upperdir=layers/upper$folder,workdir=layers/work$folder" "$folder"
+        done
+        mkdir -p /etc/kubernetes /var/lib/etcd
+        echo "192.0.2.1 node1" >>/etc/hosts
+        """], cwd=work, check=True)
+
+
+def main() -> int:
+    scenarios = {scenario.__name__: scenario for scenario in (stacked, external, replace)}
+    parser = argparse.ArgumentParser(prog="eng/kubernetes.sh")
+    parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("scenario", nargs="*", help=f"{', '.join(scenarios)}; default: all")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.scenario) - scenarios.keys():
+        parser.error(f"no scenario {unknown.pop()}: choose from {', '.join(scenarios)}")
+
+    isolate(arguments.work)
+    for name in dict.fromkeys(arguments.scenario or scenarios):
+        report(f"== {name}")
+        machines = [Machine(number, arguments.work / name, arguments.netcd) for number in (1, 2, 3)]
+        try:
+            scenarios[name](machines)
+            for machine in machines:
+                machine.check_pods()
+        except (ProofError, OSError) as failure:
+            print(f"kubernetes: {name} failed: {failure}\nThe logs are in {arguments.work / name}.", file=sys.stderr)
+            return 1
+        finally:
+            for machine in machines:
+                machine.stop()
+    report("passed")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

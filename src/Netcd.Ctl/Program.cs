@@ -26,7 +26,7 @@ internal static class Program
         RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
         MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command,
+        DiskUsageCommand.Command, MigrateCommand.Command, HealthCommand.EndpointGroup,
     ];
 
     private static async Task<int> Main(string[] args)

@@ -14,10 +14,11 @@ namespace Netcd.Ctl.Connections;
 internal static class ApiChoice
 {
     public static CommandFlag Flag { get; } =
-        new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: ETCDCTL_API, or else 2)") { Choices = ["2", "3"] };
+        new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: 2)") { Choices = ["2", "3"] };
 
+    /// <summary>Ignores <c>ETCDCTL_API</c>: a job that exports v2 keys must not switch because a profile sets it.</summary>
     /// <exception cref="CommandException">The API is unknown.</exception>
-    public static bool IsV3(Invocation call) => (call.Flags.IsGiven("api") ? call.Flags.Text("api") : call.Variable("ETCDCTL_API")) switch
+    public static bool IsV3(Invocation call) => call.Flags.Text("api") switch
     {
         "" or "2" => false,
         "3" => true,

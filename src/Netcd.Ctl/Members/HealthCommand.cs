@@ -18,6 +18,60 @@ internal static class HealthCommand
         Run = RunAsync,
     };
 
+    /// <summary><c>endpoint health</c> over <c>/health</c>, so that it also works at a proxy and without the v3 API.</summary>
+    public static Command EndpointGroup { get; } = new("endpoint", "check the health of individual endpoints")
+    {
+        IsEtcdctlCommand = false,
+        Subcommands = [new("health", "check the health of each endpoint")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Run = CheckEndpointsAsync,
+        }],
+    };
+
+    private static async Task<int> CheckEndpointsAsync(Invocation call)
+    {
+        var options = ClusterSession.OptionsOf(call);
+        var results = new List<(string Endpoint, string? Problem)>();
+        foreach (var endpoint in EndpointList.IsGiven(call) ? options.Endpoints : options.Endpoints.Take(1))
+        {
+            results.Add((endpoint.OriginalString, await ProblemOfAsync(options with { Endpoints = [endpoint] }).ConfigureAwait(false)));
+        }
+
+        if (call.WantsJson)
+        {
+            JsonLine.Print(call.Console.Output, json => json.WriteObjects("endpoints", results, result =>
+            {
+                json.WriteString("endpoint", result.Endpoint);
+                json.WriteBoolean("isHealthy", result.Problem is null);
+                json.WriteString("problem", result.Problem ?? "");
+            }));
+        }
+
+        foreach (var (endpoint, problem) in results)
+        {
+            PrintText(call, problem is null ? $"{endpoint} is healthy" : $"{endpoint} is unhealthy: {problem}");
+        }
+
+        // etcdctl's v3 commands exit with 1.
+        return results.TrueForAll(result => result.Problem is null) ? ExitCode.Success : ExitCode.BadArguments;
+    }
+
+    /// <summary>Returns why the endpoint is unhealthy, or null if it is healthy.</summary>
+    private static async Task<string?> ProblemOfAsync(NetcdClientOptions options)
+    {
+        try
+        {
+            using var client = new NetcdClient(options);
+            return await client.Statistics.IsHealthyAsync().ConfigureAwait(false) ? null : "it does not take writes";
+        }
+        catch (NetcdException failure)
+        {
+            return ReasonOf(failure);
+        }
+    }
+
     private static async Task<int> RunAsync(Invocation call)
     {
         using var interrupted = new CtrlCHandler();

@@ -70,13 +70,13 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
             ["export", "/both", file], ["import", file, "/both"], ["copy", "/both", "--to", Source.Url, "--to-key", "/copy", "--once"],
             ["edit", "/both/a"],
         ];
-        foreach (var (api, note) in new[] { ("2", "v3 has 1 key at /both"), ("3", "v2 has keys at /both") })
+        foreach (var (api, note) in new (string[], string)[] { ([], "v3 has 1 key at /both"), (["--api=3"], "v2 has keys at /both") })
         {
             foreach (var command in commands)
             {
                 var result = await Netcdctl.RunAsync(
-                    "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, .. command], input: "",
-                    new Dictionary<string, string> { ["ETCDCTL_API"] = api, ["EDITOR"] = "true" });
+                    "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, .. command, .. api], input: "",
+                    new Dictionary<string, string> { ["ETCDCTL_API"] = "3", ["EDITOR"] = "true" });
 
                 Assert.True(result.ExitCode == 0 && result.Errors.Contains(note, StringComparison.Ordinal), $"{command[0]}: {result}");
             }

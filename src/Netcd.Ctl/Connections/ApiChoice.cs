@@ -13,6 +13,8 @@ namespace Netcd.Ctl.Connections;
 /// <summary>Selects the API of netcdctl's own commands, and reports the keys that the other API has in the same place.</summary>
 internal static class ApiChoice
 {
+    private const int NamedKeysMax = 5;
+
     public static CommandFlag Flag { get; } =
         new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: 2)") { Choices = ["2", "3"] };
 
@@ -53,13 +55,56 @@ internal static class ApiChoice
             }).ConfigureAwait(false);
             if (counts?.Sum() is > 0 and var count)
             {
-                Note(call, $"Only v2 keys are meant. v3 has {Pluralizer.Keys(count)} {(path == "/" ? "too" : $"at {path}")}: use --api 3.");
+                // In v3, a directory means the prefix with a slash. Only "" includes the other keys.
+                var advice = isRecursive && (path == "/" || counts![0] > 0) ? "--api 3 \"\", which means all keys" : "--api 3";
+                Note(call, $"Only v2 keys are meant. v3 has {Pluralizer.Keys(count)} {(path == "/" ? "too" : $"at {path}")}: "
+                    + $"use {advice}.");
             }
         }
         catch (NetcdV3Exception problem)
         {
             Note(call, $"Only v2 keys are meant. v3 may have keys at {path} too, but they cannot be counted: {problem.Message}");
         }
+    }
+
+    /// <summary>Notes the v3 keys that a prefix seems to include but does not: <c>/app</c> for <c>/app/</c>, all for <c>/</c>.</summary>
+    /// <returns>The number of those keys.</returns>
+    /// <exception cref="CommandException">A request failed.</exception>
+    public static async Task<long> NoteSkippedV3KeysAsync(Invocation call, NetcdV3Client client, string prefix)
+    {
+        V3KeyRange[] ranges = prefix switch
+        {
+            "" => [],
+            "/" => [new(V3KeyRange.All.Key, V3KeyRange.Prefix("/").Key), new(V3KeyRange.Prefix("/").End, V3KeyRange.All.End)],
+            _ => [new(ByteString.CopyFrom(ArgumentBytes.Encode(prefix[..^1])), ByteString.Empty)],
+        };
+        var (names, count) = (new List<string>(), 0L);
+        try
+        {
+            foreach (var range in ranges)
+            {
+                var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, KeysOnly = true, Limit = NamedKeysMax };
+                var response = await client.Keys.RangeAsync(request).ConfigureAwait(false);
+                names.AddRange(response.Kvs.Select(key => ArgumentBytes.Decode(key.Key.Span)));
+                count += response.Count;
+            }
+        }
+        catch (NetcdV3Exception problem) when (problem.Message == V3Errors.PermissionDenied)
+        {
+            Note(call, $"Keys outside the v3 prefix {prefix} are skipped. This user may not read them.");
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw ErrorOf(problem);
+        }
+
+        if (count > 0)
+        {
+            Note(call, $"Skipping {Pluralizer.Keys(count)} outside the v3 prefix {prefix}: {string.Join(", ", names.Take(NamedKeysMax))}"
+                + $"{(count > NamedKeysMax ? " and more" : "")}. For all keys, use --api 3 \"\".");
+        }
+
+        return count;
     }
 
     /// <summary>Notes whether v2 has something at a v3 key or prefix.</summary>

@@ -122,13 +122,18 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
 
         if (!isDryRun)
         {
+            if (call.Flags.Switch("overwrite"))
+            {
+                migrator.Target.Restart();
+            }
+
             return await MigrateAsync(migrator, stop).ConfigureAwait(false);
         }
 
         var changes = migrator.Diff();
         _report.PrintChanges(migrator, changes);
         _report.Say($"{Pluralizer.Of(changes.Length, "change", "changes")} would be made to the v3 prefix {plan.Prefix}"
-            + (FindForeignKeys(migrator).Length > 0 ? ", with --overwrite." : "."));
+            + (FindForeignKeys(migrator).Length > 0 || changes.Any(migrator.Target.MayUndoSwitch) ? ", with --overwrite." : "."));
         return ExitCode.Success;
     }
 
@@ -144,12 +149,26 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         }
 
         await migrator.LoadAsync(stop).ConfigureAwait(false);
-        return mayOverwrite || FindForeignKeys(migrator) is not [var first, ..] keys
-            ? migrator
-            : throw new CommandException(
-                ExitCode.ServerError,
-                $"Other clients have written to the v3 prefix {plan.Prefix}: it differs from v2 in {Pluralizer.Keys(keys.Length)}, such as "
-                    + $"{SingleLine.Escape(first.Key.ToStringUtf8())}. Nothing was changed.\n{Overwrite}");
+        if (!mayOverwrite)
+        {
+            Refuse(FindForeignKeys(migrator), $"Other clients have written to the v3 prefix {plan.Prefix}: it differs from v2 in");
+            Refuse(
+                [.. migrator.Diff().Where(migrator.Target.MayUndoSwitch)],
+                $"The migration to the v3 prefix {plan.Prefix} has finished: another run would delete or bring back");
+        }
+
+        return migrator;
+
+        static void Refuse(MigratedKey[] keys, string reason)
+        {
+            if (keys is [var first, ..])
+            {
+                throw new CommandException(
+                    ExitCode.ServerError,
+                    $"{reason} {Pluralizer.Keys(keys.Length)}, such as {SingleLine.Escape(first.Key.ToStringUtf8())}. "
+                        + $"Nothing was changed.\n{Overwrite}");
+            }
+        }
     }
 
     /// <summary>Returns the changes that could undo the work of a v3 client: any after a migration, else those of existing keys.</summary>
@@ -186,6 +205,11 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
                 }
 
                 var differences = await migrator.VerifyAsync().ConfigureAwait(false);
+                if (differences.All(key => migrator.Target.Oversized.Contains(key.Key)))
+                {
+                    await migrator.Target.FinishAsync().ConfigureAwait(false);
+                }
+
                 _report.OmitKeys(migrator);
                 OmitNewHiddenKeys();
                 return _report.PrintResult(migrator, differences);

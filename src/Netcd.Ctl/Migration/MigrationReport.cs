@@ -32,6 +32,11 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
             Omit($"the directory {path}", "it is empty or has only hidden keys, and v3 has no directories");
         }
 
+        foreach (var path in migrator.Source.SkippedKeys.Order(StringComparer.Ordinal))
+        {
+            Omit($"the hidden key {path}", "it has changed during this run. If it still exists, run the command again with --hidden");
+        }
+
         foreach (var (path, value) in migrator.Source.Values)
         {
             if (path.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal)

@@ -12,6 +12,7 @@ namespace Netcd.Ctl.Migration;
 internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Func<TimeSpan> now)
 {
     private const int Readers = 16;
+    private const int SkippedKeysMax = 1000;
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _expiries = new(StringComparer.Ordinal); // Of keys and directories with their own TTL.
@@ -23,6 +24,9 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
 
     /// <summary>The directories that showed no children in the last <see cref="ReadAsync"/>.</summary>
     public List<string> EmptyDirectories { get; } = [];
+
+    /// <summary>The first hidden keys that a watch has shown and no root lists.</summary>
+    public HashSet<string> SkippedKeys { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Returns the store index at which a root was last listed.</summary>
     public ulong IndexOf(string root) => _indexes[root];
@@ -69,6 +73,14 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
             case KeyResync resync:
                 Remove(path => MigrationPlan.IsListedBy(root, path));
                 Add(resync.Node, isListing: false);
+                break;
+            case KeyChanged { Event.Node.Key: var key } when MigrationPlan.IsBelow(key, root) && !MigrationPlan.IsListedBy(root, key):
+                // A watch shows a hidden key only when it reads the history, so it may miss the deletion.
+                if (SkippedKeys.Count < SkippedKeysMax && !plan.Roots.Any(other => MigrationPlan.IsListedBy(other, key)))
+                {
+                    SkippedKeys.Add(key);
+                }
+
                 break;
             case KeyChanged { Event: { Action: KeyAction.Delete or KeyAction.CompareAndDelete or KeyAction.Expire } removal }:
                 var removed = removal.Node.Key;

@@ -22,6 +22,8 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
     private KeyValue? _state;
     private int _permanentKeys;
     private bool _isWatched;
+    private bool _isFinished;
+    private bool _hasLostKeys;
 
     public IReadOnlyDictionary<ByteString, KeyValue> Keys => _keys;
 
@@ -43,9 +45,30 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
         _permanentKeys = _keys.Values.Count(key => key.Lease == 0);
         _state = (await client.Keys.RangeAsync(new RangeRequest { Key = _stateKey, Revision = Revision }, cancellationToken)
             .ConfigureAwait(false)).Kvs.FirstOrDefault();
-        IsResumable = _state is not null && MigrationState.Parse(_state.Value) is { } state && state.HasSameSourceAs(source)
+        var state = _state is null ? null : MigrationState.Parse(_state.Value);
+        (_isFinished, _hasLostKeys) = (state?.FinishedKeys is not null, state?.FinishedKeys > _keys.Count);
+        IsResumable = _state is not null && state is not null && state.HasSameSourceAs(source)
             && state.PermanentKeys == _permanentKeys && _keys.Values.All(key => key.ModRevision <= _state.ModRevision);
         await _leases.ReadAsync(_keys.Values.Select(key => key.Lease), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Returns whether a change may undo the switch after a finished migration: it deletes what may be the only copy, or it creates
+    /// what a v3 client may have deleted.
+    /// </summary>
+    public bool MayUndoSwitch(MigratedKey change) =>
+        _isFinished && (change.Value is null || (_hasLostKeys && !_keys.ContainsKey(change.Key)));
+
+    /// <summary>Allows all changes again. The next write records that.</summary>
+    public void Restart() => (_isFinished, IsResumable) = (false, false);
+
+    /// <summary>Records that both sides were verified.</summary>
+    /// <exception cref="MigrationConflictException">Another client has written meanwhile, which the new state would hide.</exception>
+    public async Task FinishAsync()
+    {
+        _isFinished = true;
+        await CommitAsync([]).ConfigureAwait(false);
+        await ReloadAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Reads all keys again, and checks that they are as they were written.</summary>
@@ -54,7 +77,7 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
     {
         var stored = await ListAsync(cancellationToken).ConfigureAwait(false);
         var foreign = stored.Values.FirstOrDefault(key => _keys.GetValueOrDefault(key.Key)?.ModRevision != key.ModRevision)
-            ?? _keys.Values.FirstOrDefault(key => key.Lease == 0 && !stored.ContainsKey(key.Key));
+            ?? _keys.Values.FirstOrDefault(key => !_leases.MayHaveExpired(key.Lease) && !stored.ContainsKey(key.Key));
         _keys = foreign is null ? stored : throw ConflictAt(foreign.Key);
     }
 
@@ -76,6 +99,13 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
         var (batch, chars) = (new List<MigratedKey>(), 0);
         foreach (var change in changes)
         {
+            if (MayUndoSwitch(change))
+            {
+                throw new MigrationConflictException(
+                    $"it had finished before, and would now {(change.Value is null ? "delete" : "create")} the v3 key "
+                        + SingleLine.Escape(change.Key.ToStringUtf8()));
+            }
+
             var size = change.Key.Length + (change.Value?.Length ?? 0);
             if (batch.Count == BatchKeys || (batch.Count > 0 && chars + size > BatchChars))
             {
@@ -117,7 +147,8 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
             }
 
             var isOwn = _ownRevisions.TryPeek(out var own) && own == change.Kv.ModRevision;
-            var isLostForGood = _keys.GetValueOrDefault(change.Kv.Key) is { Lease: 0 } key && key.ModRevision < change.Kv.ModRevision;
+            var isLostForGood = _keys.GetValueOrDefault(change.Kv.Key) is { } key && key.ModRevision < change.Kv.ModRevision
+                && !_leases.MayHaveExpired(key.Lease);
             if (!isOwn && (change.Type == Event.Types.EventType.Put || isLostForGood))
             {
                 throw ConflictAt(change.Kv.Key);
@@ -181,7 +212,8 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
             txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = change.Key, Value = puts[^1].Value, Lease = lease } });
         }
 
-        var state = (source with { PermanentKeys = permanentKeys }).Encode();
+        var keys = _keys.Count + puts.Count - batch.Count(change => _keys.ContainsKey(change.Key));
+        var state = (source with { PermanentKeys = permanentKeys, FinishedKeys = _isFinished ? keys : null }).Encode();
         txn.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = _stateKey, Value = state } });
         var isSent = await SendAsync(txn).ConfigureAwait(false);
         if (isSent)

@@ -1,5 +1,6 @@
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Subtrees;
 
 namespace Netcd.Ctl.Migration;
 
@@ -9,7 +10,6 @@ internal sealed class SharedLeases(NetcdV3Client client, Func<TimeSpan> now)
     /// <summary>How much longer than its v2 key a lease lasts. A refresh of the key must be noticed within this time.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
-    private const long TtlSecondsMax = 9_000_000_000;
     private const int Readers = 16;
 
     private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(2.5); // Both APIs count whole seconds.
@@ -37,6 +37,9 @@ internal sealed class SharedLeases(NetcdV3Client client, Func<TimeSpan> now)
         ? id == 0
         : _deadlines.TryGetValue(id, out var deadline) && (deadline - expiry.Value - Grace).Duration() <= Rounding;
 
+    /// <summary>Returns whether the keys of a lease may have expired by now.</summary>
+    public bool MayHaveExpired(long id) => id != 0 && (!_deadlines.TryGetValue(id, out var deadline) || deadline - now() <= Rounding);
+
     /// <summary>Returns a lease for one more key; 0 if the key is permanent.</summary>
     public async Task<long> AcquireAsync(TimeSpan? expiry)
     {
@@ -49,7 +52,7 @@ internal sealed class SharedLeases(NetcdV3Client client, Func<TimeSpan> now)
         var second = (long)((expiry > time ? expiry.Value : time) + Grace).TotalSeconds;
         if (!_grantedBySecond.TryGetValue(second, out var id))
         {
-            var ttl = Math.Min(second - (long)time.TotalSeconds, TtlSecondsMax);
+            var ttl = Math.Min(second - (long)time.TotalSeconds, V3Subtree.TtlSecondsMax);
             id = (await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl }).ConfigureAwait(false)).ID;
             (_grantedBySecond[second], _granted[id], _deadlines[id]) = (id, (second, 0), TimeSpan.FromSeconds(second));
         }

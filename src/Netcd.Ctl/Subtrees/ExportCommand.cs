@@ -84,6 +84,7 @@ internal static class ExportCommand
         using var client = V3Clients.Open(options);
         var subtree = new V3Subtree(client, directory);
         await ApiChoice.NoteV2KeysAsync(call, options, directory).ConfigureAwait(false);
+        await ApiChoice.NoteSkippedV3KeysAsync(call, client, subtree.Prefix).ConfigureAwait(false);
         return await subtree.ReadAsync().ConfigureAwait(false) is { Count: > 0 } entries
             ? (subtree.Name, entries)
             : throw new CommandException(ExitCode.ServerError, $"There is no key in {subtree.Name}.");

@@ -134,6 +134,7 @@ internal static class ImportCommand
             return ExitCode.Success;
         }
 
+        await subtree.CheckSizeAsync(changes).ConfigureAwait(false);
         await subtree.ApplyAsync(changes, call.Console).ConfigureAwait(false);
         call.Console.Errors.WriteLine(
             $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {subtree.Name}; "

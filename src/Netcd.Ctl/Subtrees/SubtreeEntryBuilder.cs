@@ -31,7 +31,9 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
                 _binaryPath = Decode(field, text);
                 break;
             case "ttl" when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0:
-                _timeToLive = seconds;
+                _timeToLive = !isV3 || seconds <= V3Subtree.TtlSecondsMax
+                    ? seconds
+                    : throw new FormatException($"key {path}: a v3 ttl is at most {V3Subtree.TtlSecondsMax} seconds, not {text}");
                 break;
             case "dir" when bool.TryParse(text, out var isDirectory):
                 _isDirectory = isDirectory;

@@ -22,31 +22,40 @@ internal static class V3CopyCommand
         var targetPrefix = call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : prefix;
         var target = new V3Subtree(targetClient, targetPrefix) { RenewsLeases = follows };
         await ApiChoice.NoteV2KeysAsync(call, options, prefix).ConfigureAwait(false);
-        await ResyncAsync(call, source, target, isFirst: true).ConfigureAwait(false);
-        if (follows)
+        var skipped = await ApiChoice.NoteSkippedV3KeysAsync(call, sourceClient, source.Prefix).ConfigureAwait(false);
+
+        // Renew from the first write to the comparison: either may take longer than a TTL.
+        using var ended = new CancellationTokenSource();
+        var renewals = follows ? target.RenewLeasesAsync(ended.Token) : Task.CompletedTask;
+        try
         {
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted.Token);
-            var renewals = target.RenewLeasesAsync(stop.Token);
+            await ResyncAsync(call, source, target, isFirst: true).ConfigureAwait(false);
             try
             {
-                await FollowAsync(call, source, target, stop.Token).ConfigureAwait(false);
+                await (follows ? FollowAsync(call, source, target, interrupted.Token) : Task.CompletedTask).ConfigureAwait(false);
             }
             catch (OperationCanceledException)
             {
                 // After Ctrl-C, still compare what has been copied so far.
             }
-            finally
-            {
-                await stop.CancelAsync().ConfigureAwait(false);
-                await renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
 
+            return await CompareAsync(call, source, target, skipped).ConfigureAwait(false);
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            await renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task<int> CompareAsync(Invocation call, V3Subtree source, V3Subtree target, long skipped)
+    {
         var wanted = await source.ReadAsync().ConfigureAwait(false);
         var differences = V3Subtree.Diff(await target.ReadAsync().ConfigureAwait(false), wanted, prune: true);
         ChangePrinter.Print(call, differences, target.Prefix);
         call.Console.Errors.WriteLine(differences.Count == 0
-            ? $"Both sides have the same {Pluralizer.Of(wanted.Count, "v3 key", "v3 keys")}."
+            ? $"Both sides have the same {Pluralizer.Of(wanted.Count, "v3 key", "v3 keys")}"
+                + (skipped == 0 ? "." : $" in {source.Name}. Not copied: {Pluralizer.Keys(skipped)} outside it.")
             : $"{Pluralizer.Of(differences.Count, "key differs", "keys differ")}; something else writes to one of the prefixes.");
         return differences.Count == 0 ? ExitCode.Success : ExitCode.ServerError;
     }
@@ -64,7 +73,15 @@ internal static class V3CopyCommand
                     hasReported = false;
                 }
 
-                await ApplyEventsAsync(call, source, target, stop).ConfigureAwait(false);
+                using var watch = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                var events = ApplyEventsAsync(call, source, target, watch.Token);
+                await Task.WhenAny(events, target.LeaseLost).ConfigureAwait(false);
+                await watch.CancelAsync().ConfigureAwait(false);
+                await events.ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+            {
+                // The target has lost a lease. The resync restores its keys.
             }
             catch (CommandException problem) when (problem.IsTransient)
             {

@@ -16,6 +16,9 @@ namespace Netcd.Ctl.Subtrees;
 /// <param name="directory">Empty for all keys. Otherwise a slash is added if it lacks one, so that files fit both APIs.</param>
 internal sealed class V3Subtree(NetcdV3Client client, string directory)
 {
+    /// <summary>The longest TTL that a server grants.</summary>
+    public const long TtlSecondsMax = 9_000_000_000;
+
     private const int BatchKeys = 100; // Servers allow 128 operations in a transaction by default.
     private const int BatchChars = 256 * 1024;
 
@@ -24,6 +27,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     private readonly Dictionary<long, long> _leasesByTtl = [];
     private readonly ConcurrentDictionary<long, TimeSpan> _renewals = [];
     private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private volatile TaskCompletionSource _leaseLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public string Prefix { get; } = directory.Length == 0 || directory.EndsWith('/') ? directory : $"{directory}/";
 
@@ -35,6 +39,9 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
 
     /// <summary>Whether <see cref="RenewLeasesAsync"/> runs, so that a lease can serve all keys with its TTL.</summary>
     public bool RenewsLeases { get; init; }
+
+    /// <summary>Completes when a renewal after the last <see cref="ReadAsync"/> finds its lease gone, and so its keys.</summary>
+    public Task LeaseLost => _leaseLost.Task;
 
     private V3KeyRange Range => V3KeyRange.Prefix(BytesOf(Prefix));
 
@@ -55,6 +62,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
     /// <exception cref="CommandException">A request failed.</exception>
     public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync()
     {
+        _leaseLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var (entries, ttls) = (new List<SubtreeEntry>(), new Dictionary<long, long>());
         try
         {
@@ -98,6 +106,36 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         }
     }
 
+    /// <summary>Checks that the server accepts the largest transaction, by sending it with a condition that never holds.</summary>
+    /// <exception cref="CommandException">It does not.</exception>
+    public async Task CheckSizeAsync(IReadOnlyList<SubtreeChange> changes)
+    {
+        if (Batch(changes).ToArray() is not { Length: > 1 } batches)
+        {
+            return;
+        }
+
+        var largest = batches.MaxBy(batch => batch.Sum(change => RequestOf(change, lease: 0).CalculateSize()))!;
+        var key = Prefix + largest[0].Path;
+        var never = new Compare
+        {
+            Key = BytesOf(key),
+            Target = Compare.Types.CompareTarget.Version,
+            Result = Compare.Types.CompareResult.Less,
+            Version = 0,
+        };
+        try
+        {
+            var txn = new TxnRequest { Compare = { never }, Success = { largest.Select(change => RequestOf(change, lease: 0)) } };
+            await client.Keys.TxnAsync(txn).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw new CommandException(
+                ExitCode.ServerError, $"Nothing was changed: the write of {SingleLine.Escape(key)} would fail.\nError:  {problem.Message}");
+        }
+    }
+
     /// <summary>Applies the changes in transactions, and shows the progress.</summary>
     /// <exception cref="CommandException">A transaction failed. The message says how many changes were applied.</exception>
     public async Task ApplyAsync(IReadOnlyList<SubtreeChange> changes, Terminal console)
@@ -106,19 +144,12 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         var done = 0;
         try
         {
-            while (done < changes.Count)
+            foreach (var batch in Batch(changes))
             {
                 var txn = new TxnRequest();
-                for (var chars = 0; done + txn.Success.Count < changes.Count && txn.Success.Count < BatchKeys;)
+                foreach (var change in batch)
                 {
-                    var change = changes[done + txn.Success.Count];
-                    chars += change.Path.Length + (change.After?.Value?.Length ?? 0);
-                    if (chars > BatchChars && txn.Success.Count > 0)
-                    {
-                        break;
-                    }
-
-                    txn.Success.Add(await RequestOfAsync(change).ConfigureAwait(false));
+                    txn.Success.Add(RequestOf(change, await LeaseOfAsync(change.After?.TimeToLive).ConfigureAwait(false)));
                 }
 
                 await client.Keys.TxnAsync(txn).ConfigureAwait(false);
@@ -152,14 +183,38 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
                 }
                 catch (NetcdV3Exception problem)
                 {
-                    // A lost lease makes the next write resync. The final comparison reports keys that are still missing.
-                    _ = problem.IsTransient || _renewals.TryRemove(lease.Key, out _);
+                    if (!problem.IsTransient && _renewals.TryRemove(lease.Key, out _) && problem.Message == V3Errors.LeaseNotFound)
+                    {
+                        _leaseLost.TrySetResult();
+                    }
                 }
             }).ConfigureAwait(false);
         }
     }
 
     private static ByteString BytesOf(string text) => UnsafeByteOperations.UnsafeWrap(ArgumentBytes.Encode(text));
+
+    private static IEnumerable<List<SubtreeChange>> Batch(IReadOnlyList<SubtreeChange> changes)
+    {
+        var (batch, chars) = (new List<SubtreeChange>(), 0);
+        foreach (var change in changes)
+        {
+            var size = change.Path.Length + (change.After?.Value?.Length ?? 0);
+            if (batch.Count == BatchKeys || (batch.Count > 0 && chars + size > BatchChars))
+            {
+                yield return batch;
+                (batch, chars) = ([], 0);
+            }
+
+            batch.Add(change);
+            chars += size;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
 
     /// <param name="key">The key.</param>
     /// <param name="ttls">Caches the TTL of each lease.</param>
@@ -177,21 +232,19 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
             key.Lease == 0 ? null : ttls[key.Lease]);
     }
 
-    private async Task<RequestOp> RequestOfAsync(SubtreeChange change)
+    private async Task<long> LeaseOfAsync(long? timeToLive)
     {
-        var key = BytesOf(Prefix + change.Path);
-        if (change.After is not { } entry)
-        {
-            return new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } };
-        }
-
         var lease = 0L;
-        if (entry.TimeToLive is { } ttl && !_leasesByTtl.TryGetValue(ttl, out lease))
+        if (timeToLive is { } ttl && !(_leasesByTtl.TryGetValue(ttl, out lease) && _renewals.ContainsKey(lease)))
         {
             lease = _leasesByTtl[ttl] = (await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl }).ConfigureAwait(false)).ID;
             _renewals[lease] = _clock.Elapsed + TimeSpan.FromSeconds(ttl / 3.0);
         }
 
-        return new RequestOp { RequestPut = new PutRequest { Key = key, Value = BytesOf(entry.Value!), Lease = lease } };
+        return lease;
     }
+
+    private RequestOp RequestOf(SubtreeChange change, long lease) => change.After is { } entry
+        ? new() { RequestPut = new PutRequest { Key = BytesOf(Prefix + change.Path), Value = BytesOf(entry.Value!), Lease = lease } }
+        : new() { RequestDeleteRange = new DeleteRangeRequest { Key = BytesOf(Prefix + change.Path) } };
 }

@@ -127,6 +127,69 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
     }
 
     [Fact]
+    public async Task A_hidden_key_that_only_the_history_shows_is_named_and_not_copied()
+    {
+        await Keys.SetAsync("/history/a", "");
+        using var migration = await FollowAsync("migrate", "/history");
+        migration.Signal(UnixSignal.Stop);
+        for (var number = 1; number <= 20; number++)
+        {
+            await Keys.SetAsync("/history/_lock", "held");
+            await Keys.SetAsync("/history/a", $"{number}");
+        }
+
+        migration.Signal(UnixSignal.Continue);
+        await Source.WaitForAsync("/history/", "a=20");
+        await Keys.DeleteAsync("/history/_lock");
+        migration.Signal(UnixSignal.Terminate);
+
+        Assert.Equal((0, "a=20"), (await migration.WaitForExitAsync(), await Source.ListAsync("/history/")));
+        Assert.Contains("Not carried: the hidden key /history/_lock", migration.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("v3", "", "lock=1*")]
+    [InlineData("v2", "lock=1*", "")]
+    public async Task Only_overwrite_carries_a_deletion_over_or_undoes_it_after_the_end(string api, string kept, string overwritten)
+    {
+        var top = $"/finished-{api}";
+        await Keys.SetAsync($"{top}/lock", "1", ForAnHour);
+        Succeeded(await Source.RunAsync("migrate", top, "--once"));
+        await (api == "v3" ? Source.DeleteAsync($"{top}/lock") : (Task)Keys.DeleteAsync($"{top}/lock"));
+
+        var again = await Source.RunAsync("migrate", top, "--once");
+
+        Assert.Equal((4, kept), (again.ExitCode, await Source.ListAsync($"{top}/")));
+        Assert.Contains($"would delete or bring back 1 key, such as {top}/lock", again.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("with --overwrite.\n", (await Source.RunAsync("migrate", top, "--dry-run")).Errors, StringComparison.Ordinal);
+        Succeeded(await Source.RunAsync("migrate", top, "--once", "--overwrite"));
+        Assert.Equal(overwritten, await Source.ListAsync($"{top}/"));
+    }
+
+    [Fact]
+    public async Task A_finished_migration_that_follows_again_stops_at_a_deletion()
+    {
+        await Keys.SetAsync("/again/a", "1");
+        Succeeded(await Source.RunAsync("migrate", "/again", "--once"));
+        using var migration = await FollowAsync("migrate", "/again");
+
+        await Keys.DeleteAsync("/again/a");
+
+        Assert.Equal((4, "a=1"), (await migration.WaitForExitAsync(), await Source.ListAsync("/again/")));
+    }
+
+    [Fact]
+    public async Task A_v3_client_that_deletes_a_leased_key_stops_it()
+    {
+        await Keys.SetAsync("/unlock/a", "1", ForAnHour);
+        using var migration = await FollowAsync("migrate", "/unlock");
+
+        await Source.DeleteAsync("/unlock/a");
+
+        Assert.Equal((4, ""), (await migration.WaitForExitAsync(), await Source.ListAsync("/unlock/")));
+    }
+
+    [Fact]
     public async Task The_target_may_have_its_own_certificates()
     {
         using var directory = new TemporaryDirectory();

@@ -49,6 +49,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
     [InlineData("""{"a":"1","d":{"dir":true}}""", "3", "v3 has no directories")]
     [InlineData("""{"a":"1","b":{"base64":"!"}}""", "3", "key b: base64 is not base64")]
     [InlineData("""{"a":"1","b":{"base64":"/w=="}}""", "2", "key b: base64 is for v3 keys; add --api 3")]
+    [InlineData("""{"a":"1","b":{"value":"1","ttl":9000000001}}""", "3", "key b: a v3 ttl is at most 9000000000 seconds")]
     public async Task An_invalid_file_changes_nothing(string content, string api, string error)
     {
         await File.WriteAllTextAsync(_directory.Child("bad.json"), content);
@@ -57,6 +58,56 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
 
         Assert.Equal((1, ""), (result.ExitCode, await Source.ListAsync("bad/")));
         Assert.Contains(error, result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_value_that_is_too_large_changes_nothing()
+    {
+        var file = _directory.Child("large.json");
+        await File.WriteAllTextAsync(file, $$"""{"a":"1","z":"{{new string('x', 1_700_000)}}"}""");
+        foreach (var member in (TestMember[])[Source, Target])
+        {
+            await member.PutAsync("large/old", "1");
+
+            var result = await member.RunAsync("import", "--api", "3", "--delete", file, "large");
+
+            Assert.Equal((4, "old=1"), (result.ExitCode, await member.ListAsync("large/")));
+            Assert.StartsWith("Nothing was changed: the write of large/z would fail.", result.Errors, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Keys_outside_the_prefix_are_named()
+    {
+        using var source = await TestMember.StartNetcdAsync(_directory.Child("source"));
+        foreach (var key in (string[])["!first", "/app", "/app/a", "last"])
+        {
+            await source.PutAsync(key, "1");
+        }
+
+        var copied = await source.RunAsync("copy", "--api", "3", "/", "--to", Target.Url, "--to-key", "slash", "--once");
+        var exported = await source.RunAsync("export", "--api", "3", "/app");
+        var all = await source.RunAsync("copy", "--api", "3", "", "--to", Target.Url, "--to-key", "all", "--once");
+
+        Assert.Contains("Skipping 2 keys outside the v3 prefix /: !first, last.", copied.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("same 2 v3 keys in the v3 prefix /. Not copied: 2 keys outside it.\n", copied.Errors, StringComparison.Ordinal);
+        Assert.Contains("Skipping 1 key outside the v3 prefix /app/: /app.", exported.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("Both sides have the same 4 v3 keys.\n", all.Errors, StringComparison.Ordinal);
+        Assert.Contains("4 keys too: use --api 3 \"\"", (await source.RunAsync("export", "/")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Copy_restores_the_keys_of_a_lost_lease()
+    {
+        await using var session = await Source.V3.Leases.OpenSessionAsync(ttlSeconds: 10);
+        await Source.PutAsync("held/a", "1", session.Id);
+        using var copy = NetcdctlProcess.Start(
+            "--endpoints", Source.Url, "copy", "--api", "3", "held", "--to", Source.Url, "--to-key", "mirror");
+        await Source.WaitForAsync("mirror/", "a=1*");
+
+        await Source.V3.Leases.RevokeAsync(new() { ID = (await Source.RangeAsync("mirror/"))[0].Lease });
+
+        await Source.WaitForAsync("mirror/", "a=1*");
     }
 
     [Fact]

@@ -48,7 +48,8 @@ public sealed class V3Components
             id, Revisions, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
             options.RequestTimeout);
         Applier = new V3Applier(
-            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.EtcdReleases, clock, options.ElectionTimeout, shared.Logger);
+            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.EtcdReleases, shared.Membership, clock, options.ElectionTimeout,
+            shared.Logger);
         _etcdReleases = shared.EtcdReleases;
         var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);

@@ -3,12 +3,17 @@ namespace Netcd.Mvcc.Commands;
 /// <summary>Knows which patch release of etcd changed which of the <see cref="ApplyRules"/>.</summary>
 public static class EtcdApplyRules
 {
-    /// <summary>The release whose rules are closest to netcd's own. It stands for an etcd whose release is unknown.</summary>
-    public static Version Closest { get; } = new(3, 5, 30);
+    /// <summary>Whether a release has its patch level. Without it, it stands for any etcd from that minor version on.</summary>
+    public static bool IsKnown(Version release) => release.Build >= 0;
 
-    /// <summary>Returns the rules of a member of this release that has no waiting client.</summary>
+    /// <summary>Returns the rules of a member of this release that has no waiting client; for an unknown one, those of all.</summary>
     public static ApplyRules Of(Version release)
     {
+        if (!IsKnown(release))
+        {
+            return ApplyRules.SkipsRangeErrors;
+        }
+
         return ApplyRules.SkipsRangeErrors
             | (IsBefore(in34: 42, in35: 28, in36: 9) ? ApplyRules.SkipsNestedPermissions : 0)
             | (IsBefore(in34: 44, in35: 30, in36: 11) ? ApplyRules.SkipsTxnPutPermissions : 0)

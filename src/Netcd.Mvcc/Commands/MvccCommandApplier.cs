@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Commands;
 
@@ -31,6 +32,20 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
         WaivedError = result is V3Result.Rejected ? null : rejected.Error;
         return result;
     }
+
+    /// <summary>Whether the etcd releases from a minor version on disagree on applying a command now. Changes nothing.</summary>
+    public bool DependsOnRelease(V3Command command, Version since) =>
+        command is V3Command.Keys { Request: TxnRequest } or V3Command.Revocation or V3Command.AuthChange
+        && PassesRules(command, EtcdApplyRules.Of(new Version(since.Major, since.Minor, 0)))
+        != PassesRules(command, EtcdApplyRules.Of(new Version(3, 7, 0)));
+
+    private bool PassesRules(V3Command command, ApplyRules rules) =>
+        (!store.Auth.IsEnabled || FindDenial(command, rules) is null) && command switch
+        {
+            V3Command.Keys keys => MvccView.Of(store.Data).FindAlarm(keys.Request, rules) is null,
+            V3Command.AuthChange auth => V3AuthTransition.Of(store.Auth, auth.Change, static _ => "", rules).Error is null,
+            _ => true,
+        };
 
     private V3Result Execute(V3Command command, bool hasWaiter, ApplyRules rules)
     {

@@ -65,7 +65,7 @@ internal sealed class Applier(
         }
         else if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
         {
-            ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Index);
+            ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Id);
         }
         else if (UnservedV3Request.FindWrite(envelope) is { } written)
         {
@@ -112,8 +112,9 @@ internal sealed class Applier(
         }
     }
 
-    private void ApplyV3(V3Applier applier, V3Command command, ulong index)
+    private void ApplyV3(V3Applier applier, V3Command command, EntryId entry)
     {
+        var index = entry.Index;
         if (applier.HasApplied(index)) // After a restart, the backend may be ahead of the snapshot.
         {
             return;
@@ -125,7 +126,7 @@ internal sealed class Applier(
         }
 
         using var step = tracer.StartApply(index, command.RequestId);
-        pending.Complete(command.RequestId, applier.Apply(command, index, hasWaiter: pending.IsWaiting(command.RequestId)));
+        pending.Complete(command.RequestId, applier.Apply(command, entry, hasWaiter: pending.IsWaiting(command.RequestId)));
     }
 
     private void SkipV3Write(EntryId entry, string error)

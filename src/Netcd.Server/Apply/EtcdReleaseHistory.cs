@@ -15,22 +15,24 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     public Version? Latest => _history is [.., var last] ? last.Release : null;
 
     /// <summary>Returns the release whose rules most of these etcds share, the newest in a tie. Null if there is no etcd.</summary>
-    public static Version? Prevailing(IEnumerable<Version> releases) =>
-        releases.GroupBy(EtcdApplyRules.Of).OrderBy(static alike => (alike.Count(), alike.Max())).LastOrDefault()?.Max();
+    public static Version? Prevailing(IEnumerable<Version> releases) => releases
+        .GroupBy(static release => (EtcdApplyRules.IsKnown(release), EtcdApplyRules.Of(release)))
+        .OrderBy(static alike => (alike.Key.Item1, alike.Count(), alike.Max()))
+        .LastOrDefault()?.Max();
 
-    /// <summary>Returns the rules for an entry that an etcd or an older netcd proposed.</summary>
-    public ApplyRules RulesAt(ulong index)
+    /// <summary>Returns the release that holds for an entry, or null if no etcd has shared the log up to there.</summary>
+    public Version? ReleaseAt(ulong index)
     {
         var history = _history;
         for (var i = history.Count - 1; i >= 0; i--)
         {
             if (history[i].From <= index)
             {
-                return EtcdApplyRules.Of(history[i].Release);
+                return history[i].Release;
             }
         }
 
-        return ApplyRules.None;
+        return null;
     }
 
     /// <summary>Follows a release from an entry on that has not been applied yet. Durable on return, so a replay does the same.</summary>

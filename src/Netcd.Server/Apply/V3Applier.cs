@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
+using Netcd.Raft.Log;
 using Netcd.Server.Auth;
 using Netcd.Server.Corruption;
 using Netcd.Server.Leases;
+using Netcd.Server.Membership;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
 using Netcd.Server.Stats;
@@ -19,6 +21,7 @@ internal sealed class V3Applier(
     MvccCounters counts,
     StorageQuota quota,
     EtcdReleaseHistory etcdReleases,
+    ClusterMembership membership,
     TimeProvider time,
     TimeSpan electionTimeout,
     ILogger logger)
@@ -38,7 +41,7 @@ internal sealed class V3Applier(
     /// <inheritdoc cref="AppliedState.HasInactiveUsers"/>
     public bool HasInactiveUsers => state.HasInactiveUsers;
 
-    public ProposalResult Apply(V3Command command, ulong index, bool hasWaiter)
+    public ProposalResult Apply(V3Command command, EntryId entry, bool hasWaiter)
     {
         while (state.Revisions.IsCompacting && quota.IsMemoryShort && FreeCompacted())
         {
@@ -48,10 +51,10 @@ internal sealed class V3Applier(
         var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.KeysOf(revoked.Lease).Count : 0;
         var compactedBefore = state.Revisions.CompactedRevision;
         var startedAt = time.GetTimestamp();
-        var result = _commands.Apply(command, hasWaiter, command.Rules == ApplyRules.None ? etcdReleases.RulesAt(index) : command.Rules);
+        var result = _commands.Apply(command, hasWaiter, command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules);
         if (_commands.WaivedError is { } waived)
         {
-            MemberLog.ErrorWaived(logger, index, command.Caller.User ?? "", waived);
+            MemberLog.ErrorWaived(logger, entry.Index, command.Caller.User ?? "", waived);
         }
 
         if (command is V3Command.Keys keys)
@@ -111,6 +114,28 @@ internal sealed class V3Applier(
         }
 
         return hasMore;
+    }
+
+    /// <summary>Returns the rules for an entry that names none.</summary>
+    /// <exception cref="EntryNotApplicableException">A guess could make this member drift from the others, or from its own past.</exception>
+    private ApplyRules FindRules(V3Command command, EntryId entry)
+    {
+        if (etcdReleases.ReleaseAt(entry.Index) is not { } release)
+        {
+            return ApplyRules.None;
+        }
+
+        if (!EtcdApplyRules.IsKnown(release) && _commands.DependsOnRelease(command, release))
+        {
+            throw new EntryNotApplicableException(
+                entry,
+                "some releases of etcd apply this request and others reject it, and no etcd runs to say which one this cluster had. "
+                    + "Start that etcd on this directory, let it catch up, write one key, and swap again. If the cluster has other "
+                    + "members, you can instead start this one with --rejoin after the leader's next snapshot");
+        }
+
+        // A single member always had the waiting client, so it has checked the ranges.
+        return membership.IsAlone ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
     }
 
     /// <summary>As in etcd, 1.5 election timeouts, so that a lease survives a leader change.</summary>

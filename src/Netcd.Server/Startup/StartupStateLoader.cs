@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
-using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Membership;
 using Netcd.Server.State;
+using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -82,9 +82,9 @@ internal sealed class StartupStateLoader(
         directory.BeginWriting(); // Every check has passed.
         if (directory.IsFromEtcd)
         {
-            // The members that applied the end of this log were etcds, also if none runs any more.
-            var hasPeers = recovered.View.Members.Count > 1;
-            Follow(survey.EtcdRelease ?? (hasPeers ? EtcdApplyRules.Closest : null), from: applied.ConsistentIndex + 1);
+            // The directory does not name the etcd's release. Only a running one does.
+            var unknown = new Version(3, EtcdVersion.TryParse(recovered.View.Version, out var cluster) ? cluster.Minor : 0);
+            Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
             MemberLog.TookOver(logger, applied.Revisions.CurrentRevision);
         }
 

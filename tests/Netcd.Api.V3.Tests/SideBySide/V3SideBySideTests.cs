@@ -97,14 +97,18 @@ public sealed partial class V3SideBySideTests : EtcdComparisonTestBase
             var actual = await new MethodScript(Netcd, coverage).RunAsync(asJson);
             Assert.Equal(expected.Count, actual.Count);
             var differences = string.Join(
-                '\n', expected.Zip(actual).Where(static pair => WithoutMemberIds(pair.First) != WithoutMemberIds(pair.Second))
+                '\n', expected.Zip(actual).Where(static pair => AsNetcd(pair.First) != AsNetcd(pair.Second))
                 .Select(static pair => $"etcd  {pair.First}\nnetcd {pair.Second}"));
             Assert.True(differences.Length == 0, differences);
         }
 
+        static string AsNetcd(string response) => WithoutMemberIds(response).Replace("3.4.23", "3.5.33", StringComparison.Ordinal);
         var unary = ServerMethods.All.Except(Users.AuthScript.Methods) // Those are compared with etcd 3.5.
-            .Where(static method => !method.IsClientStreaming && !method.IsServerStreaming);
-        Assert.Equal(["etcdserverpb.HashRequest", "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckRequest.service"],
+            .Where(static method => !method.IsClientStreaming && !method.IsServerStreaming && method.Name != "Downgrade");
+        Assert.Equal(
+            [
+                "etcdserverpb.HashRequest", "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckRequest.service",
+            ],
             // The remaining ones are tested separately.
             coverage.Missing(unary.Select(static method => method.InputType)).Order(StringComparer.Ordinal));
         await CompareJsonParsingAsync();

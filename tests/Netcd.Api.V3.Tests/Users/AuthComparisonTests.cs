@@ -23,6 +23,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
     private readonly List<string> _differences = [];
     private V3Caller _etcd = null!; // Started before each test.
     private V3Caller _netcd = null!;
+    private bool _comparesDenials;
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, LongRun.Choose(inCi: 2, inLongRun: 40))];
 
@@ -31,6 +32,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         var starting = V3Caller.StartAsync(ServerProgram.Etcd35, _directory.Child("etcd"));
         _netcd = await V3Caller.StartAsync(V3Caller.Netcd, _directory.Child("netcd"));
         _etcd = await starting;
+        _comparesDenials = await ServerProgram.IsEtcd35StrictAsync();
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -141,8 +143,13 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
 
     private async Task<V3Reply> CompareAsync(V3Transport transport, string? user, IMessage request)
     {
-        var (expected, actual) = (ObserveAsync(_etcd, transport, user, request), ObserveAsync(_netcd, transport, user, request));
-        var ((_, etcd), (reply, netcd)) = (await expected, await actual);
+        var (reply, netcd) = await ObserveAsync(_netcd, transport, user, request);
+        if (!_comparesDenials && user != Root && reply.Error is not null)
+        {
+            return reply; // An older etcd might execute it.
+        }
+
+        var (_, etcd) = await ObserveAsync(_etcd, transport, user, request);
         if (etcd != netcd)
         {
             _differences.Add($"{transport} as {user ?? "nobody"}: {request.Descriptor.Name} {request}\n  etcd  {etcd}\n  netcd {netcd}");

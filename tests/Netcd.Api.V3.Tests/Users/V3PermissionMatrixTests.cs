@@ -31,7 +31,8 @@ public sealed partial class V3PermissionMatrixTests : IDisposable
     public async Task Etcd_has_the_same_rules_except_where_noted()
     {
         using var server = await StartAsync(ServerProgram.Etcd35);
-        await RunAsync(server, [.. PermissionCases.All(server.PeerUrl).Where(static each => each.EtcdDiffers is null)], [V3Transport.Grpc]);
+        PermissionCase[] cases = [.. PermissionCases.All(server.PeerUrl).Where(static each => each.EtcdDiffers is null)];
+        await RunAsync(server, cases, [V3Transport.Grpc], checksDenials: await ServerProgram.IsEtcd35StrictAsync());
     }
 
     [Fact]
@@ -79,7 +80,7 @@ public sealed partial class V3PermissionMatrixTests : IDisposable
     private static Task LogInEveryoneAsync(V3Caller server) =>
         server.RequireAllAsync(user: null, [.. PermissionCases.Everyone.OfType<string>().Select(static user => LogIn(user))]);
 
-    private static async Task RunAsync(V3Caller server, PermissionCase[] cases, V3Transport[] transports)
+    private static async Task RunAsync(V3Caller server, PermissionCase[] cases, V3Transport[] transports, bool checksDenials = true)
     {
         List<string> failures = [];
         foreach (var (each, transport, user) in
@@ -87,6 +88,7 @@ public sealed partial class V3PermissionMatrixTests : IDisposable
             from transport in transports
             where transport == V3Transport.Grpc || each.Method.File != HealthReflection.Descriptor // Health has no JSON path.
             from user in PermissionCases.Everyone
+            where checksDenials || each.Allowed.Contains(user)
             select (each, transport, user))
         {
             if (await FindFailureAsync(server, each, transport, user) is { } failure)

@@ -107,6 +107,35 @@ public sealed class V3TakeOverTests
     }
 
     [Fact]
+    public async Task An_entry_on_which_releases_disagree_stops_netcd_until_the_etcd_has_applied_it()
+    {
+        using var directory = new TemporaryDirectory();
+        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--backend-batch-interval=1h"] };
+        var client = new V3GatewayClient(options);
+        using (var etcd = await ServerProcess.StartAsync(TestServers.Etcd, options))
+        {
+            await client.CallAsync("auth/role/add", """{"name":"r"}""");
+            await client.CallAsync("auth/role/grant", """{"name":"r","perm":{"key":"","range_end":"AA=="}}""");
+            await etcd.KillAsync();
+        }
+
+        using (var refused = ServerProcess.Launch(TestServers.Netcd, options))
+        {
+            Assert.NotEqual(0, await refused.WaitForExitAsync());
+            Assert.Contains("Start that etcd on this directory, let it catch up, write one key", refused.Log, StringComparison.Ordinal);
+        }
+
+        using (var etcd = await ServerProcess.StartAsync(TestServers.Etcd, options))
+        {
+            await client.PutAsync("k", "v");
+            await etcd.StopAsync();
+        }
+
+        using var netcd = await ServerProcess.StartAsync(TestServers.Netcd, options);
+        Assert.Single((await client.CallAsync("auth/role/get", """{"role":"r"}"""))["perm"]!.AsArray());
+    }
+
+    [Fact]
     public async Task A_failed_take_over_changes_no_file()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.5.30-v3-kill9");

@@ -117,7 +117,7 @@ internal sealed class V3Applier(
     }
 
     /// <summary>Returns the rules for an entry that names none.</summary>
-    /// <exception cref="EntryNotApplicableException">A guess could make this member drift from the others, or from its own past.</exception>
+    /// <exception cref="EntryNotApplicableException">A guess could make this member drift from the others.</exception>
     private ApplyRules FindRules(V3Command command, EntryId entry)
     {
         if (etcdReleases.ReleaseAt(entry.Index) is not { } release)

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 
@@ -50,6 +51,7 @@ public sealed partial class SameAsEtcdctl35Tests
 
         var expected = new Dictionary<int, CtlResult>();
         var mismatches = new List<string>();
+        var isSameRelease = $"{await ServerProgram.ReadEtcd35ReleaseAsync()}" == V3HelpPages.EtcdVersion;
         foreach (var isOriginal in (bool[])[true, false])
         {
             var directory = Directory.CreateDirectory(placeholders["dir"]);
@@ -69,7 +71,7 @@ public sealed partial class SameAsEtcdctl35Tests
                 }
 
                 if (!isOriginal && Normalize(await call.RunAsync(placeholders, original: null), call) is var actual
-                    && actual == expected[number] == call.Differs)
+                    && actual == expected[number] == call.Differs && (isSameRelease || !DependsOnRelease(call, expected[number])))
                 {
                     mismatches.Add($"{call.Line}\n  etcdctl: {expected[number]}  netcdctl: {actual}");
                 }
@@ -99,6 +101,11 @@ public sealed partial class SameAsEtcdctl35Tests
             Assert.Equal(await call.RunAsync(placeholders, _ => "/usr/bin/etcdctl"), await call.RunAsync(placeholders, original: null));
         }
     }
+
+    /// <summary>Help pages, the version and etcdutl's <c>check</c> change between patch releases.</summary>
+    private static bool DependsOnRelease(V3Line call, CtlResult original) =>
+        call.Line is "version" or "etcdutl version" || call.Line.StartsWith("etcdutl check", StringComparison.Ordinal)
+        || $"{original.Output}{original.Errors}".Contains("usage:", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Does what etcdctl has no command for.</summary>
     private static async Task PrepareAsync(NetcdV3Client client, string step, Dictionary<string, string> placeholders)

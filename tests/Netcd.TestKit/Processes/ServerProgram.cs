@@ -14,10 +14,12 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
     /// <inheritdoc cref="Etcd35Tool" path="/exception"/>
     public static ServerProgram Etcd35 => new("etcd 3.5", Etcd35Tool("etcd"), ["--enable-v2"]);
 
+    /// <summary>Returns the release of <see cref="Etcd35"/>, which depends on what Debian has.</summary>
+    public static async Task<Version> ReadEtcd35ReleaseAsync() =>
+        Version.Parse((await ChildProcess.RunAsync(Etcd35.Path, ["--version"], new Dictionary<string, string>())).Output.Split()[2]);
+
     /// <summary>Whether <see cref="Etcd35"/> has all permission checks of 3.5.30. Debian's stable suite has an older one.</summary>
-    public static async Task<bool> IsEtcd35StrictAsync() =>
-        Version.Parse((await ChildProcess.RunAsync(Etcd35.Path, ["--version"], new Dictionary<string, string>())).Output.Split()[2])
-        >= new Version(3, 5, 30);
+    public static async Task<bool> IsEtcd35StrictAsync() => await ReadEtcd35ReleaseAsync() >= new Version(3, 5, 30);
 
     /// <summary>
     /// The release binary built by <c>eng/package.sh</c>, as named by NETCD_PROGRAM. All process tests then run against it. Null: they

@@ -155,7 +155,8 @@ internal sealed partial class ClusterSide : IDisposable
             .Where(header => header.Name is not ("Content-Length" or "Date"))
             .Select(header => (header.Name, Normalize(header.Name, header.Value)))],
         Body = SortMachines(SortObjects(Index().Replace(
-            VariableStatistic().Replace(Rate().Replace(InsertPlaceholders(response.Body), ""), "$1#"), match => SinceStart(match.Value)))),
+            VariableStatistic().Replace(Rate().Replace(InsertPlaceholders(response.Body), ""), "$1#"), match => SinceStart(match.Value))))
+            .Replace("3.5.33", "3.4.23", StringComparison.Ordinal), // netcd tells clients that it is a late 3.5.
     };
 
     private string Normalize(string header, string value) => header switch

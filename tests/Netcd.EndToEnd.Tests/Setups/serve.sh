@@ -23,7 +23,9 @@ until [ -e /settings.yml ]; do
     sleep 0.1
 done
 data=$(sed -n "s/^data-dir: '\([^']*\)'.*/\1/p" /settings.yml)
-urls=$(sed -E -n "s/^listen-client(-http)?-urls: '([^']*)'.*/\2/p" /settings.yml | tr ',' ' ')
+# Where there are URLs for HTTP, the others serve gRPC alone.
+urls=$(sed -n "s/^listen-client-http-urls: '\([^']*\)'.*/\1/p" /settings.yml | tr ',' ' ')
+[ -n "$urls" ] || urls=$(sed -n "s/^listen-client-urls: '\([^']*\)'.*/\1/p" /settings.yml | tr ',' ' ')
 [ -n "$urls" ]
 for url in $urls; do
     url=$(echo "$url" | sed -e 's/0\.0\.0\.0/localhost/')

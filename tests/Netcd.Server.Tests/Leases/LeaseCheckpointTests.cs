@@ -68,6 +68,7 @@ public sealed class LeaseCheckpointTests
         await using var cluster = await RunFiveMinutesAsync(static options => options with { CheckpointsLeases = true }, "a");
         await cluster.DoAsync(
             cluster["a"], new V2Command { Method = V2Method.Put, Path = ClusterKeys.Version, Value = "3.6.0"u8.ToArray() });
+        await GrantAsync(cluster, cluster["a"], lease: 9, Hour); // Outdates a db that was written before the version changed.
 
         await cluster.StopAsync("a");
 

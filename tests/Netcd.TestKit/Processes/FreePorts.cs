@@ -10,12 +10,10 @@ namespace Netcd.TestKit.Processes;
 /// </remarks>
 public static class FreePorts
 {
-    private const int PortMin = 18_000;
-    private const int PortMax = 31_999;
-
-    // Recorded data uses the ports in this range, so they are never allocated.
-    private const int RecordedMin = 25_700;
-    private const int RecordedMax = 25_799;
+    // From 20,000 on, recorded data has ports, and NetcdTestCluster takes any without a lock file.
+    private const int PortMin = 7_000;
+    private const int PortMax = 19_999;
+    private const int BlockedByChromium = 10_080;
 
     private static readonly Lock Gate = new();
 
@@ -31,7 +29,7 @@ public static class FreePorts
             {
                 var port = _next;
                 _next = _next == PortMax ? PortMin : _next + 1;
-                if (port is < RecordedMin or > RecordedMax && TryReserve(port))
+                if (port != BlockedByChromium && TryReserve(port))
                 {
                     return port;
                 }

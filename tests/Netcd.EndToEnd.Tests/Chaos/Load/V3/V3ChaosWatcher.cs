@@ -68,9 +68,16 @@ internal sealed class V3ChaosWatcher(ProcessMember member)
             return; // The member is still starting.
         }
 
-        while (await connection.ReadChunkAsync() is { } line)
+        var line = "";
+        while (await connection.ReadChunkAsync() is { } chunk)
         {
+            if (!(line += chunk).EndsWith('\n'))
+            {
+                continue; // etcd sends a long message and its newline in separate chunks.
+            }
+
             var response = V3Json.Parse(line)["result"];
+            line = "";
             if (response?["canceled"] is not null)
             {
                 SkipTo(V3Json.RevisionOf(V3Json.Parse((await member.SendAsync(V3Json.ReadAll())).Body)));

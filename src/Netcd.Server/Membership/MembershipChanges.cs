@@ -27,6 +27,7 @@ internal sealed class MembershipChanges(
     ILogger logger) : IMembershipChanges
 {
     private const int FlagPollsMax = 100;
+    private const int PeerUrlsMax = 64; // Every member probes each URL in turn.
 
     private static readonly TimeSpan FlagPollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -36,6 +37,11 @@ internal sealed class MembershipChanges(
     private static readonly MembershipResult.Failed NoLearnersYet = new(MembershipFailure.Unhealthy)
     {
         Explanation = "a learner needs a cluster of version 3.4; start or upgrade all members first",
+    };
+
+    private static readonly MembershipResult.Failed TooManyUrls = new(MembershipFailure.Unhealthy)
+    {
+        Explanation = $"a member has at most {PeerUrlsMax} peer URLs",
     };
 
     public bool IsQuorumConnected => QuorumGuard.HasQuorum(membership.Current, self, peers.ActiveSince);
@@ -67,6 +73,11 @@ internal sealed class MembershipChanges(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, bool isStandby, bool isChecked,
         CancellationToken cancellationToken)
     {
+        if (peerUrls.Count > PeerUrlsMax)
+        {
+            return TooManyUrls;
+        }
+
         if (isChecked && await ValidateAddAsync(view, peerUrls, isLearner, cancellationToken) is { } rejection)
         {
             return Refuse(peerUrls, rejection);
@@ -120,6 +131,11 @@ internal sealed class MembershipChanges(
     public async ValueTask<MembershipResult> UpdateAsync(
         MemberId member, IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
+        if (peerUrls.Count > PeerUrlsMax)
+        {
+            return TooManyUrls;
+        }
+
         var rejection = isStrict && !isForced
             ? await ValidateUpdateAsync(membership.Current, member, peerUrls, cancellationToken)
             : null;

@@ -62,7 +62,7 @@ internal sealed class StartupStateLoader(
         var entries = options.ForceNewCluster
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
             : state.Entries;
-        V3WriteCheck.CheckLog(entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
+        V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
         var recovered = RecoveredMembership.Of(state, applied.Keys);
         foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
         {

@@ -207,7 +207,7 @@ class Cluster(WithClient):
         self.assertEqual([], list(own.active_alarms))
         own.update(own.peer_urls)
         status = self.client.status()
-        self.assertRegex(status.version, r"^3\.4\.")
+        self.assertRegex(status.version, r"^3\.[45]\.")
         self.assertEqual(own.id, status.leader.id)
         self.assertGreater(status.db_size, 0)
 

@@ -47,7 +47,8 @@ public sealed class TokenTableTests
             snapshot.Read(bucket, (key, value) => loader.Add(bucket, key, value));
         }
 
-        Assert.Equal(Login(1, atMs: 5), loader.Finish().Tokens.Find(Digest(1)));
+        var bound = Login(1, atMs: 5) with { PasswordDigest = TokenRecord.DigestOf(auth.Store.Auth.Users["u"].PasswordHash) };
+        Assert.Equal(bound, loader.Finish().Tokens.Find(Digest(1)));
         Assert.Equal(0, auth.Store.Tokens.Count);
     }
 

@@ -78,6 +78,23 @@ public sealed class PeerUrlUpdateTests
         Assert.IsType<MembershipResult.Done>(await MoveAsync(cluster, cluster["a"], "a", "http://elsewhere.invalid:2380"));
     }
 
+    [Fact]
+    public async Task More_than_64_URLs_are_rejected()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        string[] urls = [.. Enumerable.Range(0, 65).Select(static number => $"http://host{number}:2380")];
+        var changes = cluster["a"].Changes;
+
+        MembershipResult[] results =
+        [
+            await changes.AddAsync(urls, isForced: true, default),
+            await changes.UpdateAsync(cluster["a"].Id, urls, isForced: true, default),
+        ];
+
+        Assert.All(results, static result =>
+            Assert.Equal("a member has at most 64 peer URLs", Assert.IsType<MembershipResult.Failed>(result).Explanation));
+    }
+
     /// <summary>Makes a member of the cluster respond at the given URL.</summary>
     private static async Task RespondAtAsync(RunningCluster cluster, string url)
     {

@@ -44,7 +44,9 @@ internal static class V3Workloads
         yield return new CheckpointWorkload(api, options.KeyCount);
         yield return new FillWorkload("v3load", api, options.KeyCount);
         yield return new CatchUpWorkload("v3catchup", api, options.KeyCount);
-        yield return new V3TakeOverWorkload(options.Etcd, options.KeyCount);
+
+        // The client sends a request as one frame, so a value must stay below 16 KiB.
+        yield return new V3TakeOverWorkload(options.Etcd, Math.Max(options.KeyCount, 200_000));
 
         KeyValueWorkload Calls(string name, int connectionCount, int concurrency, Func<GrpcCallTemplate> template) => new(
             name, api, (server, keys) => ClosedLoop.RunGrpc(server, connectionCount, concurrency, template, keys, duration));

@@ -120,7 +120,7 @@ internal sealed class ChaosRun : IAsyncDisposable
             .. v2History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // etcd expires keys by its own clock.
             .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, v2History.Operations)),
             .. v3History.Check(MaxHeartbeatDelay),
-            _load.V3.Locks.Check(),
+            _options.Etcds == 0 ? _load.V3.Locks.Check() : Verdict.Good, // Beside etcds, nobody takes locks.
         ];
         if (verdicts.FirstOrDefault(verdict => verdict.Violation is not null) is { } bad)
         {

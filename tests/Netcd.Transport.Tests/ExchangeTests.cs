@@ -128,7 +128,7 @@ public sealed class ExchangeTests
         await using var right = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl()), removed);
         right.Transport.AddPeer(left.Options.Id, left.Options.PeerUrls);
         await Poll.UntilAsync("it knows", () => removed.IsOwnRemovalReported);
-        Assert.True(right.Log.Has("the member has been permanently removed from the cluster"), right.Log.All);
+        await Poll.UntilAsync("it logs why", () => right.Log.Has("the member has been permanently removed from the cluster"));
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class V3UserReplicationTests
         var refusal = await Assert.ThrowsAsync<MemberStartException>(() => RunningMember.StartAsync(
             disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options with { AllowV3Keys = true }));
 
-        Assert.EndsWith("start this member without --allow-v3-keys", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith("start this member without --allow-v3-keys (--data-dir /data)", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -34,17 +34,17 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         return variable switch
         {
             "2" or "3" => (v2, variable == "3"),
-            "" => (v2, flags.Exists(flag => IsV3Only(flag, v2Leaf ?? v2, v3Leaf ?? v3))),
+            "" => (v2, flags.Exists(flag => IsV3Only(flag, v2Leaf ?? v2, [.. v3?.Flags ?? [], .. v3Leaf?.Flags ?? []]))),
             _ => throw new CommandException(V3Exit.Failure, $"unsupported API version: {variable}"),
         };
     }
 
-    private bool IsV3Only(GivenFlag flag, Command? v2, Command? v3)
+    private bool IsV3Only(GivenFlag flag, Command? v2, IReadOnlyList<CommandFlag> v3Flags)
     {
         // netcdctl's v2 commands have --cacert, --cert and --key before the command; those of etcdctl do not.
         var extra = v3Root.Name == "netcdctl" && flag.IsBeforeCommand ? GlobalFlags.Extra : [];
         return new ParsedFlags([.. GlobalFlags.All, .. extra, .. v2?.Flags ?? [], .. v2?.ExtraFlags ?? []]).Find(flag.Name) is null
-            && new ParsedFlags([.. v3Root.Flags, .. v3?.Flags ?? []]).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
+            && new ParsedFlags([.. v3Root.Flags, .. v3Flags]).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
     }
 
     /// <summary>Separates the flags from the other words. Skips the values of global flags.</summary>

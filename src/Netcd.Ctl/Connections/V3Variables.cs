@@ -8,7 +8,7 @@ internal static class V3Variables
     private const string Prefix = "ETCDCTL_";
 
     /// <summary>The variables that belong to no flag.</summary>
-    private static readonly string[] Others = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END", "ETCDCTL_TO_PASSWORD"];
+    private static readonly string[] Others = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"];
 
     /// <exception cref="CommandException">A variable is invalid, or its flag is given too.</exception>
     public static void Apply(Invocation call)

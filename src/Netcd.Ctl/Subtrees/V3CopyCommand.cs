@@ -134,6 +134,11 @@ internal static class V3CopyCommand
         }
 
         var changes = V3Subtree.Diff(existing, wanted, prune: true);
+        if (isFirst)
+        {
+            await target.CheckSizeAsync(changes).ConfigureAwait(false);
+        }
+
         await target.ApplyAsync(changes, call.Console).ConfigureAwait(false);
         call.Console.Errors.WriteLine(
             $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to the copy, "

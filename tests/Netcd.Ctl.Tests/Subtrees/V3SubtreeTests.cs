@@ -77,6 +77,19 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
     }
 
     [Fact]
+    public async Task Copy_changes_nothing_if_a_write_is_too_large_for_the_target()
+    {
+        var prefix = new string('p', 100_000); // With it, the put exceeds the request limit.
+        await Source.PutAsync("big/z", new string('x', 1_500_000));
+        await Target.PutAsync($"{prefix}/old", "1");
+
+        var result = await Source.RunAsync("copy", "--api", "3", "big", "--to", Target.Url, "--to-key", prefix, "--once");
+
+        Assert.Equal((4, "old=1"), (result.ExitCode, await Target.ListAsync($"{prefix}/")));
+        Assert.Contains("Nothing was changed", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Keys_outside_the_prefix_are_named()
     {
         using var source = await TestMember.StartNetcdAsync(_directory.Child("source"));

@@ -44,6 +44,15 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     }
 
     [Fact]
+    public async Task A_v3_flag_of_the_parent_command_chooses_v3()
+    {
+        var result = await server.RunAsync("etcdctl endpoint health --cluster");
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Contains("is healthy", result.Output + result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_v2_get_that_misses_says_whether_v3_has_the_key()
     {
         await server.RunAsync("netcdctl put only3 x");

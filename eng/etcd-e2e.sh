@@ -112,7 +112,7 @@ fi
 export -f run_test
 export cache tests
 [ -x "$cache/e2e.test" ] || { unpack; build; }
-"$root/usr/bin/etcd" --version | sed -n 1p
+"$root/usr/bin/etcd" --version | grep '^etcd Version: 3\.5\.' || { echo "Debian $suite no longer has etcd 3.5" >&2; exit 2; }
 
 names=$(cd "$tests" && "$cache/e2e.test" -test.list '^Test' | grep -E "$pattern") ||
     { echo "no test has such a name" >&2; exit 2; }

@@ -258,7 +258,7 @@ function drawState() {
   const leader = cluster?.members.find(({ isLeader }) => isLeader);
   const isWell = !clusterProblem && leader;
   state.className = `state ${!isWell ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
-  fill(state, isWell ? [t('leaderIs'), ' ', named(leader.name)] : t(clusterProblem ? 'noAnswer' : 'noLeader'));
+  fill(state, isWell ? [t('leads'), ' ', named(leader.name)] : t(clusterProblem ? 'noAnswer' : 'noLeader'));
 }
 
 function drawHeader() {

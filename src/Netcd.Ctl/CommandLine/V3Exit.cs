@@ -12,6 +12,8 @@ internal static class V3Exit
 
     public static CommandException Error(int exitCode, string message) => new(exitCode, $"Error: {message}");
 
+    public static CommandException Fail(string message) => Error(Failure, message);
+
     public static CommandException Usage(string message) => Error(BadArguments, message);
 
     /// <exception cref="CommandException">The condition does not hold.</exception>

@@ -37,7 +37,7 @@ internal static class OfflineDefrag
         }
         catch (IOException problem)
         {
-            throw EtcdutlError.Of($"Failed to defragment etcd data[{dataDir}] ({problem.Message})");
+            throw V3Exit.Fail($"Failed to defragment etcd data[{dataDir}] ({problem.Message})");
         }
     }
 

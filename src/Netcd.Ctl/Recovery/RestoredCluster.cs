@@ -21,19 +21,19 @@ internal static class RestoredCluster
                 .Select(urls => MemberOf(urls.Key, UrlsOf(urls), options.InitialClusterToken)),
         ];
         var own = members.FirstOrDefault(member => member.Name == options.Name)
-            ?? throw EtcdutlError.Of($"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
+            ?? throw V3Exit.Fail($"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
         if (!own.PeerUrls.SequenceEqual(advertised) && !Enumerable.SequenceEqual(
             await ResolveAsync(own.PeerUrls).ConfigureAwait(false), await ResolveAsync(advertised).ConfigureAwait(false)))
         {
             var (listed, given) = (Format([own]), $"--initial-advertise-peer-urls={string.Join(',', advertised)}");
-            throw EtcdutlError.Of(own.PeerUrls.Except(advertised).Any()
+            throw V3Exit.Fail(own.PeerUrls.Except(advertised).Any()
                 ? $"--initial-cluster has {listed} but missing from {given}"
                 : $"--initial-advertise-peer-urls has \"{string.Join(',', advertised.Except(own.PeerUrls))}\" but missing from "
                     + $"--initial-cluster={Format(members)}");
         }
 
         return members.SelectMany(member => member.PeerUrls).CountBy(url => url).Any(url => url.Value > 1)
-            ? throw EtcdutlError.Of($"initial cluster {Format(members)} has duplicate url")
+            ? throw V3Exit.Fail($"initial cluster {Format(members)} has duplicate url")
             : [.. members.OrderBy(member => member.Id.Value)];
     }
 
@@ -46,7 +46,7 @@ internal static class RestoredCluster
     private static string[] UrlsOf(IEnumerable<string> urls) =>
     [
         .. urls.Select(url => url.Trim())
-            .Select(url => GoUrl.ValidateMemberUrl(url) is { Length: > 0 } problem ? throw EtcdutlError.Of(problem) : GoUrl.Canonical(url))
+            .Select(url => GoUrl.ValidateMemberUrl(url) is { Length: > 0 } problem ? throw V3Exit.Fail(problem) : GoUrl.Canonical(url))
             .Order(StringComparer.Ordinal),
     ];
 

@@ -20,7 +20,7 @@ internal static class SnapshotRestore
     {
         if (options.MarkCompacted != options.BumpRevision > 0)
         {
-            throw EtcdutlError.OfArguments("--mark-compacted required if --revision-bump > 0");
+            throw V3Exit.Usage("--mark-compacted required if --revision-bump > 0");
         }
 
         var members = await RestoredCluster.ParseAsync(options).ConfigureAwait(false);
@@ -32,7 +32,7 @@ internal static class SnapshotRestore
             var target = TargetOf(options);
             using var snapshot = Path.Exists(options.File)
                 ? SavedSnapshot.Open(options.File, console)
-                : throw EtcdutlError.Of($"open {options.File}: no such file or directory");
+                : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
             var buckets = snapshot.BucketsToRestore();
             var contents = V3Contents.Read(buckets);
@@ -40,7 +40,7 @@ internal static class SnapshotRestore
             {
                 contents = options.BumpRevision < (ulong)(long.MaxValue - contents.Revision)
                     ? contents with { Revision = contents.Revision + (long)options.BumpRevision }
-                    : throw EtcdutlError.OfArguments($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
+                    : throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
                 buckets = [.. buckets.Select(bucket => Bump(bucket, contents.Revision))];
             }
 
@@ -53,7 +53,7 @@ internal static class SnapshotRestore
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw EtcdutlError.Of(
+            throw V3Exit.Fail(
                 problem.Message + (hasStartedWriting ? "\nThe new directory is not complete; remove it before the next try." : ""));
         }
     }
@@ -63,12 +63,12 @@ internal static class SnapshotRestore
         var path = options.DataDir.Length > 0 ? options.DataDir : $"{options.Name}.etcd";
         if (File.Exists(path) || (Directory.Exists(path) && SourceDirectory.Files.List(path).Count > 0))
         {
-            throw EtcdutlError.Of($"data-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(path))} not empty or could not be read");
+            throw V3Exit.Fail($"data-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(path))} not empty or could not be read");
         }
 
         var wal = options.WalDir.Length > 0 ? options.WalDir : null;
         return Path.Exists(wal)
-            ? throw EtcdutlError.Of($"wal-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(options.WalDir))} exists")
+            ? throw V3Exit.Fail($"wal-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(options.WalDir))} exists")
             : new DataDirectoryOptions { Path = path, WalPath = wal, Dialect = Dialect.Etcd34 };
     }
 
@@ -76,12 +76,12 @@ internal static class SnapshotRestore
     {
         if (!options.SkipHashCheck && !snapshot.HasHash)
         {
-            throw EtcdutlError.Of("snapshot missing hash but --skip-hash-check=false");
+            throw V3Exit.Fail("snapshot missing hash but --skip-hash-check=false");
         }
 
         if (!options.SkipHashCheck && snapshot.FindHashMismatch() is var (stored, computed))
         {
-            throw EtcdutlError.Of($"expected sha256 [{string.Join(' ', stored)}], got [{string.Join(' ', computed)}]");
+            throw V3Exit.Fail($"expected sha256 [{string.Join(' ', stored)}], got [{string.Join(' ', computed)}]");
         }
 
         if (snapshot.Database is { IsUnmodified: true, IsCurrent: false })

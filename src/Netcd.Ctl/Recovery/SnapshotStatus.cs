@@ -17,7 +17,7 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, l
     {
         if (!Path.Exists(path))
         {
-            throw EtcdutlError.Of($"stat {path}: no such file or directory");
+            throw V3Exit.Fail($"stat {path}: no such file or directory");
         }
 
         try
@@ -38,7 +38,7 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, l
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw EtcdutlError.Of($"invalid database\n{problem.Message}");
+            throw V3Exit.Fail($"invalid database\n{problem.Message}");
         }
     }
 }

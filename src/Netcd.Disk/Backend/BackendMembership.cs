@@ -39,7 +39,7 @@ public sealed record BackendMembership(
     ];
 
     /// <summary>Whether a key that an etcd left in the bucket <c>meta</c> would be wrong in a new file.</summary>
-    internal bool Outdates(ReadOnlySpan<byte> metaKey) =>
+    internal bool IsStaleMetaKey(ReadOnlySpan<byte> metaKey) =>
         metaKey.SequenceEqual(TermKey) || metaKey.SequenceEqual(ConfStateKey)
         || (metaKey.SequenceEqual("storageVersion"u8) && !IsAtLeast(minor: 6));
 

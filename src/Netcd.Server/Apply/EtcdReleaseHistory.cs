@@ -16,8 +16,8 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
 
     /// <summary>Returns the release whose rules most of these etcds share, the newest in a tie. Null if there is no etcd.</summary>
     public static Version? Prevailing(IEnumerable<Version> releases) => releases
-        .GroupBy(static release => (EtcdApplyRules.IsKnown(release), EtcdApplyRules.Of(release)))
-        .OrderBy(static alike => (alike.Key.Item1, alike.Count(), alike.Max()))
+        .GroupBy(static release => (IsKnown: EtcdApplyRules.IsKnown(release), Rules: EtcdApplyRules.Of(release)))
+        .OrderBy(static alike => (alike.Key.IsKnown, alike.Count(), alike.Max()))
         .LastOrDefault()?.Max();
 
     /// <summary>Returns the release that holds for an entry, or null if no etcd has shared the log up to there.</summary>

@@ -86,7 +86,7 @@ internal sealed class DriverComponents
         v3.Quota,
         shared.PeerCapabilities,
         v3.Corruption,
-        new LearnerPromoter(
+        new AutoPromoter(
             shared.Options.ElectionTicks, shared.Membership, changes, promotion, shared.Proposals, shared.Peers, shared.Lifetime.Stopping),
         shared.ClockSync,
         shared.Clock);

@@ -32,7 +32,7 @@ internal sealed class LeaderDuties(
     StorageQuota quota,
     PeerCapabilities capabilities,
     CorruptionMonitor corruption,
-    LearnerPromoter learners,
+    AutoPromoter learners,
     LeaderClockSync time,
     TimeProvider clock)
 {

@@ -40,7 +40,7 @@ internal sealed class PeerCapabilities(
     private readonly Dictionary<MemberId, Peer> _peers = [];
     private bool _isStarted;
     private volatile ApplyRules _proposalRules = ApplyRules.SkipsRangeErrors;
-    private volatile ProposalResult.Failed? _v2Obstacle;
+    private volatile ProposalResult.Failed? _v2Rejection;
 
     private enum Support
     {
@@ -55,7 +55,7 @@ internal sealed class PeerCapabilities(
     public ApplyRules ProposalRules => IsAlone ? ApplyRules.SkipsRangeErrors : _proposalRules;
 
     /// <summary>Why no v2 request of a client may be proposed, or null.</summary>
-    public ProposalResult.Failed? V2Obstacle => IsAlone ? null : _v2Obstacle;
+    public ProposalResult.Failed? V2Rejection => IsAlone ? null : _v2Rejection;
 
     private bool IsAlone => membership.Current.Members.Count <= 1;
 
@@ -261,7 +261,7 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    /// <summary>Draws the conclusions from the releases of the etcds.</summary>
+    /// <summary>Derives the apply rules, and whether v2 writes are safe, from the etcd members' releases.</summary>
     private void Summarize(List<Peer> peers)
     {
         var etcds = peers.Select(static peer => peer.Program).OfType<PeerProgram>().Where(static program => program.IsEtcd3).ToList();
@@ -273,7 +273,7 @@ internal sealed class PeerCapabilities(
 
         release ??= peers.Exists(static peer => peer.Program is null) ? etcdReleases.Latest : null;
         _proposalRules = release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
-        _v2Obstacle = etcds.Find(static etcd => etcd.LacksV2) is { } newer
+        _v2Rejection = etcds.Find(static etcd => etcd.LacksV2) is { } newer
             ? new ProposalResult.Failed($"etcdserver: not capable: member {newer.Id} is etcd {newer.Release}, which has no v2 API")
             : null;
     }

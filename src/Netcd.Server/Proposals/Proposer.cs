@@ -70,10 +70,10 @@ public sealed class Proposer
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        if (_capabilities.V2Obstacle is { } obstacle && command.Path != ClusterKeys.Version
+        if (_capabilities.V2Rejection is { } rejection && command.Path != ClusterKeys.Version
             && !ClusterKeys.TryParseAttributes(command.Path, out _))
         {
-            return _pending.Reject(obstacle);
+            return _pending.Reject(rejection);
         }
 
         using var span = ServerActivitySource.Source.StartActivity("propose");

@@ -127,7 +127,7 @@ internal sealed class StartupStateLoader(
         return start;
     }
 
-    /// <summary>Asks the other members what must be known before a restart. That of a netcd in a 3.4 cluster needs nothing.</summary>
+    /// <summary>Queries the peers before a restart: for their versions if one may be etcd 3.5 or later, or for a live quorum.</summary>
     private async Task<PeerSurvey> CheckPeersAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
     {
         if (options.ForceNewCluster)

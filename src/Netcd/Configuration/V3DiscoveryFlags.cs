@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
-using Netcd.GoText;
 
 namespace Netcd.Configuration;
 
@@ -92,11 +91,9 @@ internal static class V3DiscoveryFlags
     private static Flag<TimeSpan> Duration(string name, string defaultText, string help) =>
         new($"discovery-{name}", defaultText, ReadDuration, help);
 
-    /// <summary>Parses a Go duration or, as in etcd's configuration files, a number of nanoseconds.</summary>
     private static bool ReadDuration(string text, out TimeSpan value, [NotNullWhen(false)] out string? problem)
     {
-        var isValid = GoDuration.TryParse(text.Length > 0 && text.All(char.IsAsciiDigit) ? $"{text}ns" : text, out value)
-            && value >= TimeSpan.Zero && value <= TimeSpan.FromDays(1);
+        var isValid = V3Flags.TryParseDuration(text, out value) && value >= TimeSpan.Zero && value <= TimeSpan.FromDays(1);
         problem = isValid ? null : "parse error (give a time such as 5s, up to 24h; 0 means no limit)";
         return isValid;
     }

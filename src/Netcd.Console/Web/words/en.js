@@ -36,7 +36,6 @@ export default {
   none: 'none',
   unknown: 'unknown',
   leads: 'leader',
-  leaderIs: 'leader',
   noLeader: 'no leader',
   noAnswer: 'unreachable',
 

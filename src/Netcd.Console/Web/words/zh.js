@@ -35,7 +35,6 @@ export default {
   none: '无',
   unknown: '未知',
   leads: '领导者',
-  leaderIs: '领导者',
   noLeader: '没有领导者',
   noAnswer: '不可达',
 

@@ -42,7 +42,11 @@ internal static class V3WatchCommand
             return await InteractAsync(call, session, client).ConfigureAwait(false);
         }
 
-        V3Exit.Require(ProblemOf(keys, call.Flags) is null, ProblemOf(keys, call.Flags) ?? "");
+        if (ProblemOf(keys, call.Flags) is { } problem)
+        {
+            throw V3Exit.Usage(problem);
+        }
+
         await PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None).ConfigureAwait(false);
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }

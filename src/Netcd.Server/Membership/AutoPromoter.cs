@@ -9,7 +9,7 @@ namespace Netcd.Server.Membership;
 /// <remarks>
 /// Followers try too, because an etcd leader promotes only on request. Any netcd also sets the learner flag of a member that lacks it.
 /// </remarks>
-internal sealed class LearnerPromoter(
+internal sealed class AutoPromoter(
     int electionTicks,
     ClusterMembership membership,
     MembershipChanges changes,

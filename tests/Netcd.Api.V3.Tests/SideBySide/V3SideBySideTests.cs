@@ -104,7 +104,8 @@ public sealed partial class V3SideBySideTests : EtcdComparisonTestBase
 
         static string AsNetcd(string response) => WithoutMemberIds(response).Replace("3.4.23", "3.5.33", StringComparison.Ordinal);
         var unary = ServerMethods.All.Except(Users.AuthScript.Methods) // Those are compared with etcd 3.5.
-            .Where(static method => !method.IsClientStreaming && !method.IsServerStreaming && method.Name != "Downgrade");
+            .Where(static method => !method.IsClientStreaming && !method.IsServerStreaming)
+            .Where(static method => method.Name != "Downgrade"); // etcd 3.4 lacks it.
         Assert.Equal(
             [
                 "etcdserverpb.HashRequest", "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckRequest.service",

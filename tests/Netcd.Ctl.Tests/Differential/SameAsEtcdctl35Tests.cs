@@ -65,13 +65,15 @@ public sealed partial class SameAsEtcdctl35Tests
                     continue;
                 }
 
+                // etcdctl runs the writes in the first pass, and the reads beside netcdctl in the second.
                 if (isOriginal != call.IsRead)
                 {
                     expected[number] = Normalize(await call.RunAsync(placeholders, ServerProgram.Etcd35Tool), call);
                 }
 
                 if (!isOriginal && Normalize(await call.RunAsync(placeholders, original: null), call) is var actual
-                    && actual == expected[number] == call.Differs && (isSameRelease || !DependsOnRelease(call, expected[number])))
+                    && (call.Differs ? actual == expected[number] : actual != expected[number])
+                    && (isSameRelease || !DependsOnRelease(call, expected[number])))
                 {
                     mismatches.Add($"{call.Line}\n  etcdctl: {expected[number]}  netcdctl: {actual}");
                 }

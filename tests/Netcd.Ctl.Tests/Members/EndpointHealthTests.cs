@@ -42,7 +42,6 @@ public sealed class EndpointHealthTests
     {
         var call = await Netcdctl.RunAsync("etcdctl", line.Split(' '), input: "");
 
-        Assert.NotEqual(0, call.ExitCode);
-        Assert.Contains("open /nowhere/ca.crt: no such file or directory", call.Errors, StringComparison.Ordinal);
+        Assert.Equal((128, "Error: open /nowhere/ca.crt: no such file or directory\n"), (call.ExitCode, call.Errors));
     }
 }

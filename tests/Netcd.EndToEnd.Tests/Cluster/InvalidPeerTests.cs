@@ -37,8 +37,8 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
         stranger.Launch();
         Cluster.Forget(stranger);
 
-        await WaitForLogAsync(stranger, "cluster ID mismatch");
-        await WaitForLogAsync(Cluster.Members[0], "cluster ID mismatch");
+        await stranger.WaitForLogAsync("cluster ID mismatch");
+        await Cluster.Members[0].WaitForLogAsync("cluster ID mismatch");
 
         stranger.Dispose();
         await AssertUnharmedAsync();
@@ -105,7 +105,7 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
         var forced = await AddAsync(Cluster.Members[1].Options.ClientUrl, "?force=true");
 
         Assert.Equal(201, forced.Status);
-        await WaitForLogAsync(await Cluster.LeaderAsync(), IdIn(forced));
+        await (await Cluster.LeaderAsync()).WaitForLogAsync(IdIn(forced));
         await AssertUnharmedAsync();
         Assert.Equal(204, (await DeleteAsync(forced)).Status);
         await AssertUnharmedAsync();
@@ -117,7 +117,7 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
         var added = await AddAsync("http://nosuch.invalid:2380");
 
         Assert.Equal(201, added.Status);
-        await WaitForLogAsync(await Cluster.LeaderAsync(), "nosuch.invalid");
+        await (await Cluster.LeaderAsync()).WaitForLogAsync("nosuch.invalid");
         await AssertUnharmedAsync();
         Assert.Equal(204, (await DeleteAsync(added)).Status);
         await AssertUnharmedAsync();
@@ -198,10 +198,4 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
                 framing,
             ],
             body: null);
-
-    private static Task<string> WaitForLogAsync(ProcessMember member, string text) =>
-        Poll.UntilAsync(
-            $"{member.Name} logs '{text}'",
-            () => Task.FromResult(member.Log.Contains(text, StringComparison.Ordinal) ? "yes" : null),
-            member.LogTail);
 }

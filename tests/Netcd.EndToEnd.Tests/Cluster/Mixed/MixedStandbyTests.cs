@@ -37,7 +37,8 @@ public sealed class MixedStandbyTests
         await cluster.MoveLeaderAsync(netcd, LogInAsync);
         var renewal = await CallAsRootAsync(netcd, "lease/keepalive", """{"ID":7}"""); // Logs a checkpoint, which etcd must apply.
         Assert.Equal("3600", $"{renewal["result"]?["TTL"]}");
-        await Poll.UntilAsync("netcd has compared", () => netcd.Log.Contains($"member {first.Id} (n3) has the same v3 keys"));
+        await netcd.WaitForLogAsync($"member {first.Id} (n3) has the same v3 keys");
+        await netcd.WaitForLogAsync("finished peer corruption check of 3 peers"); // Only a leader checks.
         Assert.Equal(new[] { first.Id, second.Id }.Order(), await LearnersAsync(etcd));
 
         await PromoteAsync(cluster, through: etcd, second);
@@ -45,8 +46,7 @@ public sealed class MixedStandbyTests
         await PromoteAsync(cluster, through: netcd, first);
 
         Assert.Empty(await LearnersAsync(netcd));
-        await Poll.UntilAsync("etcd has compared", () => etcd.Log.Contains("finished peer corruption check"));
-        Assert.Contains("finished peer corruption check of 3 peers", netcd.Log, StringComparison.Ordinal);
+        await etcd.WaitForLogAsync("finished peer corruption check");
         Assert.Null((await CallAsRootAsync(etcd, "maintenance/alarm", "{}"))["alarms"]?.AsArray().FirstOrDefault());
     }
 
@@ -68,7 +68,7 @@ public sealed class MixedStandbyTests
                 : null,
             cluster.LogTails);
         learner.Launch();
-        await Poll.UntilAsync("it has caught up", () => learner.Log.Contains("published "));
+        await learner.WaitForLogAsync("published ");
         return learner;
     }
 

@@ -68,7 +68,7 @@ public sealed class PeerHashTests
         await cluster.MoveLeaderAsync(etcd);
         await etcd.PutV3Async("k", "v");
         await WaitForMetricAsync(netcd, $"netcd_hash_compared_revision{{To=\"{etcd.Id}\"}} 2");
-        Assert.Contains("finished peer corruption check", etcd.Log, StringComparison.Ordinal);
+        await etcd.WaitForLogAsync("finished peer corruption check");
         await etcd.PutV3Async("k", "no alarm yet");
 
         await cluster.MoveLeaderAsync(netcd);
@@ -76,11 +76,11 @@ public sealed class PeerHashTests
             "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"eA=="}}]}"""));
         await netcd.PutV3Async("k", "at different revisions");
         await WaitForMetricAsync(netcd, $"netcd_hash_mismatch{{To=\"{etcd.Id}\"}} 1");
-        Assert.Contains($"DATA INCONSISTENCY: the v3 keys of member {etcd.Id}", netcd.Log, StringComparison.Ordinal);
+        await netcd.WaitForLogAsync($"DATA INCONSISTENCY: the v3 keys of member {etcd.Id}");
         await netcd.PutV3Async("k", "still no alarm");
 
         await cluster.MoveLeaderAsync(etcd);
-        await Poll.UntilAsync("etcd raises the alarm", () => etcd.Log.Contains("alarm CORRUPT raised", StringComparison.Ordinal));
+        await etcd.WaitForLogAsync("alarm CORRUPT raised");
         Assert.Null(await netcd.TryCallAsync("kv/put", """{"key":"aw=="}"""));
 
         // The initial check refuses to take over the etcd that differs, and leaves its directory alone.

@@ -80,7 +80,7 @@ public sealed class V3MixedClusterTests
         await root.CallAsync("auth/role/grant", SecuredCluster.Permission("app", "z", "a"));
         await cluster.AssertIdenticalAsync("3.4");
         Assert.Null(await root.GetAsync("x"));
-        Assert.Contains("despite the error PermissionDenied", netcd.Log, StringComparison.Ordinal);
+        await netcd.WaitForLogAsync("despite the error PermissionDenied");
 
         await netcd.KillAsync();
         netcd.Launch();

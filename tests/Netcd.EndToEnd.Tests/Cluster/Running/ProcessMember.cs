@@ -144,6 +144,9 @@ internal sealed class ProcessMember(ServerProgram program, ServerOptions options
         return $"--- {Name} ({Program.Name})\n{string.Join('\n', Log.TrimEnd('\n').Split('\n').TakeLast(Lines))}\n";
     }
 
+    public Task WaitForLogAsync(string text) => Poll.UntilAsync(
+        $"{Name} logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal) ? "yes" : null), LogTail);
+
     public void Dispose() => DisposeProcess();
 
     private ServerProcess Running => _process ?? throw new IOException($"{Name} was never started.");

@@ -47,6 +47,28 @@ public sealed partial class CertificateTests : IDisposable
                     static line => TimeAndRemote().Replace(line, "")));
     }
 
+    [Fact]
+    public async Task The_audit_log_names_changed_users_and_roles_but_no_password_or_token()
+    {
+        using var server = await StartAsync();
+        using var root = CreateChannel(server, "root");
+        var auth = new Auth.AuthClient(root);
+
+        await auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "first secret" });
+        await auth.UserChangePasswordAsync(new AuthUserChangePasswordRequest { Name = "root", Password = "second secret" });
+        await auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+        await auth.AuthEnableAsync(new AuthEnableRequest());
+        var token = (await auth.AuthenticateAsync(new AuthenticateRequest { Name = "root", Password = "second secret" })).Token;
+        await auth.RoleAddAsync(new AuthRoleAddRequest { Name = "app" }, [new("token", token)]);
+        await server.StopAsync();
+
+        var audit = await File.ReadAllTextAsync(_tls.Child("audit"));
+        Assert.Contains("Auth/UserChangePassword\",\"targetUser\":\"root\"", audit, StringComparison.Ordinal);
+        Assert.Contains("Auth/RoleAdd\",\"targetRole\":\"app\"", audit, StringComparison.Ordinal);
+        Assert.All(
+            ["secret", "$2a$", token.Split('.')[0]], secret => Assert.DoesNotContain(secret, audit + server.Log, StringComparison.Ordinal));
+    }
+
     private async Task<ServerProcess> StartAsync()
     {
         var server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(CertificateTests).Assembly), new ServerOptions

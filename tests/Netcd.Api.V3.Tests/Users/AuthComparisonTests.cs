@@ -19,6 +19,8 @@ namespace Netcd.Api.V3.Tests.Users;
 [Trait("Takes", "Long")]
 public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
+    private static readonly string[] Denials = ["permission denied", "user name is empty", "invalid auth token"];
+
     private readonly TemporaryDirectory _directory = new();
     private readonly List<string> _differences = [];
     private V3Caller _etcd = null!; // Started before each test.
@@ -138,13 +140,15 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         }
     }
 
+    private static bool IsDenial(V3Reply reply) => Denials.Any(text => reply.Error?.Contains(text, StringComparison.Ordinal) == true);
+
     private void AssertNoDifference() =>
         Assert.True(_differences.Count == 0, $"{_differences.Count} differences\n{string.Join('\n', _differences.Take(20))}");
 
     private async Task<V3Reply> CompareAsync(V3Transport transport, string? user, IMessage request)
     {
         var (reply, netcd) = await ObserveAsync(_netcd, transport, user, request);
-        if (!_comparesDenials && user != Root && reply.Error is not null)
+        if (!_comparesDenials && user != Root && IsDenial(reply))
         {
             return reply; // An older etcd might execute it.
         }

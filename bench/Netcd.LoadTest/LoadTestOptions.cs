@@ -14,7 +14,8 @@ internal sealed record LoadTestOptions
           --seconds N        length of one measurement (default 5)
           --keys N           keys of "ttl" and "load" (default 100000)
           --netcd COMMAND    netcd to measure (default: published from this repository)
-          --etcd COMMAND     etcd to compare with (default: Debian's, which is installed if need be)
+          --etcd COMMAND     etcd to compare with (default: Debian's 3.4 for v2 and 3.5 for v3, installed if need be)
+          --tls              make the gRPC calls of the v3 workloads over TLS
         """;
 
     public string[] Only { get; init; } = ["*"];
@@ -31,15 +32,18 @@ internal sealed record LoadTestOptions
     /// <summary>The netcd command, or null to publish netcd from this repository.</summary>
     public string? Netcd { get; init; }
 
-    /// <summary>The etcd command, or null for Debian's etcd.</summary>
+    /// <summary>The etcd command, or null for Debian's etcd: 3.4 for v2, 3.5 for v3.</summary>
     public string? Etcd { get; init; }
+
+    /// <summary>Whether gRPC clients connect over TLS.</summary>
+    public bool UsesTls { get; init; }
 
     /// <exception cref="ArgumentException">The arguments are invalid.</exception>
     public static LoadTestOptions Parse(string[] arguments)
     {
-        const string List = "--list";
-        var options = new LoadTestOptions { ListOnly = arguments.Contains(List) };
-        foreach (var pair in arguments.Where(argument => argument != List).Chunk(2))
+        const string List = "--list", Tls = "--tls";
+        var options = new LoadTestOptions { ListOnly = arguments.Contains(List), UsesTls = arguments.Contains(Tls) };
+        foreach (var pair in arguments.Where(argument => argument is not (List or Tls)).Chunk(2))
         {
             if (pair.Length != 2)
             {

@@ -39,8 +39,15 @@ AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     }
 };
 
-using var netcd = new BenchTarget("netcd", options.Netcd ?? BenchBinaries.PublishNetcd(), workFolder, ServerWarmup.RunV2);
-using var etcd = new BenchTarget("etcd", options.Etcd ?? BenchBinaries.InstallEtcd(), workFolder, ServerWarmup.RunV2);
+using var netcd = new BenchTarget("netcd", options.Netcd ?? BenchBinaries.PublishNetcd(), workFolder, ServerWarmup.RunV2)
+{
+    V3UsesTls = options.UsesTls,
+};
+using var etcd = new BenchTarget("etcd", options.Etcd ?? BenchBinaries.InstallEtcd(), workFolder, ServerWarmup.RunV2)
+{
+    V3Command = options.Etcd is null ? BenchBinaries.InstallEtcd35 : null,
+    V3UsesTls = options.UsesTls,
+};
 var isValid = true;
 Console.WriteLine(WorkloadComparison.Header);
 foreach (var workload in AllWorkloads.Create(options).Where(workload => names.Contains(workload.Name)))

@@ -35,7 +35,7 @@ public sealed class LintTests : IDisposable
     public async Task Exempt_files_are_skipped_and_tests_are_not_type_checked()
     {
         Write("eng/run.sh", UnquotedShell);
-        Write("bench/h2load.py", MistypedPython);
+        Write("eng/first-methods.py", MistypedPython);
         Write("src/Netcd.Console/Web/start.js", MistypedJavaScript);
         Write("src/Netcd.Console/Web/new.js", "import { half } from './start.js';\ndocument.title = String(half);\n");
         Write("tests/new.py", MistypedPython);

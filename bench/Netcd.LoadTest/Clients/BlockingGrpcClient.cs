@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Servers;
+using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
 
@@ -10,6 +12,7 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly byte[] _buffer = new byte[64 * 1024];
     private readonly GrpcSession _session;
+    private readonly Stream _stream;
     private int _responseBytes;
     private bool _isComplete;
 
@@ -18,7 +21,9 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
     {
         _session = new GrpcSession(template, this);
         _socket.NoDelay = true;
-        _socket.Connect(server);
+        var (address, isTls) = BenchEndPoint.ForGrpc(server);
+        _socket.Connect(address);
+        _stream = isTls ? BenchTls.Authenticate(_socket) : new NetworkStream(_socket);
     }
 
     /// <summary>Makes one call on a new connection.</summary>
@@ -35,7 +40,7 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
         {
             return Call(key) > 0;
         }
-        catch (SocketException)
+        catch (IOException)
         {
             return false;
         }
@@ -48,14 +53,18 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
         _session.Begin(key);
         while (true)
         {
-            _socket.Send(_session.Output);
-            _session.ClearOutput();
+            if (!_session.Output.IsEmpty)
+            {
+                _stream.Write(_session.Output);
+                _session.ClearOutput();
+            }
+
             if (_isComplete)
             {
                 return _responseBytes;
             }
 
-            var received = _socket.Receive(_buffer);
+            var received = _stream.Read(_buffer);
             if (received == 0)
             {
                 return 0;
@@ -65,7 +74,11 @@ internal sealed class BlockingGrpcClient : IPutClient, IGrpcStreamHandler
         }
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _stream.Dispose();
+        _socket.Dispose();
+    }
 
     void IGrpcStreamHandler.OnData(int stream, ReadOnlySpan<byte> chunk) => _responseBytes += chunk.Length;
 

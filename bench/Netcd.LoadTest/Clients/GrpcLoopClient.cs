@@ -3,6 +3,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Measures;
+using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
@@ -17,7 +18,7 @@ internal sealed class GrpcLoopClient : ReceivingSocket, ILoopClient, IGrpcStream
     private bool _isFinished;
 
     public GrpcLoopClient(ClosedLoop loop, IPEndPoint server, GrpcCallTemplate template, int concurrency)
-        : base(server, bufferBytes: 64 * 1024)
+        : base(BenchEndPoint.ForGrpc(server), bufferBytes: 64 * 1024)
     {
         (_loop, _concurrency) = (loop, concurrency);
         _session = new GrpcSession(template, this);

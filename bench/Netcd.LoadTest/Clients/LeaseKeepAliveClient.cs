@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Measures;
+using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
@@ -16,7 +17,7 @@ internal sealed class LeaseKeepAliveClient : ReceivingSocket, ILoopClient, IGrpc
     private bool _isFinished;
 
     public LeaseKeepAliveClient(ClosedLoop loop, IPEndPoint server)
-        : base(server, bufferBytes: 1024)
+        : base(BenchEndPoint.ForGrpc(server), bufferBytes: 1024)
     {
         _loop = loop;
         _session = new GrpcSession(V3CallTemplates.KeepAlive(), this);

@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.LoadTest.Grpc;
+using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Clients;
@@ -18,7 +19,7 @@ internal sealed class V3WatchConnection : ReceivingSocket, IWatcher, IGrpcStream
     private int _created;
 
     public V3WatchConnection(IPEndPoint server, WatcherGroup watchers, int watchCount)
-        : base(server, bufferBytes: 16 * 1024)
+        : base(BenchEndPoint.ForGrpc(server), bufferBytes: 16 * 1024)
     {
         (_watchers, _watchCount) = (watchers, watchCount);
         _session = new GrpcSession(V3CallTemplates.Watch(WatcherGroup.Directory), this);

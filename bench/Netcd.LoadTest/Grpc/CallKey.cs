@@ -13,9 +13,13 @@ internal static class CallKey
     /// <summary>Returns the lease ID for a key. That of key 0 is the placeholder in a template.</summary>
     public static long Lease(int key) => FirstLease + key;
 
-    /// <summary>Returns the offset of the placeholder, or -1 if the message has none.</summary>
-    public static int Find(ReadOnlySpan<byte> message) =>
-        Math.Max(message.IndexOf(Digits), message.IndexOf(ProtoField.Varint(FirstLease)));
+    /// <summary>Returns the offsets of all placeholders.</summary>
+    public static IEnumerable<int> FindAll(byte[] message)
+    {
+        var lease = ProtoField.Varint(FirstLease);
+        return Enumerable.Range(start: 0, message.Length)
+            .Where(at => message.AsSpan(at).StartsWith(Digits) || message.AsSpan(at).StartsWith(lease));
+    }
 
     /// <summary>
     /// Overwrites the digits or lease ID at the start of <paramref name="target"/>. The first byte tells which: digits are ASCII, and a

@@ -22,7 +22,7 @@ internal sealed class GrpcCallTemplate
     private readonly byte[] _first;
     private readonly byte[] _later;
     private readonly int _dataBytes;
-    private readonly int _keyFromEnd;
+    private readonly int[] _keysFromEnd;
 
     /// <param name="method">The path of the gRPC method.</param>
     /// <param name="message">The request, with a <see cref="CallKey"/> placeholder for the key.</param>
@@ -46,8 +46,7 @@ internal sealed class GrpcCallTemplate
         byte[] indexedHeaders = [0x83, 0x86, .. token is null ? [] : (byte[])[0xc3], 0xc2, 0xc1, 0xc0, 0xbf, 0xbe];
         _later = [.. Frame(type: 1, EndHeaders, indexedHeaders), .. data];
         _dataBytes = data.Length;
-        var keyAt = CallKey.Find(data);
-        _keyFromEnd = keyAt < 0 ? 0 : data.Length - keyAt;
+        _keysFromEnd = [.. CallKey.FindAll(data).Select(at => data.Length - at)];
     }
 
     public GrpcCallTemplate WithToken(string? token) => new(_method, _message, _isStream, token);
@@ -58,9 +57,9 @@ internal sealed class GrpcCallTemplate
         var bytes = stream == 1 ? _first : _later;
         SetStream(bytes, stream);
         SetStream(bytes.AsSpan(bytes.Length - _dataBytes), stream);
-        if (_keyFromEnd > 0)
+        foreach (var fromEnd in _keysFromEnd)
         {
-            CallKey.Write(bytes.AsSpan(bytes.Length - _keyFromEnd), key);
+            CallKey.Write(bytes.AsSpan(bytes.Length - fromEnd), key);
         }
 
         output.Write(bytes);

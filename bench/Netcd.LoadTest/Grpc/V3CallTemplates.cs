@@ -15,6 +15,25 @@ internal static class V3CallTemplates
             .. ProtoField.Bytes(field: 2, ProtoField.Bytes(field: 2, PutRequest(prefix, valueBytes))),
         ]);
 
+    /// <summary>
+    /// Kubernetes' update: compare the key's <c>mod_revision</c>, then put the key, or else get it. It compares with "greater than 0",
+    /// which holds for every existing key, so the client need not track revisions.
+    /// </summary>
+    public static GrpcCallTemplate Update(string prefix, int valueBytes) => new(
+        "/etcdserverpb.KV/Txn",
+        [
+            .. ProtoField.Bytes(
+                field: 1,
+                [
+                    .. ProtoField.Number(field: 1, value: 1), // GREATER
+                    .. ProtoField.Number(field: 2, value: 2), // MOD
+                    .. ProtoField.Bytes(field: 3, Key(prefix)),
+                    .. ProtoField.Number(field: 6, value: 0),
+                ]),
+            .. ProtoField.Bytes(field: 2, ProtoField.Bytes(field: 2, PutRequest(prefix, valueBytes))),
+            .. ProtoField.Bytes(field: 3, ProtoField.Bytes(field: 1, ProtoField.Bytes(field: 1, Key(prefix)))),
+        ]);
+
     /// <summary>A login. A <see cref="CallKey"/> placeholder in the password makes each call a different guess.</summary>
     public static GrpcCallTemplate Authenticate(string user, ReadOnlySpan<byte> password) => new(
         "/etcdserverpb.Auth/Authenticate",

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Netcd.LoadTest.Servers;
 
-/// <summary>Provides the two executables: a production build of netcd from this repository, and Debian's etcd.</summary>
+/// <summary>Provides the executables: a production build of netcd from this repository, and Debian's etcd.</summary>
 internal static class BenchBinaries
 {
     private const string InstalledEtcd = "/usr/bin/etcd";
@@ -27,6 +27,13 @@ internal static class BenchBinaries
         }
 
         return InstalledEtcd;
+    }
+
+    /// <summary>Unpacks Debian's etcd 3.5 if it is missing, and returns its path.</summary>
+    public static string InstallEtcd35()
+    {
+        Run(Path.Combine(RepositoryRoot(), "eng", "etcd35.sh"));
+        return Path.Combine(RepositoryRoot(), "artifacts", "etcd-3.5", "etcd");
     }
 
     /// <summary>Returns whether a program's help text lists a flag.</summary>

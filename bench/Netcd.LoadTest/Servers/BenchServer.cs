@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Grpc;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Measures;
+using Netcd.LoadTest.Sockets;
 
 namespace Netcd.LoadTest.Servers;
 
@@ -26,17 +26,18 @@ internal sealed class BenchServer : IDisposable
     /// <param name="command">The program and its first arguments, in shell syntax.</param>
     /// <param name="folder">The folder for its data and log. Must not exist.</param>
     /// <param name="spec">The member's bootstrap settings.</param>
-    public BenchServer(string command, string folder, MemberSpec spec)
+    /// <param name="usesTls">Whether it also has a TLS port, which all gRPC clients then use.</param>
+    public BenchServer(string command, string folder, MemberSpec spec, bool usesTls = false)
     {
         _spec = spec;
         _command = command;
         Folder = folder;
         Directory.CreateDirectory(folder);
-        Endpoint = new IPEndPoint(IPAddress.Loopback, FreePort.Find());
+        Endpoint = new BenchEndPoint(FreePort.Find(), usesTls ? FreePort.Find() : null);
         _process = Start();
     }
 
-    public IPEndPoint Endpoint { get; }
+    public BenchEndPoint Endpoint { get; }
 
     /// <summary>The folder of its data directory and log file.</summary>
     public string Folder { get; }
@@ -136,7 +137,8 @@ internal sealed class BenchServer : IDisposable
     private Process Start()
     {
         var client = $"http://{Endpoint}";
-        var flags = $"--data-dir '{Folder}/data' --listen-client-urls {client} --advertise-client-urls {client} " +
+        var tls = Endpoint.Tls is null ? "" : $",https://{Endpoint.Tls} {BenchTls.WriteFiles(Folder)}";
+        var flags = $"--data-dir '{Folder}/data' --listen-client-urls {client}{tls} --advertise-client-urls {client} " +
             $"--listen-peer-urls {_spec.PeerUrl} --initial-advertise-peer-urls {_spec.PeerUrl} " +
             $"--name {_spec.Name} --initial-cluster {_spec.InitialCluster} --enable-v2 {ExtraFlags}";
 
@@ -152,7 +154,7 @@ internal sealed class BenchServer : IDisposable
         {
             return attempt();
         }
-        catch (SocketException)
+        catch (Exception refused) when (refused is SocketException or IOException)
         {
             return false;
         }

@@ -20,10 +20,16 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     private ServerCluster? _sharedCluster;
     private BenchTarget? _v3;
     private int _serverCount;
+    private bool _usesTls;
 
-    /// <summary>The same program with the v3 API enabled. Its prepared servers hold v3 keys.</summary>
-    public BenchTarget V3 => _v3 ??= new BenchTarget(
-        $"{name}-v3", BenchBinaries.SupportsFlag(command, V3Flag) ? $"{command} {V3Flag}" : command, workFolder, ServerWarmup.RunV3);
+    /// <summary>Provides the command of <see cref="V3"/>, if that is another program.</summary>
+    public Func<string>? V3Command { get; init; }
+
+    /// <summary>Whether the servers of <see cref="V3"/> get their gRPC calls over TLS.</summary>
+    public bool V3UsesTls { get; init; }
+
+    /// <summary>The target of the v3 workloads. Its prepared servers hold v3 keys.</summary>
+    public BenchTarget V3 => _v3 ??= CreateV3(V3Command?.Invoke() ?? command);
 
     /// <summary>A prepared server that lasts for the whole run, for workloads that leave its state unchanged.</summary>
     public BenchServer Shared => _shared ??= StartPrepared();
@@ -47,10 +53,10 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     }
 
     /// <summary>Starts a server on an empty data directory.</summary>
-    public BenchServer Start() => new(command, NewFolder(), MemberSpec.Standalone());
+    public BenchServer Start() => new(command, NewFolder(), MemberSpec.Standalone(), _usesTls);
 
     /// <summary>Starts three members on empty data directories and waits until they accept writes.</summary>
-    public ServerCluster StartCluster() => new(command, NewFolder());
+    public ServerCluster StartCluster() => new(command, NewFolder(), _usesTls);
 
     /// <summary>Starts a server, loads its keys and warms it up.</summary>
     public BenchServer StartPrepared()
@@ -70,6 +76,12 @@ internal sealed class BenchTarget(string name, string command, string workFolder
         _sharedCluster?.Dispose();
         _v3?.Dispose();
     }
+
+    private BenchTarget CreateV3(string program) => new(
+        $"{name}-v3", BenchBinaries.SupportsFlag(program, V3Flag) ? $"{program} {V3Flag}" : program, workFolder, ServerWarmup.RunV3)
+    {
+        _usesTls = V3UsesTls,
+    };
 
     private string NewFolder() => Path.Combine(workFolder, $"{name}-{++_serverCount}");
 }

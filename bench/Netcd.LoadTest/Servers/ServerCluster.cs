@@ -10,10 +10,10 @@ internal sealed class ServerCluster : IDisposable
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Starts the members and waits until each accepts writes.</summary>
-    public ServerCluster(string command, string folder)
+    public ServerCluster(string command, string folder, bool usesTls)
     {
         Members = [.. MemberSpec.ForCluster(MemberCount).Select(
-            spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec))];
+            spec => new BenchServer(command, Path.Combine(folder, spec.Name), spec, usesTls))];
         foreach (var member in Members)
         {
             member.WaitUntilWritable();

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 
 namespace Netcd.LoadTest.Sockets;
@@ -12,6 +13,8 @@ internal abstract class ReceivingSocket : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly SocketAsyncEventArgs _receive = new();
+    private readonly SslStream? _tls;
+    private readonly Lock _tlsWriteLock = new();
     private volatile bool _isDisposed;
 
     /// <param name="server">The server's address.</param>
@@ -36,6 +39,10 @@ internal abstract class ReceivingSocket : IDisposable
         };
     }
 
+    /// <summary>Connects to a gRPC port.</summary>
+    protected ReceivingSocket((IPEndPoint Address, bool IsTls) server, int bufferBytes)
+        : this(server.Address, bufferBytes) => _tls = server.IsTls ? BenchTls.Authenticate(_socket) : null;
+
     /// <summary>Whether the measurement has finished. Data that arrives later is ignored.</summary>
     protected bool IsDisposed => _isDisposed;
 
@@ -43,22 +50,39 @@ internal abstract class ReceivingSocket : IDisposable
     {
         _isDisposed = true;
         _socket.Dispose();
+        _tls?.Dispose();
     }
 
     /// <summary>Sends the first bytes and starts receiving.</summary>
     protected void Open(ReadOnlySpan<byte> bytes)
     {
         Send(bytes);
-        Receive();
+        if (_tls is null)
+        {
+            Receive();
+        }
+        else
+        {
+            _ = ReceiveAsync(_tls);
+        }
     }
 
     protected void Send(ReadOnlySpan<byte> bytes)
     {
         try
         {
-            _socket.Send(bytes);
+            if (_tls is null)
+            {
+                _socket.Send(bytes);
+                return;
+            }
+
+            lock (_tlsWriteLock)
+            {
+                _tls.Write(bytes);
+            }
         }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is SocketException or IOException or ObjectDisposedException)
         {
             // The receive loop reports the closed connection, exactly once.
         }
@@ -85,6 +109,27 @@ internal abstract class ReceivingSocket : IDisposable
         catch (ObjectDisposedException)
         {
             // The measurement has finished.
+        }
+    }
+
+    private async Task ReceiveAsync(SslStream tls)
+    {
+        var buffer = _receive.MemoryBuffer;
+        try
+        {
+            while (await tls.ReadAsync(buffer) is > 0 and var length && !_isDisposed)
+            {
+                OnReceived(buffer.Span[..length]);
+            }
+        }
+        catch (Exception closed) when (closed is IOException or ObjectDisposedException)
+        {
+            // Reported below, unless the measurement has finished.
+        }
+
+        if (!_isDisposed)
+        {
+            OnClosed();
         }
     }
 

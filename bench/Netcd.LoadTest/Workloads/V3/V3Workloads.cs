@@ -26,6 +26,9 @@ internal static class V3Workloads
             yield return Calls($"{name}1x64", connectionCount: 1, concurrency: 64, template);
         }
 
+        yield return new UpdateWorkload("v3update1", connectionCount: 1, concurrency: 1, duration);
+        yield return new UpdateWorkload("v3update64", connectionCount: 64, concurrency: 1, duration);
+        yield return new UpdateWorkload("v3update1x64", connectionCount: 1, concurrency: 64, duration);
         yield return new LargeListWorkload("v3range100k", api, duration);
         yield return new PrefixWatchWorkload("v3watch1x10k", connectionCount: 1, duration);
         yield return new PrefixWatchWorkload("v3watch1kx10", connectionCount: 1000, duration);

@@ -31,4 +31,4 @@ netcd=$(realpath "$NETCD_PROGRAM")
 rm -rf "$work"
 mkdir -p "$work"
 exec unshare --net --mount --pid --fork --kill-child --mount-proc \
-    python3 "$root/eng/kubernetes/proof.py" --netcd "$netcd" --work "$work" "$@"
+    python3 "$root/eng/kubernetes/${KUBERNETES_SCRIPT:-proof.py}" --netcd "$netcd" --work "$work" "$@"

@@ -68,11 +68,15 @@ def wait_until(what: str, condition: Callable[[], object]) -> None:
 class Machine:
     """Machines share one network namespace, so each has its own loopback address in place of 127.0.0.1."""
 
-    def __init__(self, number: int, work: Path, netcd: Path) -> None:
+    def __init__(
+        self, number: int, work: Path, netcd: Path, pods: tuple[str, ...] = PODS, member_variables: dict[str, str] = MEMBER_VARIABLES,
+        extra_flags: dict[str, list[str]] = EXTRA_FLAGS,
+    ) -> None:
         self.name, self.address, self._loopback = f"node{number}", f"192.0.2.{number}", f"127.0.0.{number}"
         self.home = work / self.name
         self.config = self.home / "kubernetes"
         self._netcd = netcd
+        self._pod_names, self._member_variables, self._extra_flags = pods, member_variables, extra_flags
         self._pods: dict[str, tuple[str, subprocess.Popen[bytes]]] = {}
         self._specs: dict[str, Any] = {}
         self._failure: Exception | None = None
@@ -116,6 +120,9 @@ class Machine:
         """Fails if a pod has exited unasked."""
         require(self._failure is None, f"{self.name}: {self._failure}")
 
+    def process_id(self, pod: str) -> int:
+        return self._pods[pod][1].pid
+
     def passes_probes(self) -> bool:
         """Runs the startup, liveness and readiness probes of etcd's manifest."""
         self.check_pods()
@@ -141,7 +148,7 @@ class Machine:
     def _run_kubelet(self) -> None:
         while not self._stopping.wait(0.3) and self._failure is None:
             try:
-                for pod in PODS:
+                for pod in self._pod_names:
                     self._sync(pod)
             except (ProofError, OSError, subprocess.SubprocessError) as failure:
                 self._failure = failure
@@ -176,7 +183,7 @@ class Machine:
             program = str(self._netcd)
         with (self.home / f"{pod}.log").open("ab") as log:
             return subprocess.Popen(
-                self._inside([program, *flags, *EXTRA_FLAGS.get(pod, [])]), env=self._variables() | MEMBER_VARIABLES,
+                self._inside([program, *flags, *self._extra_flags.get(pod, [])]), env=self._variables() | self._member_variables,
                 stdout=log, stderr=log)
 
     def _inside(self, command: list[str]) -> list[str]:

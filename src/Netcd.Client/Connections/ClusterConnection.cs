@@ -14,6 +14,7 @@ internal sealed class ClusterConnection : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly BasicAuthHeader? _login;
     // Cancels requests in flight: disposing of the connection pool closes only idle connections.
+    private readonly TlsClientCertificate? _certificate;
     private readonly CancellationTokenSource _disposed = new();
     private volatile EndpointOrder _endpoints;
 
@@ -22,7 +23,8 @@ internal sealed class ClusterConnection : IDisposable
         _options = options;
         _endpoints = EndpointOrder.Of(options.Endpoints);
         _login = options.UserName is { } name ? new BasicAuthHeader(name, options.Password ?? "") : null;
-        var sockets = SocketsHandlerFactory.Create(options);
+        _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
+        var sockets = SocketsHandlerFactory.Create(options, _certificate);
         _http = new HttpMessageInvoker(options.Wrap?.Invoke(sockets) ?? sockets);
     }
 
@@ -160,6 +162,7 @@ internal sealed class ClusterConnection : IDisposable
     {
         _disposed.Cancel();
         _http.Dispose();
+        _certificate?.Dispose();
     }
 
     internal static Dictionary<string, string> HeadersOf(HttpResponseMessage response)

@@ -13,14 +13,14 @@ internal static class SocketsHandlerFactory
     private const int ProbesMax = 3;
     private const double ConnectTimeoutFraction = 0.9;
 
-    public static SocketsHttpHandler Create(NetcdClientOptions options) => new()
+    public static SocketsHttpHandler Create(NetcdClientOptions options, TlsClientCertificate? certificate) => new()
     {
         UseProxy = options.Proxy is not null,
         Proxy = options.Proxy,
         UseCookies = false,
         AllowAutoRedirect = false,
         ConnectTimeout = ConnectTimeoutOf(options),
-        SslOptions = CreateTlsOptions(options),
+        SslOptions = CreateTlsOptions(options, certificate),
         ConnectCallback = static (context, cancellationToken) =>
             context.InitialRequestMessage.Options.TryGetValue(NetcdClientOptions.SocketFile, out var file)
                 ? UnixSocketEndpoint.ConnectAsync(file, cancellationToken)
@@ -56,9 +56,9 @@ internal static class SocketsHandlerFactory
         }
     }
 
-    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdClientOptions options)
+    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdClientOptions options, TlsClientCertificate? certificate)
     {
-        var tls = new SslClientAuthenticationOptions();
+        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate?.Context };
         if (options.Authorities is { } authorities)
         {
             tls.CertificateChainPolicy = new X509ChainPolicy
@@ -67,17 +67,6 @@ internal static class SocketsHandlerFactory
                 RevocationMode = X509RevocationMode.NoCheck,
             };
             tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
-        }
-
-        if (options.Certificate is { } certificate)
-        {
-            if (!certificate.HasPrivateKey)
-            {
-                throw new ArgumentException(
-                    "Certificate has no private key; load both, for example with X509Certificate2.CreateFromPemFile.", nameof(options));
-            }
-
-            tls.ClientCertificateContext = SslStreamCertificateContext.Create(certificate, options.Intermediates, offline: true);
         }
 
         return tls;

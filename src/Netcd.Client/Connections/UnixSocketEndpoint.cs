@@ -25,7 +25,7 @@ internal static class UnixSocketEndpoint
     /// <summary>Returns a URL whose host is unique to the path, because the connection pool groups connections by host.</summary>
     public static string UrlOf(Uri endpoint, string path) =>
         $"{(endpoint.Scheme == "unixs" ? "https" : "http")}://"
-            + $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)))[..HashDigits]}.{Host}";
+            + $"{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(path)))[..HashDigits].ToLowerInvariant()}.{Host}";
 
     public static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
     {

@@ -102,10 +102,11 @@ public sealed class MemberHost : IAsyncDisposable
             await using var clientListeners = await server.ServeClientsAsync(clients, _v3Api?.Grpc);
             await ReportReadyAsync(onReady, end);
             await end;
+            await Member.HandOverAsync(); // Before the clients reconnect elsewhere: during the election they would get "no leader".
         }
 
         await end;
-        await Member.StopAsync(); // While the peer port is open: a leader transfers leadership first.
+        await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
     }
 
     public async ValueTask DisposeAsync()

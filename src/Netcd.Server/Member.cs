@@ -29,7 +29,7 @@ public sealed class Member : IAsyncDisposable
     private readonly DriverLoop _loop;
     private readonly Lazy<PasswordAuthenticator> _passwords;
     private readonly Func<long> _measureData;
-    private int _stopping;
+    private readonly Lazy<Task> _handover;
 
     private Member(SharedComponents parts, StartupState start, Func<long> measureData)
     {
@@ -37,6 +37,7 @@ public sealed class Member : IAsyncDisposable
         parts.State.Keys.SetHistorySize(parts.Options.WatchHistory);
         AuthRecords = new AuthRecords(Store);
         _passwords = new(() => new PasswordAuthenticator(AuthRecords, Clock));
+        _handover = new(RunHandoverAsync);
         V3 = new V3Components(parts);
         Statistics = new MemberStatistics(
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
@@ -240,23 +241,19 @@ public sealed class Member : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops gracefully: finishes pending proposals where possible, and closes the log so that any etcd can open it. A leader first
-    /// transfers leadership; in the 2.3 dialect only to a netcd, since etcd 2.3 does not support that.
+    /// Transfers leadership before a stop, once; in the 2.3 dialect only to a netcd, since etcd 2.3 does not support that. The member
+    /// keeps serving requests.
+    /// </summary>
+    public Task HandOverAsync() => _handover.Value;
+
+    /// <summary>
+    /// Stops gracefully: hands over leadership, finishes pending proposals where possible, and closes the log so that any etcd can open
+    /// it.
     /// </summary>
     public async Task StopAsync()
     {
-        var isFirst = Interlocked.Exchange(ref _stopping, 1) == 0;
-        if (isFirst && !Completion.IsFaulted) // After a failure, the reason should stay the last log line.
-        {
-            await CreateHandover().RunAsync(
-                _driver.TransferLeadershipToFirst,
-                _parts.Peers.ActiveSince,
-                _parts.Options.RequestTimeout,
-                _parts.Options.ElectionTimeout,
-                _parts.Options.HeartbeatInterval);
-            _parts.Inbox.Stop();
-        }
-
+        await HandOverAsync();
+        _parts.Inbox.Stop();
         await ((Task)Completion).ConfigureAwait(
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -279,6 +276,12 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
     internal Task DrainInboxAsync() => _parts.Lifetime.DrainInboxAsync();
+
+    private Task RunHandoverAsync() => Completion.IsFaulted
+        ? Task.CompletedTask // The reason for the failure should stay the last log line.
+        : CreateHandover().RunAsync(
+            _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, _parts.Options.RequestTimeout, _parts.Options.ElectionTimeout,
+            _parts.Options.HeartbeatInterval);
 
     private LeadershipHandover CreateHandover() =>
         new(_parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock, _parts.Logger);

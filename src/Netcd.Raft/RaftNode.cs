@@ -27,7 +27,7 @@ public sealed class RaftNode
     {
         _member = new RaftNodeState(config, state);
         _roles = new RoleTransitions(_member);
-        _voting = new VoteHandler(_member);
+        _voting = new VoteHandler(_member, _roles);
         _follower = new FollowerHandler(_member);
         _forwarder = new LeaderForwarder(_member);
         _savedState = state.HardState;
@@ -40,6 +40,9 @@ public sealed class RaftNode
 
     /// <summary>Whether this leader is transferring leadership. It accepts no proposals meanwhile.</summary>
     public bool IsTransferringLeadership => _roles.Leadership is { IsTransferring: true };
+
+    /// <summary>Whether <see cref="SuspectLeader"/> was called, and the leader has been silent since.</summary>
+    public bool SuspectsLeader => _member.Timer.SuspectsLeader;
 
     public Configuration Configuration => _member.Configuration;
 
@@ -176,15 +179,27 @@ public sealed class RaftNode
     public void ReportUnreachable(MemberId member) => _roles.Leadership?.ReportUnreachable(member);
 
     /// <summary>
-    /// Reports that the leader's process seems to have exited. If it stays silent for an election timeout, the followers campaign at
-    /// once in a fixed order, instead of after a randomized timeout.
+    /// Reports that the connections to the leader broke. If it stays silent for an election timeout, the followers campaign at once in
+    /// a fixed order, instead of after a randomized timeout.
     /// </summary>
-    public void ReportLeaderGone()
+    public void ReportLeaderDisconnected()
     {
         if (Role == RaftRole.Follower && Leader != MemberId.None)
         {
             // The others may have heard from the leader one tick later, and do not vote before their own timeout.
             _member.Timer.OverrideTimeout(_member.Config.ElectionTicks + 2 + _member.CampaignDelayTicks());
+        }
+    }
+
+    /// <summary>
+    /// Reports that the leader's process seems to have exited. Until the leader is heard from again, this follower grants votes, and it
+    /// starts a pre-vote after a missed heartbeat. Does nothing in the 2.3 dialect, which has no pre-vote.
+    /// </summary>
+    public void SuspectLeader()
+    {
+        if (Role == RaftRole.Follower && Leader != MemberId.None && _member.Config.CheckQuorum)
+        {
+            _member.Timer.SuspectLeader(2 + _member.CampaignDelayTicks()); // Two ticks span at least one heartbeat interval.
         }
     }
 

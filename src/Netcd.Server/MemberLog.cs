@@ -250,6 +250,10 @@ internal static partial class MemberLog
         Message = "leadership transfer to {Successor} did not finish in time; the others will elect a leader by themselves")]
     public static partial void HandOverLate(ILogger logger, MemberId successor);
 
+    [LoggerMessage(EventId = 3059, Level = LogLevel.Warning,
+        Message = "leader {Leader} refuses connections; an election starts early unless it sends a heartbeat")]
+    public static partial void LeaderSuspected(ILogger logger, MemberId leader);
+
     [LoggerMessage(EventId = 3060, Level = LogLevel.Information,
         Message = "no guest role access found, creating default")]
     public static partial void CreatesGuestRole(ILogger logger);

@@ -39,6 +39,8 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
 
     public void ReportUnreachable(MemberId member) => inbox.Post(() => _driver?.ReportUnreachable(member));
 
+    public void ReportConnectionRefused(MemberId member) => inbox.Post(() => _driver?.ReportConnectionRefused(member));
+
     public void ReportSnapshot(MemberId member, bool isReceived) =>
         inbox.Post(() => _driver?.ReportSnapshot(member, isReceived));
 

@@ -26,6 +26,9 @@ public interface IPeerReceiver
     /// <summary>Reports that a message to <paramref name="member"/> was lost.</summary>
     void ReportUnreachable(MemberId member);
 
+    /// <summary>Reports that a stream from <paramref name="member"/> broke and the redial was refused, as when a process exits.</summary>
+    void ReportConnectionRefused(MemberId member);
+
     /// <summary>Reports whether a snapshot was delivered.</summary>
     void ReportSnapshot(MemberId member, bool isReceived);
 

@@ -103,6 +103,33 @@ public sealed class ExchangeTests
     }
 
     [Fact]
+    public async Task A_refused_redial_is_reported_once_for_each_broken_stream()
+    {
+        var receiver = new RecordingReceiver();
+        var options = PeerHost.OptionsOf(member: 0xb, PeerHost.NewUrl());
+        await using var left = await PeerHost.StartAsync(PeerHost.OptionsOf(member: 0xa, PeerHost.NewUrl()), receiver);
+        left.Transport.AddPeer(options.Id, options.PeerUrls);
+        await Poll.UntilAsync("a dial is refused", () => left.Log.Has("connection refused"));
+        Assert.Empty(receiver.Refusals); // It has never run.
+
+        for (var run = 1; run <= 2; run++)
+        {
+            await using (var right = await PeerHost.StartAsync(options, new RecordingReceiver()))
+            {
+                right.Transport.AddPeer(left.Options.Id, left.Options.PeerUrls);
+                await Poll.UntilAsync("both streams are up", () =>
+                    left.Log.Count("established a TCP streaming connection with peer b (stream Message reader)") == run
+                    && left.Log.Count("established a TCP streaming connection with peer b (stream MsgApp v2 reader)") == run);
+                Assert.Equal(2 * (run - 1), receiver.Refusals.Count);
+            }
+
+            await Poll.UntilAsync("both streams report", () => receiver.Refusals.Count >= 2 * run);
+        }
+
+        Assert.Equal(Enumerable.Repeat(options.Id, 4), receiver.Refusals);
+    }
+
+    [Fact]
     public async Task A_message_that_the_receiver_rejects_is_dropped_and_logged()
     {
         await using var pair = await PeerPair.StartAsync(Dialect.Etcd34);

@@ -10,6 +10,7 @@ internal sealed class RecordingReceiver : IPeerReceiver
     private readonly ConcurrentQueue<Message> _messages = new();
     private readonly ConcurrentQueue<(MemberId Member, bool IsReceived)> _snapshotReports = new();
     private readonly ConcurrentQueue<(Message Message, byte[] Data)> _snapshots = new();
+    private readonly ConcurrentQueue<MemberId> _refusals = new();
     private int _unreachableCount;
     private int _ownRemovals;
 
@@ -18,6 +19,8 @@ internal sealed class RecordingReceiver : IPeerReceiver
     public IReadOnlyCollection<(MemberId Member, bool IsReceived)> SnapshotReports => _snapshotReports;
 
     public IReadOnlyCollection<(Message Message, byte[] Data)> Snapshots => _snapshots;
+
+    public IReadOnlyCollection<MemberId> Refusals => _refusals;
 
     public int UnreachableCount => _unreachableCount;
 
@@ -59,6 +62,8 @@ internal sealed class RecordingReceiver : IPeerReceiver
     }
 
     public void ReportUnreachable(MemberId member) => Interlocked.Increment(ref _unreachableCount);
+
+    public void ReportConnectionRefused(MemberId member) => _refusals.Enqueue(member);
 
     public void ReportSnapshot(MemberId member, bool isReceived) => _snapshotReports.Enqueue((member, isReceived));
 

@@ -47,6 +47,10 @@ internal sealed class StubFollower : IPeerReceiver
     {
     }
 
+    public void ReportConnectionRefused(MemberId member)
+    {
+    }
+
     public void ReportSnapshot(MemberId member, bool isReceived)
     {
     }

@@ -10,8 +10,11 @@ internal sealed class ElectionTimer(int electionTicks, ulong seed, Dialect diale
     /// <summary>Ticks since this member last heard from a leader, changed its role or voted.</summary>
     public int ElapsedTicks { get; private set; }
 
-    /// <summary>Whether a leader was heard from within the last election timeout.</summary>
-    public bool IsWithinLease => ElapsedTicks < electionTicks;
+    /// <summary>Whether the leader's process seems to have exited since it was last heard from.</summary>
+    public bool SuspectsLeader { get; private set; }
+
+    /// <summary>Whether a leader was heard from within the last election timeout, and is not suspected.</summary>
+    public bool IsWithinLease => ElapsedTicks < electionTicks && !SuspectsLeader;
 
     /// <summary>Counts one tick. Returns true when the timeout has elapsed.</summary>
     public bool Tick()
@@ -29,15 +32,26 @@ internal sealed class ElectionTimer(int electionTicks, ulong seed, Dialect diale
     }
 
     /// <summary>Restarts the count with the same timeout.</summary>
-    public void Reset() => (ElapsedTicks, _overrideTicks) = (0, null);
+    public void Reset() => (ElapsedTicks, _overrideTicks, SuspectsLeader) = (0, null, false);
 
     /// <summary>
     /// Overrides the randomized timeout with a fixed number of ticks, until the next reset. An earlier, shorter override wins.
     /// </summary>
     public void OverrideTimeout(int ticks) => _overrideTicks = Math.Min(_overrideTicks ?? ticks, ticks);
 
+    /// <summary>Ends the leader's lease now, and times out after <paramref name="ticks"/> more, unless the timer is reset.</summary>
+    public void SuspectLeader(int ticks)
+    {
+        SuspectsLeader = true;
+        OverrideTimeout(ElapsedTicks + ticks);
+    }
+
     /// <summary>Restarts the count with a new randomized timeout.</summary>
-    public void Restart() => (ElapsedTicks, _timeoutTicks, _overrideTicks) = (0, electionTicks + NextRandomTicks(), null);
+    public void Restart()
+    {
+        Reset();
+        _timeoutTicks = electionTicks + NextRandomTicks();
+    }
 
     private int NextRandomTicks() => (int)(_random.Next() % (ulong)electionTicks);
 }

@@ -68,13 +68,14 @@ internal sealed class RaftNodeState
     /// The ticks that this member waits in an election that all members know is due. Staggering the candidates by ID avoids split
     /// votes.
     /// </summary>
-    public int CampaignDelayTicks()
+    /// <param name="skipped">A member that cannot win, and is not waited for.</param>
+    public int CampaignDelayTicks(MemberId skipped = default)
     {
         const int TicksApart = 2;
         var before = 0;
         foreach (var voter in Configuration.Voters)
         {
-            before += voter.CompareTo(Id) < 0 && voter != Leader ? 1 : 0;
+            before += voter.CompareTo(Id) < 0 && voter != Leader && voter != skipped ? 1 : 0;
         }
 
         return before * TicksApart;

@@ -69,10 +69,14 @@ internal sealed class RoleTransitions
             return;
         }
 
-        if (_member.Config is { PreVote: true, CheckQuorum: true })
+        if (_member.Timer.SuspectsLeader)
         {
-            _member.Become(RaftRole.PreCandidate, _member.Term, MemberId.None);
-            RequestVotes(MessageType.PreVote, _member.Term + 1, ReadOnlyMemory<byte>.Empty);
+            BecomePreCandidate(); // Whatever the setting: one member's suspicion must not raise the term.
+            _member.Timer.OverrideTimeout(_member.Config.ElectionTicks); // Retries when the leases of those who disagree have ended.
+        }
+        else if (_member.Config is { PreVote: true, CheckQuorum: true })
+        {
+            BecomePreCandidate();
         }
         else
         {
@@ -109,6 +113,12 @@ internal sealed class RoleTransitions
         _member.Role != RaftRole.Leader
         && _member.Configuration.IsVoter(_member.Id)
         && !_member.Log.HasUnappliedConfChange();
+
+    private void BecomePreCandidate()
+    {
+        _member.Become(RaftRole.PreCandidate, _member.Term, MemberId.None);
+        RequestVotes(MessageType.PreVote, _member.Term + 1, ReadOnlyMemory<byte>.Empty);
+    }
 
     private void BecomeCandidate(ReadOnlyMemory<byte> context)
     {

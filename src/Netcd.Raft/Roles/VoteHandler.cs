@@ -3,7 +3,7 @@ using Netcd.Raft.Messages;
 namespace Netcd.Raft.Roles;
 
 /// <summary>Handles vote and pre-vote requests.</summary>
-internal sealed class VoteHandler(RaftNodeState member)
+internal sealed class VoteHandler(RaftNodeState member, RoleTransitions roles)
 {
     /// <summary>
     /// Grants a vote to the first candidate of a term whose log is at least as up to date as ours (Raft §5.2, §5.4.1). A pre-vote is
@@ -17,7 +17,7 @@ internal sealed class VoteHandler(RaftNodeState member)
             Reject(request);
             if (!isUpToDate)
             {
-                ShortenElectionTimeout();
+                ShortenElectionTimeout(request.From);
             }
 
             return;
@@ -35,11 +35,16 @@ internal sealed class VoteHandler(RaftNodeState member)
     public void Reject(Message request) => member.Outbox.SendAfterSync(Response(request) with { Reject = true });
 
     /// <summary>
-    /// Campaigns early. A follower with no leader and a newer log than the candidate need not wait for a full election timeout.
+    /// Campaigns early. A follower with no leader and a newer log than the candidate need not wait for a full election timeout. If it
+    /// suspects the leader and is next in line, it need not wait at all.
     /// </summary>
-    private void ShortenElectionTimeout()
+    private void ShortenElectionTimeout(MemberId candidate)
     {
-        if (member.Role == RaftRole.Follower && member.Leader == MemberId.None)
+        if (member.Timer.SuspectsLeader && member.CampaignDelayTicks(skipped: candidate) == 0)
+        {
+            roles.Campaign();
+        }
+        else if (member.Role == RaftRole.Follower && member.Leader == MemberId.None)
         {
             member.Timer.OverrideTimeout(member.Timer.ElapsedTicks + 1 + member.CampaignDelayTicks());
         }

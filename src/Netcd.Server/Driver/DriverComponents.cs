@@ -29,6 +29,7 @@ internal sealed class DriverComponents
         Snapshots = new Snapshotter(directory, state, node, log, shared.Inbox, options, logger);
         Snapshots.StartFrom(start.State.Snapshot);
 
+        var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
         Driver = new MemberDriver(
             shared.Id,
             node,
@@ -46,9 +47,10 @@ internal sealed class DriverComponents
             new MessageSender(peers, shared.ClockSync, transfers),
             shared.Inbox,
             pending,
-            new InFlightProposals(node, pending, options.ElectionTicks),
+            inFlight,
             shared.Leaders,
             new TickMonitor(options, directory.Dialect, peers, shared.Time, logger),
+            new LeaderFailureDetector(node, peers, shared.PeerCapabilities, inFlight, logger),
             shared.Clock);
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.Keys, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger));

@@ -24,6 +24,8 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
     private readonly List<ulong> _lost = [];
     private (ulong Term, MemberId Leader, bool IsSelf) _leadership;
     private ulong _lostTerm; // The last term in which a lost proposal was handed to a leader.
+    private bool _isLeaderSuspected; // Until it is heard from again.
+    private bool _awaitsForwarding; // Whether the leader of the lost proposals may still be running.
     private int _silentTicks;
     private int _ticksUntilFailure = int.MaxValue;
 
@@ -43,9 +45,12 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
     {
         if (member == _leadership.Leader)
         {
-            _silentTicks = 0;
+            (_silentTicks, _isLeaderSuspected) = (0, false);
         }
     }
+
+    /// <summary>Records that the leader's process seems to have exited, so it will forward nothing.</summary>
+    public void OnLeaderSuspected() => _isLeaderSuspected = true;
 
     /// <summary>Checks for a leader change. Call it before proposing anything new.</summary>
     public void Observe()
@@ -57,6 +62,7 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
 
         if (_inFlight.Count > 0)
         {
+            _awaitsForwarding |= !_isLeaderSuspected;
             _lost.AddRange(_inFlight);
             _inFlight.Clear();
             _lostTerm = _leadership.Term;
@@ -72,15 +78,24 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
         }
 
         _leadership = (node.Term, node.Leader, node.Role == RaftRole.Leader);
-        _silentTicks = 0;
+        (_silentTicks, _isLeaderSuspected) = (0, false);
     }
 
     /// <summary>Records the term of an entry that is about to be applied.</summary>
     public void OnApplying(ulong term)
     {
-        if (_lost.Count > 0 && term > _lostTerm)
+        if (_lost.Count == 0 || term <= _lostTerm)
+        {
+            return;
+        }
+
+        if (_awaitsForwarding)
         {
             _ticksUntilFailure = Math.Min(_ticksUntilFailure, electionTicks / 2);
+        }
+        else
+        {
+            FailLost(ProposalResult.TimedOutByLeaderFailure);
         }
     }
 
@@ -102,6 +117,7 @@ internal sealed class InFlightProposals(RaftNode node, PendingProposals pending,
         }
 
         _lost.Clear();
+        _awaitsForwarding = false;
         _ticksUntilFailure = int.MaxValue;
     }
 }

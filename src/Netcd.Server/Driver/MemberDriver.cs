@@ -28,6 +28,7 @@ internal sealed class MemberDriver(
     InFlightProposals inFlight,
     LeaderObserver leaders,
     TickMonitor ticks,
+    LeaderFailureDetector failures,
     TimeProvider time)
 {
     private MemberStopReason? _end;
@@ -109,6 +110,9 @@ internal sealed class MemberDriver(
     /// <summary>Reports a lost message to Raft. Driver thread only.</summary>
     public void ReportUnreachable(MemberId member) => node.ReportUnreachable(member);
 
+    /// <summary>Reports that a member's process seems to have exited. Driver thread only.</summary>
+    public void ReportConnectionRefused(MemberId member) => failures.OnConnectionRefused(member);
+
     /// <summary>Reports the result of sending a snapshot to Raft. Driver thread only.</summary>
     public void ReportSnapshot(MemberId member, bool isReceived)
     {
@@ -157,7 +161,7 @@ internal sealed class MemberDriver(
     }
 
     /// <summary>Whether there is a leader that accepts proposals. Otherwise they stay queued.</summary>
-    private bool AcceptsProposals => node.Leader != MemberId.None && !node.IsTransferringLeadership;
+    private bool AcceptsProposals => node.Leader != MemberId.None && !node.IsTransferringLeadership && !node.SuspectsLeader;
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
     private bool HasWorkLeft => _isFreeing || (AcceptsProposals && duties.IsBehind);
@@ -190,6 +194,7 @@ internal sealed class MemberDriver(
 
     private void Tick()
     {
+        failures.Tick();
         ticks.Observe(node);
         node.Tick();
         duties.Tick();

@@ -5,9 +5,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
-/// <summary>
-/// Monitors ticks: speeds up the first election and those after a leader dies, and warns when heartbeats are late. Driver thread only.
-/// </summary>
+/// <summary>Monitors ticks: speeds up the first election, and warns when heartbeats are late. Driver thread only.</summary>
 internal sealed class TickMonitor(MemberOptions options, Dialect dialect, IPeerTransport peers, TimeProvider time, ILogger logger)
 {
     private const int LateIntervals = 2;
@@ -29,11 +27,6 @@ internal sealed class TickMonitor(MemberOptions options, Dialect dialect, IPeerT
         }
 
         _lastTick = now;
-        if (node.Role == RaftRole.Follower && node.Leader != MemberId.None && peers.ActiveSince(node.Leader) is null)
-        {
-            node.ReportLeaderGone();
-        }
-
         if (_canFastForward)
         {
             TryFastForward(node);

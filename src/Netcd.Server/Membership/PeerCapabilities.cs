@@ -159,6 +159,15 @@ internal sealed class PeerCapabilities(
         }
     }
 
+    /// <summary>Whether a peer waits for a read index before it renews a lease. Every netcd that has v3 users does.</summary>
+    public bool ConfirmsRenewals(MemberId id)
+    {
+        lock (_gate)
+        {
+            return _peers.GetValueOrDefault(id) is { Support: Support.KeepsV3AndUsers, Program: not null };
+        }
+    }
+
     private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers or Support.Etcd;
 
     private static ProposalResult.Failed NotCapable(Peer peer, EntryKind kind)

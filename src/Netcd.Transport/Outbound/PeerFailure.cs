@@ -6,5 +6,8 @@ namespace Netcd.Transport.Outbound;
 /// <param name="Advice">What the operator can do; null if no action is needed.</param>
 internal sealed record PeerFailure(string Cause, string Reason, string? Advice)
 {
+    /// <summary>The cause when the host responds that nothing listens at the port.</summary>
+    public const string Refused = "refused";
+
     public override string ToString() => Advice is null ? Reason : $"{Reason}; {Advice}";
 }

@@ -40,13 +40,13 @@ internal static class PeerFailures
         _ when UnixSocketUrl.From(url) is { } unix => exception.SocketErrorCode switch
         {
             SocketError.ConnectionRefused or SocketError.AddressNotAvailable => new PeerFailure(
-                "refused",
+                PeerFailure.Refused,
                 $"dial unix {unix.Path}: connection refused",
                 "nothing listens there: start that member, or correct its peer URL"),
             _ => new PeerFailure("socket", $"unix {unix.Path}: {exception.Message}", Advice: null),
         },
         SocketError.ConnectionRefused => new PeerFailure(
-            "refused",
+            PeerFailure.Refused,
             $"dial tcp {HostAndPort(url)}: connection refused",
             "nothing listens there: start that member, or correct its peer URL"),
         SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => new PeerFailure(

@@ -8,7 +8,9 @@ namespace Netcd.Transport.Outbound;
 /// <summary>Dials one stream of a peer, reads its messages, and redials whenever the connection ends.</summary>
 internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, MessageIntake intake)
 {
-    private static readonly TimeSpan RedialDelay = TimeSpan.FromMilliseconds(100);
+    /// <summary>A broken stream is redialed soon, to find out whether the peer has exited. The delay then doubles.</summary>
+    private const int RedialMsMin = 10;
+    private const int RedialMsMax = 100;
 
     /// <summary>The peer sends a link heartbeat every 5/3 s.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
@@ -19,6 +21,8 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
 
     public async Task RunAsync(CancellationToken stopped)
     {
+        var redialMs = RedialMsMax;
+        var wasEstablished = false;
         while (true)
         {
             var url = contact.Urls.Current;
@@ -26,7 +30,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
             try
             {
                 using var response = await DialAsync(url, stopped);
-                isEstablished = true;
+                isEstablished = wasEstablished = true;
                 contact.MarkActive();
                 contact.LogStateChange($"established {kind} reader", suppressed => TransportLog.Established(
                     Local.Logger, contact.Member, _source, "reader", suppressed));
@@ -44,10 +48,17 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
                     contact.Urls.MarkUnreachable(url);
                 }
 
-                contact.MarkInactive(isEstablished ? "read" : "dial", _source, PeerFailures.Classify(failure, url));
+                var classified = PeerFailures.Classify(failure, url);
+                contact.MarkInactive(isEstablished ? "read" : "dial", _source, classified);
+                if (wasEstablished && classified.Cause == PeerFailure.Refused)
+                {
+                    wasEstablished = false; // Once per broken stream: a peer that refuses dials may still send by POST.
+                    Local.Receiver.ReportConnectionRefused(contact.Member);
+                }
             }
 
-            await Task.Delay(RedialDelay, Local.Time, stopped);
+            redialMs = isEstablished ? RedialMsMin : Math.Min(2 * redialMs, RedialMsMax);
+            await Task.Delay(TimeSpan.FromMilliseconds(redialMs), Local.Time, stopped);
         }
     }
 

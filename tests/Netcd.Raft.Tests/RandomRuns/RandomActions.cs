@@ -55,6 +55,9 @@ internal sealed class RandomActions(RaftCluster cluster, RandomChoices random, R
             case < 992:
                 PickMember()?.Do(node => node.TransferLeadership(PickMemberId()));
                 break;
+            case < 995:
+                PickMember()?.Do(node => node.SuspectLeader());
+                break;
             default:
                 PickMember()?.Do(node => node.ReportUnreachable(PickMemberId()));
                 break;

@@ -40,7 +40,7 @@ public sealed class CampaignTests
     [Theory]
     [InlineData(1, 2, 12)] // Member 1 after member 2 is lost: first in line.
     [InlineData(3, 1, 14)] // Member 3 after member 1 is lost: second in line, after member 2.
-    public void When_the_leader_process_is_gone_the_others_campaign_in_staggered_order(
+    public void When_the_leader_is_disconnected_the_others_campaign_in_staggered_order(
         ulong self, ulong leader, int ticks)
     {
         for (var seed = 1UL; seed < 50; seed++)
@@ -52,7 +52,7 @@ public sealed class CampaignTests
             var elapsed = 0;
             while (node.Role == RaftRole.Follower)
             {
-                node.ReportLeaderGone();
+                node.ReportLeaderDisconnected();
                 node.Tick();
                 elapsed++;
             }
@@ -62,14 +62,14 @@ public sealed class CampaignTests
     }
 
     [Fact]
-    public void A_heartbeat_from_a_leader_reported_gone_restores_the_normal_timeout()
+    public void A_heartbeat_from_a_leader_reported_disconnected_restores_the_normal_timeout()
     {
         var longest = 0;
         for (var seed = 1UL; seed < 50; seed++)
         {
             var member = MemberUnderTest.Of(3, RaftClusterOptions.Etcd34 with { Seed = seed });
             member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
-            member.Do(node => node.ReportLeaderGone());
+            member.Do(node => node.ReportLeaderDisconnected());
             member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
             var elapsed = 0;
             for (; member.Node.Role == RaftRole.Follower; elapsed++)

@@ -77,7 +77,7 @@ internal sealed class FaultInjector(Simulation simulation)
                 InjectOnLinks(fault, [.. DrawLinks(random).Take(2)], link => link.Cut(), link => link.Heal(simulation.Timeline.Now));
                 break;
             case FaultKind.Partition:
-                InjectOnLinks(fault, DrawPartition(random), link => link.Cut(), link => link.Heal(simulation.Timeline.Now));
+                Partition(fault, random);
                 break;
             case FaultKind.LeftBehind:
                 LeaveBehind(fault, host);
@@ -161,7 +161,7 @@ internal sealed class FaultInjector(Simulation simulation)
 
         if (simulation.FindLeader() is { } leader)
         {
-            leader.CutPower(DrawCrashKind(random));
+            leader.CutPower(random.Percent(30) ? CrashKind.KillProcess : DrawCrashKind(random));
             if (crashed++ == 0)
             {
                 Count(FaultKind.LeaderCrashes);
@@ -172,6 +172,22 @@ internal sealed class FaultInjector(Simulation simulation)
 
         simulation.Timeline.After(
             random.Between(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(60)), () => CrashLeaders(random, until, crashed));
+    }
+
+    /// <summary>
+    /// Splits the hosts randomly into two groups. Half of the time a firewall rejects the connections instead of dropping their packets,
+    /// so a running leader looks as if it had exited.
+    /// </summary>
+    private void Partition(PlannedFault fault, SimulationRandom random)
+    {
+        var sides = simulation.Hosts.ConvertAll(_ => random.Percent(50));
+        var pairs = Pairs(sides.Count).Where(pair => sides[pair.From] != sides[pair.To]).ToList();
+        var links = pairs.ConvertAll(pair => simulation.Network[pair.From, pair.To]);
+        InjectOnLinks(fault, links, link => link.Cut(), link => link.Heal(simulation.Timeline.Now));
+        if (random.Percent(50))
+        {
+            pairs.ForEach(pair => simulation.Network.RefuseRedial(pair.From, pair.To));
+        }
     }
 
     private static CrashKind DrawCrashKind(SimulationRandom random) => random.Percent(50) ? CrashKind.TearSectors : CrashKind.LoseUnsynced;
@@ -272,14 +288,6 @@ internal sealed class FaultInjector(Simulation simulation)
                 _ => random.Percent(30),
             }).Select(pair => simulation.Network[pair.From, pair.To]),
         ];
-    }
-
-    /// <summary>Splits the hosts randomly into two groups and returns the links between them.</summary>
-    private List<Link> DrawPartition(SimulationRandom random)
-    {
-        var count = simulation.Hosts.Count;
-        var sides = Enumerable.Range(0, count).Select(_ => random.Percent(50)).ToArray();
-        return [.. Pairs(count).Where(pair => sides[pair.From] != sides[pair.To]).Select(pair => simulation.Network[pair.From, pair.To])];
     }
 
     private static IEnumerable<(int From, int To)> Pairs(int count) =>

@@ -11,6 +11,7 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
 {
     private static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(0.1);
     private static readonly TimeSpan DelayMax = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan RedialTimeMax = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan SnapshotTimeMax = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal); // By their peer URLs.
@@ -72,6 +73,30 @@ internal sealed class HostNetwork(Timeline timeline, SimulationRandom random, Pl
     /// </summary>
     public SimulatedTransport? FindReachable(int from, int to) =>
         _listening[to] is { IsOpen: true } other && !this[from, to].IsCut && !this[to, from].IsCut ? other : null;
+
+    /// <summary>Closes the connections of a process that has exited. Its host refuses the redials that reach it.</summary>
+    public void Close(int host)
+    {
+        for (var peer = 0; peer < _listening.Count; peer++)
+        {
+            if (peer != host && FindReachable(host, peer) is not null)
+            {
+                RefuseRedial(peer, host);
+            }
+        }
+    }
+
+    /// <summary>Tells the member on one host that another refused its redial, after the messages that were on their way.</summary>
+    public void RefuseRedial(int from, int to)
+    {
+        if (_listening[from] is { IsOpen: true } dialer && _listening[to] is { } target)
+        {
+            var brokenAt = this[to, from].LastArrival > timeline.Now ? this[to, from].LastArrival : timeline.Now;
+            timeline.At(
+                brokenAt + random.Between(DelayMax, RedialTimeMax),
+                () => dialer.Process.Execute(() => dialer.Receiver.ReportConnectionRefused(target.Options.Id)));
+        }
+    }
 
     public void Send(SimulatedTransport from, int to, Message message)
     {

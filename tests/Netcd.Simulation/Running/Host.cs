@@ -95,6 +95,7 @@ internal sealed class Host
         Process!.Kill(); // A host that is on has a process.
         if (kind == CrashKind.KillProcess)
         {
+            _simulation.Network.Close(Number);
             BackUp();
         }
 
@@ -266,6 +267,7 @@ internal sealed class Host
         IsOn = false;
         Member = null;
         process.Kill();
+        _simulation.Network.Close(Number);
         _files = _files.Crash(CrashKind.KillProcess, seed: 0); // The process is gone, which releases its locks.
     }
 }

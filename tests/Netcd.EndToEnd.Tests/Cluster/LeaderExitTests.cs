@@ -1,0 +1,46 @@
+using Netcd.EndToEnd.Tests.Cluster.Running;
+
+namespace Netcd.EndToEnd.Tests.Cluster;
+
+/// <summary>What the followers and clients of a leader see when its process exits.</summary>
+public sealed class LeaderExitTests
+{
+    private const string Suspicion = "refuses connections; an election starts early";
+
+    [Fact]
+    public async Task A_killed_netcd_leader_is_suspected_and_a_killed_etcd_is_not()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(
+            new ProcessClusterOptions { Programs = [TestServers.Etcd, TestServers.Netcd, TestServers.Netcd] });
+        var (etcd, leader, follower) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
+        await cluster.MakeLeaderAsync(etcd);
+        await etcd.KillAsync();
+        await cluster.LeaderAsync();
+        Assert.DoesNotContain(Suspicion, leader.Log + follower.Log, StringComparison.Ordinal);
+
+        etcd.Launch();
+        await cluster.WaitUntilHealthyAsync();
+        await cluster.MakeLeaderAsync(leader);
+        await leader.KillAsync();
+
+        await follower.WaitForLogAsync($"leader {leader.Id} {Suspicion}");
+        await (await cluster.LeaderAsync()).PutAsync("/goes", "on");
+    }
+
+    [Fact]
+    public async Task A_stopping_leader_serves_its_clients_during_the_transfer()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(TestServers.Netcd, members: 3) with { ExtraFlags = ["--election-timeout=5000"] });
+        var leader = await cluster.LeaderAsync();
+        var followers = (await cluster.FollowersAsync()).ToList();
+        followers.ForEach(follower => follower.Pause()); // The transfer waits for them.
+
+        var stopped = leader.StopAsync();
+        await leader.WaitForLogAsync("starts leadership transfer");
+
+        Assert.Equal(200, (await leader.GetAsync("/version")).Status);
+        followers.ForEach(follower => follower.Resume());
+        Assert.Equal(143, await stopped);
+    }
+}

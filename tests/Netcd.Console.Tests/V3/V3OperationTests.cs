@@ -82,6 +82,15 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.OpenAsync("keys/");
         await session.ExpectTextAsync("This member does not serve v2.");
 
+        // An etcd has only the v3 member list, in which a learner is no voter.
+        string[] peerURLs = [$"http://127.0.0.1:{FreePorts.Take()}"];
+        await session.V3.CallAsync("cluster/member/add", new { peerURLs, isLearner = true });
+        await session.Page.RouteAsync("**/netcd/members", route => route.FulfillAsync(new() { Status = 404 }));
+        await session.Page.ReloadAsync();
+        await session.ClickLinkAsync("Members");
+        await session.ExpectTextAsync("1 of 1 voting member is reachable; the quorum is 1.");
+        await Expect(session.Main.GetByRole(AriaRole.Row, new() { Name = "never started" })).ToBeVisibleAsync();
+
         Task ExpectUsageAsync(string name, params string[] cells) => Expect(session.Main.Locator("tr")
             .Filter(new() { Has = session.Page.GetByText(name, new() { Exact = true }) }).Locator("td")).ToHaveTextAsync([.. cells, ""]);
     }, "--enable-v2=false", "--quota-backend-bytes=10000000");
@@ -128,10 +137,14 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await Expect(session.Row("b")).ToContainTextAsync("live");
         await session.Main.GetByRole(AriaRole.Searchbox).FillAsync("o");
         await session.ExpectTextAsync("1 match in 2 keys");
+        await root.PutAsync("app/host", "live");
+        await session.ExpectRowsAsync("app/colour", "app/host");
+        await root.DeleteAsync("app/host");
+        await session.ExpectRowsAsync("app/colour");
         await session.OpenAsync("v3/keys?key=secret/gold");
         await session.ExpectTextAsync("Permission denied for alice.");
         await session.ClickLinkAsync("Live");
-        await Expect(session.Main.Locator(".name")).ToHaveTextAsync(["shared/b"]);
+        await Expect(session.Main.Locator(".name")).ToHaveTextAsync(["app/host", "app/host", "shared/b"]);
         await session.ClickLinkAsync("Leases");
         await session.ExpectTextAsync("Listing leases needs permission");
         await session.ClickLinkAsync("Storage");

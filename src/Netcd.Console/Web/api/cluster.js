@@ -61,16 +61,17 @@ async function askAll(members) {
     return '';
   });
   const answers = await Promise.all(members.map(({ clientURLs }) => (clientURLs[0] ? askMember(clientURLs[0], '/version', (response) => response.json()) : null)));
-  const quorum = Math.floor(members.length / 2) + 1;
-  const reachable = answers.filter(Boolean).length;
+  const voters = members.filter(({ isLearner }) => !isLearner).length;
+  const quorum = Math.floor(voters / 2) + 1;
+  const reachable = members.filter(({ isLearner }, index) => !isLearner && answers[index]).length;
   return {
     leader,
-    voters: members.length,
+    voters,
     quorum,
     reachable: leader ? Math.max(quorum, reachable) : reachable, // A leader has its quorum, whatever this browser reaches.
     mayLose: leader ? Math.max(0, reachable - quorum) : 0,
     members: members.map((member, place) => ({
-      id: member.id, role: 'voter', isLeader: member.id === leader, started: member.name !== '', lag: null,
+      id: member.id, role: member.isLearner ? 'learner' : 'voter', isLeader: member.id === leader, started: member.name !== '', lag: null,
       reachableSince: answers[place] ? 'now' : null,
     })),
   };

@@ -3,7 +3,8 @@ import { call, write } from './gateway.js';
 import { formatId } from './leases.js';
 
 /** @param {any} json */
-const parseMember = ({ ID, name = '', peerURLs = [], clientURLs = [] }) => ({ id: formatId(ID), name, peerURLs, clientURLs });
+const parseMember = ({ ID, name = '', peerURLs = [], clientURLs = [], isLearner = false }) =>
+  ({ id: formatId(ID), name, peerURLs, clientURLs, isLearner });
 
 const toDecimal = (/** @type {string} */ hex) => String(BigInt(`0x${hex}`));
 

@@ -4,6 +4,7 @@ import { readPage } from '../../api/v3/kv.js';
 import { KeyNode } from './key-tree.js';
 
 /** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
+/** @import { WatchEvent } from '../../api/v3/watch.js' */
 /** @import { Row } from './key-tree.js' */
 
 const pageSize = 5000;
@@ -16,6 +17,8 @@ export class KeySearch {
   rows = [{ node: this.root, isMore: true }];
   /** @type {KeyRange[]} */
   #remaining;
+  /** @type {Map<Bytes, KeyNode>} */
+  #matches = new Map();
 
   /** @param {KeyRange[]} scope @param {number} revision @param {Bytes} text @param {() => void} onchange */
   constructor(scope, revision, text, onchange) {
@@ -40,19 +43,48 @@ export class KeySearch {
     });
   }
 
+  /** Applies a change to the ranges that are scanned. New matches go to the end. @param {WatchEvent} event */
+  apply(event) {
+    const { isDelete, kv } = event;
+    if (!kv.key.includes(this.text)) {
+      return;
+    }
+    if (this.root.loading) {
+      this.root.buffered.push(event);
+    }
+    const node = this.#matches.get(kv.key);
+    if (node && isDelete) {
+      this.#matches.delete(kv.key);
+      const index = this.root.children.indexOf(node);
+      this.root.children.splice(index, 1);
+      this.rows.splice(index, 1);
+    } else if (!isDelete && !this.#remaining.some(({ from, end }) => from <= kv.key && kv.key < end)) {
+      Object.assign(node ?? this.#add(kv.key), { hasLease: kv.lease !== null, isDetailStale: true, changedAt: performance.now() });
+    }
+    this.onchange();
+  }
+
+  /** @param {Bytes} key */
+  #add(key) {
+    const node = new KeyNode(this.root, key, false);
+    this.#matches.set(key, node);
+    this.rows.splice(this.root.children.length, 0, { node, isMore: false });
+    this.root.children.push(node);
+    return node;
+  }
+
   async #scanPage() {
     const [range] = this.#remaining;
-    const { kvs, next } = await readPage(this.scope, range, { limit: pageSize, revision: this.revision, keysOnly: true });
+    this.root.buffered = [];
+    const { kvs, next, revision } = await readPage(this.scope, range, { limit: pageSize, revision: this.revision, keysOnly: true });
     this.#remaining.splice(0, 1, ...(next === null ? [] : [{ from: next, end: range.end }]));
     this.scannedKeys += kvs.length;
-    this.rows.pop();
     for (const kv of kvs.filter(({ key }) => key.includes(this.text))) {
-      const node = Object.assign(new KeyNode(this.root, kv.key, false), { hasLease: kv.lease !== null });
-      this.root.children.push(node);
-      this.rows.push({ node, isMore: false });
+      this.#add(kv.key).hasLease = kv.lease !== null;
     }
-    if (!this.isComplete) {
-      this.rows.push({ node: this.root, isMore: true });
+    if (this.isComplete) {
+      this.rows.pop();
     }
+    this.root.buffered.filter(({ kv }) => kv.modRevision > revision).forEach((event) => this.apply(event));
   }
 }

@@ -40,6 +40,7 @@ export function v3KeysView(page) {
     onevent: (event) => {
       if (list.tree?.revision === 0) {
         list.tree.apply(event);
+        list.search?.apply(event);
         pane?.onevent(event);
       }
     },

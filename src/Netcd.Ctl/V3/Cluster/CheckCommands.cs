@@ -200,6 +200,7 @@ internal static class CheckCommands
             Certificate = options.Certificate,
             Intermediates = options.Intermediates,
             Proxy = options.Proxy,
+            Wrap = options.InsecureSkipTlsVerify ? SkipTlsVerify : null,
         });
         try
         {
@@ -219,6 +220,14 @@ internal static class CheckCommands
 
         session.Output.Print($"FAIL: Could not read {MemoryMetric} {when} the put operations.");
         return null;
+    }
+
+    private static HttpMessageHandler SkipTlsVerify(HttpMessageHandler handler)
+    {
+#pragma warning disable CA5359 // The user asked for it with --insecure-skip-tls-verify.
+        ((SocketsHttpHandler)handler).SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+#pragma warning restore CA5359
+        return handler;
     }
 
     internal sealed record Workload(int Clients, int PutsPerSecond, int Keys);

@@ -35,9 +35,7 @@ internal sealed class DirectoryLayout
 
     /// <summary>Returns the flag that determines the location of <paramref name="path"/>.</summary>
     public string FlagOf(string path) =>
-        _options.WalPath is { } wal && (path == wal || path.StartsWith(wal.TrimEnd('/') + '/', StringComparison.Ordinal))
-            ? _options.WalPathFlag
-            : _options.PathFlag;
+        _options.WalPath is { } wal && IsWithin(path, wal) ? _options.WalPathFlag : _options.PathFlag;
 
     public void Prepare(ILogger logger)
     {
@@ -133,7 +131,15 @@ internal sealed class DirectoryLayout
     private bool IsUnknownName(string name) =>
         name is not (MemberName or CertificatesName or LostAndFoundName) && !name.StartsWith('.')
         && !name.Contains(OfflineDataDirectory.MovedAsideInfix, StringComparison.Ordinal)
-        && !$"{_options.WalPath}/".StartsWith($"{Path.Combine(_options.Path, name)}/", StringComparison.Ordinal);
+        && !(_options.WalPath is { } wal && IsWithin(wal, Path.Combine(_options.Path, name)));
+
+    /// <summary>Returns whether a path, as it is written, is a directory or lies inside it.</summary>
+    private static bool IsWithin(string path, string directory)
+    {
+        return Normalize(path).StartsWith(Normalize(directory), StringComparison.Ordinal);
+
+        static string Normalize(string path) => path.Replace(Path.DirectorySeparatorChar, '/').TrimEnd('/') + '/';
+    }
 
     /// <summary>Moves etcd 2.0's <c>wal</c> and <c>snap</c> under <c>member</c>. Resumes after a crash.</summary>
     private void MigrateOldLayout(ILogger logger)

@@ -49,7 +49,8 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
             string[] directories = options.WalPath is null ? [_layout.Member] : [_layout.Wal, _layout.Member];
             foreach (var directory in directories.Where(IsNonEmpty))
             {
-                var aside = $"{directory.TrimEnd('/')}{MovedAsideInfix}{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
+                var name = directory.TrimEnd('/', Path.DirectorySeparatorChar);
+                var aside = $"{name}{MovedAsideInfix}{now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
                 fileSystem.Rename(directory, aside);
                 fileSystem.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(aside))!);
                 moved.Add(aside);

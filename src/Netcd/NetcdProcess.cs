@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Netcd.Api;
 using Netcd.Api.Metrics;
@@ -12,6 +11,7 @@ using Netcd.Hosting;
 using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
+using Netcd.Platform;
 using Netcd.Proxying;
 using Netcd.Rejoining;
 using Netcd.Server;
@@ -37,7 +37,7 @@ internal sealed class NetcdProcess : IDisposable
     private readonly ILogger _logger;
     private readonly ILogger _serverLogger;
     private readonly TerminationSignal _signal;
-    private readonly PosixSignalRegistration _hangUp;
+    private readonly IDisposable _hangUp;
     private readonly RejectedConnectionLog _rejections;
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
@@ -57,7 +57,7 @@ internal sealed class NetcdProcess : IDisposable
         _logger = _loggers.CreateLogger("etcdmain");
         _serverLogger = _loggers.CreateLogger("etcdserver");
         _signal = new TerminationSignal(_log.Flush, _loggers.CreateLogger("osutil"));
-        _hangUp = SystemSignal.Handle(SystemSignal.HangUp, ReopenLogs);
+        _hangUp = SystemProcess.Current.Handle(ProcessSignal.HangUp, ReopenLogs);
         _rejections = new RejectedConnectionLog(TimeProvider.System, _loggers.CreateLogger("embed"));
         BugReport.WriteOnUnhandledException(_logger, _log);
     }
@@ -89,9 +89,8 @@ internal sealed class NetcdProcess : IDisposable
     }
 
     /// <summary>Handles SIGHUP, which logrotate sends after rotating the files, and a terminal sends when it closes.</summary>
-    private void ReopenLogs(PosixSignalContext signal)
+    private void ReopenLogs()
     {
-        signal.Cancel = true; // Otherwise the runtime terminates the process after this handler.
         foreach (var reopen in (Action[])[_log.Reopen, () => _audit?.Reopen()])
         {
             try
@@ -236,7 +235,7 @@ internal sealed class NetcdProcess : IDisposable
             _settings, ForAllowedHosts(host.ClientApi), _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
-        var server = new PortServer(ports, PortLimits.ForOpenFiles(FileDescriptors.Limit), _rejections, _loggers);
+        var server = new PortServer(ports, PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax), _rejections, _loggers);
         var serving = host.ServeAsync(server, clients.Handlers, () => WriteReady(member), stop.Token);
         if (await _signal.ArrivesBeforeAsync(serving))
         {
@@ -273,7 +272,7 @@ internal sealed class NetcdProcess : IDisposable
         using var proxy = new ProxyServer(
             settings, new RejoinTls(clientTls, peerTls, TimeProvider.System),
             new PeerTls(peerTls, TimeProvider.System, settings.PeerDomain(hostsAreKnown: true)), _meters, _loggers);
-        var limits = PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy();
+        var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
         var host = new ProxyHost(new PortServer(ports, limits, _rejections, _loggers), _signal);
         using var clients = ConsoleHandlers.Create(settings, ForAllowedHosts(proxy.Clients), meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);

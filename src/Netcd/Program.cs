@@ -4,6 +4,7 @@ using Netcd.Check;
 using Netcd.Configuration;
 using Netcd.Gateway;
 using Netcd.Logging;
+using Netcd.Platform.Windows;
 
 namespace Netcd;
 
@@ -13,7 +14,25 @@ internal static class Program
     private const string NoGrpcProxy =
         "netcd has no grpc-proxy (run 'etcd grpc-proxy' with the same flags: it works in front of netcd; or use 'netcd gateway start')";
 
-    private static async Task<int> Main(string[] args)
+    private const string NoServiceManager =
+        "'netcd service' runs only when the service manager of Windows starts it (use 'sc.exe start', or leave out 'service')";
+
+    private static Task<int> Main(string[] args) => args is ["service", .. var rest] ? RunAsServiceAsync(rest) : DispatchAsync(args);
+
+    private static Task<int> RunAsServiceAsync(string[] args)
+    {
+        return OperatingSystem.IsWindows() && WindowsService.Run(Serve) is { } exitCode
+            ? Task.FromResult(exitCode)
+            : ReportAsync(new CommandLine.Invalid(Syntax: [], [NoServiceManager]));
+
+        int Serve()
+        {
+            Environment.CurrentDirectory = AppContext.BaseDirectory; // A service starts in System32, which is no place for data.
+            return DispatchAsync(args).GetAwaiter().GetResult();
+        }
+    }
+
+    private static async Task<int> DispatchAsync(string[] args)
     {
         if (args is ["gateway", .. var rest])
         {

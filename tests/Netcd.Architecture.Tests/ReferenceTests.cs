@@ -12,6 +12,7 @@ public sealed class ReferenceTests
         ["Netcd.Wire"] = [],
         ["Netcd.Raft"] = ["Netcd.Wire"],
         ["Netcd.GoText"] = [],
+        ["Netcd.Platform"] = [],
         ["Netcd.Client"] = [],
         ["Netcd.Client.V3"] = [],
         ["Netcd.Aspire.Hosting"] = [],
@@ -20,24 +21,28 @@ public sealed class ReferenceTests
         ["Netcd.Store"] = ["Netcd.GoText"],
         ["Netcd.Mvcc"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText"],
-        ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft"],
+        ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Platform"],
         ["Netcd.Transport"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Http"],
 
         // Level 2: one member, without HTTP.
-        ["Netcd.Server"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport"],
+        ["Netcd.Server"] =
+            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport", "Netcd.Platform"],
 
         // The web console, which works with any API server.
         ["Netcd.Console"] = ["Netcd.Http"],
 
         // Level 3: the HTTP API.
         ["Netcd.Api"] =
-            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server"],
+        [
+            "Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
+            "Netcd.Platform",
+        ],
 
         // The tools for a cluster from outside, and for data directories, whose log they replay with the server's applier.
         ["Netcd.Ctl"] =
         [
             "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk",
-            "Netcd.Server",
+            "Netcd.Server", "Netcd.Platform",
         ],
 
         // The v3 API.
@@ -50,7 +55,7 @@ public sealed class ReferenceTests
         ["Netcd.Embedded"] =
         [
             "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
-            "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire",
+            "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire", "Netcd.Platform",
         ],
         ["Netcd.Extensions.Configuration"] = ["Netcd.Client"],
         ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Embedded"],
@@ -60,7 +65,7 @@ public sealed class ReferenceTests
         ["Netcd"] =
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
-            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3",
+            "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
         ],
     };
 

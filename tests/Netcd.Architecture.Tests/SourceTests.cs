@@ -55,9 +55,27 @@ public sealed partial class SourceTests
             where logs.Count() > 1
             select string.Join(", ", logs));
 
+    /// <summary>Tests and benchmarks run only on Linux, and may call it directly.</summary>
+    [Fact]
+    public void Only_the_platform_layer_makes_system_calls()
+    {
+        var callers =
+            from project in Repository.Projects
+            where project.IsSource
+            from file in project.SourceFiles
+            where SystemCall().IsMatch(File.ReadAllText(file))
+            select (Project: project.Name, File: file);
+
+        Assert.Contains(callers, static caller => caller.Project == "Netcd.Platform");
+        Assert.DoesNotContain(callers, static caller => caller.Project != "Netcd.Platform");
+    }
+
     private static ILookup<string, string> TopLevelTypes() => Files
         .SelectMany(static file => TypeDeclaration().Matches(File.ReadAllText(file)), static (file, type) => (file, type))
         .ToLookup(static found => found.type.Groups["name"].Value, static found => found.file);
+
+    [GeneratedRegex(@"\b(?:DllImport|LibraryImport|NativeLibrary)\b|delegate\* unmanaged|""/proc/\w|""/bin/sh|""/dev/tty")]
+    private static partial Regex SystemCall();
 
     [GeneratedRegex("(\"{3,}).*?\\1", RegexOptions.Singleline)]
     private static partial Regex RawString();

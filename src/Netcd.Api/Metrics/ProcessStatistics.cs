@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Netcd.Platform;
 
 namespace Netcd.Api.Metrics;
 
@@ -7,25 +7,9 @@ namespace Netcd.Api.Metrics;
 /// <remarks>No public member mentions <see cref="Process"/>, so that its assembly is loaded on first use instead of at startup.</remarks>
 internal static class ProcessStatistics
 {
-    private const string LimitName = "Max open files";
+    public static long OpenFiles() => SystemProcess.Current.CountOpenFiles();
 
-    public static long OpenFiles() => Directory.Exists("/proc/self/fd")
-        ? Directory.EnumerateFileSystemEntries("/proc/self/fd").LongCount()
-        : 0;
-
-    /// <summary>Returns the soft limit on open files, or 0 if it cannot be read.</summary>
-    public static long OpenFilesMax()
-    {
-        if (!File.Exists("/proc/self/limits"))
-        {
-            return 0;
-        }
-
-        var line = File.ReadLines("/proc/self/limits")
-            .FirstOrDefault(line => line.StartsWith(LimitName, StringComparison.Ordinal));
-        var soft = line?[LimitName.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault();
-        return long.TryParse(soft, CultureInfo.InvariantCulture, out var limit) ? limit : 0;
-    }
+    public static long OpenFilesMax() => SystemProcess.Current.OpenFilesMax;
 
     /// <summary>Returns the resident set size.</summary>
     public static double ResidentBytes() => Read(static process => process.WorkingSet64);

@@ -1,34 +1,30 @@
-using System.Globalization;
 using System.Text;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>Accesses this process's command line as the kernel stores it, where every user can read it.</summary>
 internal static class ProcessCommandLine
 {
-    private const string CommandLineFile = "/proc/self/cmdline";
-    private const int ArgStartField = 48; // The 1-based position of arg_start in /proc/self/stat; see proc(5).
-
+    private static readonly byte[]? Line = SystemProcess.Current.ReadCommandLine();
     private static readonly string[] FlagsWithPassword = ["username", "u", "to-username", "user", "dest-user"];
     private static readonly string[] PasswordFlags = ["password", "dest-password", "new-user-password"];
 
     /// <summary>Returns the name that the program was invoked as, with its path.</summary>
-    public static string InvokedAs() => File.Exists(CommandLineFile)
-        ? File.ReadAllText(CommandLineFile).Split('\0')[0]
-        : Environment.GetCommandLineArgs()[0];
+    public static string InvokedAs() => Line is null ? Environment.GetCommandLineArgs()[0] : Encoding.UTF8.GetString(Line).Split('\0')[0];
 
     /// <summary>
     /// Returns the arguments with invalid UTF-8 bytes preserved. <paramref name="decoded"/> holds them as .NET decoded them.
     /// </summary>
     public static string[] WithRawBytes(string[] decoded)
     {
-        if (!File.Exists(CommandLineFile) || !decoded.Any(word => word.Contains('\ufffd', StringComparison.Ordinal)))
+        if (Line is null || !decoded.Any(word => word.Contains('\ufffd', StringComparison.Ordinal)))
         {
             return decoded;
         }
 
         var words = new List<string>();
-        var rest = File.ReadAllBytes(CommandLineFile).AsSpan();
+        var rest = Line.AsSpan();
         while (rest.IndexOf((byte)0) is var end and >= 0)
         {
             words.Add(ArgumentBytes.Decode(rest[..end]));
@@ -39,33 +35,11 @@ internal static class ProcessCommandLine
     }
 
     /// <summary>Overwrites the passwords in the command line, so that process listings do not show them.</summary>
-    /// <remarks>
-    /// The only way is to write to the memory that the kernel reads them from. If that is denied, the command still works.
-    /// </remarks>
     public static void HidePasswords()
     {
-        try
+        if (PasswordsIn(Line ?? []).ToArray() is [_, ..] ranges)
         {
-            var line = File.ReadAllBytes(CommandLineFile);
-            var ranges = PasswordsIn(line).ToArray();
-            if (ranges.Length == 0)
-            {
-                return;
-            }
-
-            // The program name, in parentheses, may contain spaces.
-            var status = File.ReadAllText("/proc/self/stat");
-            var begin = long.Parse(
-                status[(status.LastIndexOf(')') + 2)..].Split(' ')[ArgStartField - 3], CultureInfo.InvariantCulture);
-            using var memory = File.OpenHandle("/proc/self/mem", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-            foreach (var range in ranges)
-            {
-                RandomAccess.Write(
-                    memory, Enumerable.Repeat((byte)'x', range.End.Value - range.Start.Value).ToArray(), begin + range.Start.Value);
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException or NotSupportedException)
-        {
+            SystemProcess.Current.MaskCommandLine(ranges);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Ctl.CommandLine;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Connections;
 
@@ -18,7 +19,7 @@ internal static class CertificateFlags
         var caFile = FileOf(call, "ca-file", "cacert");
         if (caFile.Length > 0)
         {
-            SystemTrustStore.Disable();
+            SystemProcess.Current.SkipSystemTrustStore();
         }
 
         return Load(options, caFile, FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));

@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Connections;
 
@@ -32,7 +33,7 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
         // The destination of make-mirror may need the system's CAs.
         if (flags.IsGiven("cacert") && call.Flags.Find("dest-cacert") is null)
         {
-            SystemTrustStore.Disable();
+            SystemProcess.Current.SkipSystemTrustStore();
         }
 
         var target = Of(call, endpoints, flags, prefix: "", requestTimeout);

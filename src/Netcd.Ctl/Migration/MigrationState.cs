@@ -37,7 +37,7 @@ internal sealed record MigrationState(string Top, IReadOnlyList<string> Members,
 
     public ByteString Encode()
     {
-        using var text = new StringWriter();
+        using var text = new StringWriter { NewLine = "\n" };
         JsonLine.Print(text, json =>
         {
             json.WriteString("v2Key", Top);

@@ -1,5 +1,6 @@
 using System.Text;
 using Netcd.Ctl.CommandLine;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Output;
 
@@ -10,14 +11,15 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
     /// <summary>Opens the standard streams of this process.</summary>
     public static Terminal OfProcess()
     {
-        StdioStream.ReserveClosedDescriptors();
-        var canMoveCursor = Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
-        return new(Console.OpenStandardInput(), WriterOf(descriptor: 1), WriterOf(descriptor: 2))
+        var system = SystemConsole.Current;
+        system.ReserveClosedStreams();
+        var isOutputTerminal = system.TryEnableEscapes(StandardOutputKind.Output);
+        return new(system.OpenInput(), WriterOf(StandardOutputKind.Output), WriterOf(StandardOutputKind.Error))
         {
             IsProcessConsole = true,
-            IsErrorTerminal = canMoveCursor && !Console.IsErrorRedirected,
-            IsOutputTerminal = canMoveCursor && !Console.IsOutputRedirected,
-            UsesColor = canMoveCursor && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "",
+            IsErrorTerminal = system.TryEnableEscapes(StandardOutputKind.Error),
+            IsOutputTerminal = isOutputTerminal,
+            UsesColor = isOutputTerminal && Environment.GetEnvironmentVariable("NO_COLOR") is null or "",
         };
     }
 
@@ -65,8 +67,8 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
     /// <summary>Prompts for a password without echoing it.</summary>
     public string PromptForPassword(string prompt)
     {
-        using var keyboard = !Console.IsInputRedirected ? NoEchoInput.FromStandardInput()
-            : IsProcessConsole && IsInputConsumed ? NoEchoInput.FromControllingTerminal()
+        using var keyboard = !Console.IsInputRedirected ? SystemConsole.Current.OpenInputWithoutEcho()
+            : IsProcessConsole && IsInputConsumed ? SystemConsole.Current.OpenTerminalWithoutEcho()
             : null;
 
         // Keep the prompt out of a file or pipe that expects the command's output.
@@ -86,8 +88,8 @@ internal sealed class Terminal(Stream input, TextWriter output, TextWriter error
         input.Dispose();
     }
 
-    private static StreamWriter WriterOf(int descriptor) =>
-        new(new StdioStream(descriptor), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
+    private static StreamWriter WriterOf(StandardOutputKind kind) =>
+        new(new StdioStream(kind), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
 
     private static string ReadLine(Stream input)
     {

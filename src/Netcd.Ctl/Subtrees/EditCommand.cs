@@ -7,6 +7,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Keys;
 using Netcd.Ctl.Output;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Subtrees;
 
@@ -120,11 +121,12 @@ internal static class EditCommand
 
     private static async Task OpenEditorAsync(Invocation call, string file)
     {
-        var editor = new[] { call.Variable("VISUAL"), call.Variable("EDITOR"), "vi" }.First(name => name.Length > 0);
+        var editor = new[] { call.Variable("VISUAL"), call.Variable("EDITOR"), SystemProcess.Current.DefaultEditor }
+            .First(name => name.Length > 0);
         try
         {
             // Run it through a shell, because the variable may include options: "code --wait".
-            using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"{editor} \"$1\"", "sh", file]));
+            using var process = Process.Start(SystemProcess.Current.ShellCommand(editor, file));
             await process!.WaitForExitAsync().ConfigureAwait(false);
             if (process.ExitCode != 0)
             {
@@ -157,5 +159,7 @@ internal static class EditCommand
 
     /// <summary>Removes the trailing newline that editors add, unless the original value had one.</summary>
     private static string TrimEditorNewline(string edited, string before) =>
-        edited.EndsWith('\n') && !before.EndsWith('\n') ? edited[..^1] : edited;
+        !edited.EndsWith('\n') || before.EndsWith('\n') ? edited
+        : edited.EndsWith(Environment.NewLine, StringComparison.Ordinal) ? edited[..^Environment.NewLine.Length]
+        : edited[..^1];
 }

@@ -15,7 +15,8 @@ internal static class SubtreeJson
     public static string Write(IReadOnlyList<SubtreeEntry> entries, bool isIndented)
     {
         var output = new ArrayBufferWriter<byte>();
-        var options = new JsonWriterOptions { Indented = isIndented, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        var encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
+        var options = new JsonWriterOptions { Indented = isIndented, NewLine = "\n", Encoder = encoder };
         using (var json = new Utf8JsonWriter(output, options))
         {
             json.WriteStartObject();

@@ -2,23 +2,17 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Netcd.Ctl.CommandLine;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.V3;
 
 /// <summary>Runs the user's command for <c>watch</c> and <c>lock</c>, with this process's output and an empty input.</summary>
 internal static class ExternalCommand
 {
-    private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
     /// <summary>Returns the exit code and, unless it is zero, the failure in Go's words.</summary>
     public static async Task<(int ExitCode, string? Problem)> RunAsync(IReadOnlyList<string> words, Dictionary<string, string> variables)
     {
-        // .NET would also search the working directory and that of this program.
-        var file = words[0].Contains('/', StringComparison.Ordinal)
-            ? Path.GetFullPath(words[0])
-            : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted)
-                .Select(folder => Path.Combine(folder, words[0])).FirstOrDefault(IsExecutable);
-        if (file is null)
+        if (SystemProcess.Current.FindProgram(words[0]) is not { } file)
         {
             return (V3Exit.Failure, $"exec: {GoStrings.Quote(words[0])}: executable file not found in $PATH");
         }
@@ -41,7 +35,4 @@ internal static class ExternalCommand
             return (V3Exit.Failure, $"fork/exec {words[0]}: {Marshal.GetPInvokeErrorMessage(failure.NativeErrorCode).ToLowerInvariant()}");
         }
     }
-
-    private static bool IsExecutable(string file) =>
-        File.Exists(file) && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Executable) != 0);
 }

@@ -6,6 +6,7 @@ using System.Text;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Keys;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Watching;
 
@@ -15,8 +16,8 @@ internal static class ExecWatchCommand
 {
     private const string ValueVariable = "ETCD_WATCH_VALUE";
 
-    // Linux's MAX_ARG_STRLEN, minus the name, the equals sign and the terminating NUL.
-    private static readonly int ValueLengthMax = 131072 - ValueVariable.Length - 2;
+    // The system's limit, minus the name, the equals sign and the terminating NUL.
+    private static readonly int ValueLengthMax = SystemProcess.Current.VariableBytesMax - ValueVariable.Length - 2;
 
     public static async Task<int> RunAsync(Invocation call)
     {

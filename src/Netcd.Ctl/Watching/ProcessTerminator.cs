@@ -1,13 +1,11 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.Watching;
 
-/// <summary>Stops a child process with SIGTERM, and kills it if it does not exit in time.</summary>
+/// <summary>Stops a child process with SIGTERM, and kills it if it does not exit in time. On Windows, kills it at once.</summary>
 internal static class ProcessTerminator
 {
-    private const int Sigterm = 15;
-
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
     public static async Task TerminateAsync(Process program)
@@ -17,8 +15,7 @@ internal static class ProcessTerminator
             return;
         }
 
-        _ = SendSignal(program.Id, Sigterm); // This fails harmlessly if the process has just exited.
-        using var timeout = new CancellationTokenSource(GracePeriod);
+        using var timeout = new CancellationTokenSource(SystemProcess.Current.TryRequestExit(program.Id) ? GracePeriod : TimeSpan.Zero);
         try
         {
             await program.WaitForExitAsync(timeout.Token).ConfigureAwait(false);
@@ -29,8 +26,4 @@ internal static class ProcessTerminator
             await program.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
-
-    [DllImport("libc", EntryPoint = "kill")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int SendSignal(int process, int signal);
 }

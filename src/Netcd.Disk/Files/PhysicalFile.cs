@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Netcd.Platform;
 
 namespace Netcd.Disk.Files;
 
@@ -55,46 +56,17 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 
     public void Sync()
     {
-        if (OperatingSystem.IsLinux())
+        try
         {
-            SystemErrors.ThrowIfFailed(UnixCalls.DataSync(_handle), Path, "sync");
-            return;
+            SystemFiles.Current.Sync(_handle);
         }
-
-        SystemErrors.Guard(Path, "sync", () =>
+        catch (IOException failure)
         {
-            RandomAccess.FlushToDisk(_handle);
-            return Path;
-        });
+            throw SystemErrors.Translate(failure, Path, "sync", offset: null);
+        }
     }
 
-    public bool TryLock()
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return true; // On Windows, the share mode already excludes other writers.
-        }
-
-        return IsLockAcquired(UnixCalls.Lock(_handle)) &&
-            (!OperatingSystem.IsLinux() || IsLockAcquired(UnixCalls.LockOpenFile(_handle)));
-    }
+    public bool TryLock() => SystemErrors.Guard(Path, "lock", () => SystemFiles.Current.TryLock(_handle));
 
     public void Dispose() => stream.Dispose();
-
-    private bool IsLockAcquired(int error)
-    {
-        // Like etcd, continue on a network file system that does not support locks.
-        if (error is UnixCalls.NotSupported or UnixCalls.NoSystemCall or UnixCalls.InvalidArgument)
-        {
-            return true;
-        }
-
-        if (error is UnixCalls.TryAgain or UnixCalls.AccessDenied)
-        {
-            return false;
-        }
-
-        SystemErrors.ThrowIfFailed(error, Path, "lock");
-        return true;
-    }
 }

@@ -1,54 +1,25 @@
-using Microsoft.Win32.SafeHandles;
+using Netcd.Platform;
 
 namespace Netcd.Disk.Files;
 
 /// <summary>The real file system.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode OwnerOnlyDirectory = OwnerOnly | UnixFileMode.UserExecute;
+    private static SystemFiles Files => SystemFiles.Current;
 
-    private const UnixFileMode Everyone = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupWrite |
-        UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
-
-    public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard(path, "open", () =>
+    public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard<IFile>(path, "open", () => new PhysicalFile(path, use switch
     {
-        if (use == FileOpenMode.Observe && !OperatingSystem.IsWindows())
-        {
-            SystemErrors.ThrowIfFailed(UnixCalls.OpenUnlocked(path, FileAccess.Read, out var file), path, "open");
-            return new PhysicalFile(path, new FileStream(file, FileAccess.Read, bufferSize: 0));
-        }
-
-        var reads = use is FileOpenMode.Read or FileOpenMode.Observe;
-        var create = use is FileOpenMode.CreatePrivate or FileOpenMode.CreateShared;
-        var options = new FileStreamOptions
-        {
-            Mode = create ? FileMode.Create : FileMode.Open,
-            Access = reads ? FileAccess.Read : FileAccess.ReadWrite,
-            // On Unix, TryLock takes the lock. On Windows, the share mode excludes a second writer.
-            Share = OperatingSystem.IsWindows() && !reads
-                ? FileShare.Read | FileShare.Delete
-                : FileShare.ReadWrite | FileShare.Delete,
-            BufferSize = 0,
-        };
-        if (create && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = use == FileOpenMode.CreatePrivate ? OwnerOnly : Everyone;
-        }
-
-        return (IFile)new PhysicalFile(path, new FileStream(path, options));
-    });
+        FileOpenMode.Observe => new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0),
+        FileOpenMode.Read => Files.Open(path, FileAccess.Read),
+        FileOpenMode.Edit => Files.Open(path, FileAccess.ReadWrite),
+        _ => Files.Create(path, isPrivate: use == FileOpenMode.CreatePrivate),
+    }));
 
     public bool FileExists(string path) => Attributes(path) is { } found && !found.HasFlag(FileAttributes.Directory);
 
     public bool DirectoryExists(string path) => Attributes(path) is { } found && found.HasFlag(FileAttributes.Directory);
 
-    public void CreateDirectory(string path) => SystemErrors.Guard(path, "create", () =>
-    {
-        return OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(path)
-            : Directory.CreateDirectory(path, OwnerOnlyDirectory);
-    });
+    public void CreateDirectory(string path) => SystemErrors.Guard(path, "create", Files.CreatePrivateDirectory);
 
     public IReadOnlyList<string> List(string path) => SystemErrors.Guard(path, "list", () =>
     {
@@ -62,56 +33,15 @@ public sealed class PhysicalFileSystem : IFileSystem
         return names;
     });
 
-    public void Rename(string from, string to) => SystemErrors.Guard(from, "rename", () =>
-    {
-        if (Directory.Exists(from))
-        {
-            Directory.Move(from, to);
-        }
-        else
-        {
-            File.Move(from, to, overwrite: true);
-        }
+    public void Rename(string from, string to) => SystemErrors.Guard(from, "rename", path => Files.Rename(path, to));
 
-        return to;
-    });
-
-    public void DeleteFile(string path) => SystemErrors.Guard(path, "delete", () =>
-    {
-        File.Delete(path);
-        return path;
-    });
+    public void DeleteFile(string path) => SystemErrors.Guard(path, "delete", Files.Delete);
 
     public RetiredFile? Retire(string path) => RetiredFile.TryOpen(path);
 
-    public IDisposable? TryLockDirectory(string path)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return Stream.Null;
-        }
+    public IDisposable? TryLockDirectory(string path) => SystemErrors.Guard(path, "open", () => Files.TryLockDirectory(path));
 
-        var directory = OpenDirectory(path);
-        var error = UnixCalls.Lock(directory);
-        if (error is not (UnixCalls.TryAgain or UnixCalls.AccessDenied))
-        {
-            return directory; // Like etcd, also continue if the file system does not support locks.
-        }
-
-        directory.Dispose();
-        return null;
-    }
-
-    public void SyncDirectory(string path)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return; // NTFS journals directory entries, and there is no call to sync them.
-        }
-
-        using var directory = OpenDirectory(path);
-        SystemErrors.ThrowIfFailed(UnixCalls.Sync(directory), path, "sync");
-    }
+    public void SyncDirectory(string path) => SystemErrors.Guard(path, "sync", Files.SyncDirectory);
 
     /// <summary>Returns null if the path does not exist. File.Exists would also return false when the lookup fails.</summary>
     private static FileAttributes? Attributes(string path) => SystemErrors.Guard(path, "find", () =>
@@ -125,10 +55,4 @@ public sealed class PhysicalFileSystem : IFileSystem
             return (FileAttributes?)null;
         }
     });
-
-    private static SafeFileHandle OpenDirectory(string path)
-    {
-        SystemErrors.ThrowIfFailed(UnixCalls.OpenDirectory(path, out var directory), path, "open");
-        return directory;
-    }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Netcd.Platform;
 
 namespace Netcd.Disk.Files;
 
@@ -16,12 +17,19 @@ public sealed class RetiredFile : IDisposable
     /// Opens the file. Returns null if it is small, is a symbolic link or cannot be opened, or outside Linux. The system then frees it
     /// as usual.
     /// </summary>
-    internal static RetiredFile? TryOpen(string path) =>
-        OperatingSystem.IsLinux()
-        && new FileInfo(path) is { Exists: true, Length: > StepBytes, LinkTarget: null }
-        && UnixCalls.OpenUnlocked(path, FileAccess.Write, out var file) == 0
-            ? new RetiredFile(file)
-            : null;
+    internal static RetiredFile? TryOpen(string path)
+    {
+        try
+        {
+            return SystemFiles.Current.DetectsLastReference && new FileInfo(path) is { Exists: true, Length: > StepBytes, LinkTarget: null }
+                ? new RetiredFile(SystemFiles.Current.OpenUnlocked(path, FileAccess.Write))
+                : null;
+        }
+        catch (SystemCallException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>
     /// Frees the blocks, unless a backup has a hard link to the file or has it open. Call it only after the directory has been synced:
@@ -32,7 +40,7 @@ public sealed class RetiredFile : IDisposable
     {
         try
         {
-            if (!UnixCalls.IsUnlinked(_file) || !UnixCalls.IsOnlyDescriptor(_file))
+            if (!SystemFiles.Current.IsLastReference(_file))
             {
                 return false;
             }
@@ -45,9 +53,9 @@ public sealed class RetiredFile : IDisposable
 
             return true;
         }
-        catch (Exception failure) when (SystemErrors.IsIoError(failure) || failure is EntryPointNotFoundException)
+        catch (Exception failure) when (SystemErrors.IsIoError(failure))
         {
-            return false; // C libraries before glibc 2.28 and musl 1.2.5 lack statx.
+            return false;
         }
     }
 

@@ -1,12 +1,15 @@
-using System.Runtime.InteropServices;
+using Netcd.Platform;
 
 namespace Netcd.Disk.Files;
 
 /// <summary>Translates errno values and .NET exceptions to <see cref="DiskFailedException"/>.</summary>
 internal static class SystemErrors
 {
-    private const int WindowsSharingViolation = unchecked((int)0x80070020);
-    private const int WindowsDiskFull = unchecked((int)0x80070070);
+    public static void Guard(string path, string operation, Action<string> body) => Guard(path, operation, () =>
+    {
+        body(path);
+        return path;
+    });
 
     public static T Guard<T>(string path, string operation, Func<T> body)
     {
@@ -29,41 +32,29 @@ internal static class SystemErrors
         {
             UnauthorizedAccessException => DiskError.Denied,
             FileNotFoundException or DirectoryNotFoundException => DiskError.NotFound,
-            _ => failure.HResult switch
-            {
-                WindowsSharingViolation => DiskError.Locked,
-                WindowsDiskFull => DiskError.Full,
-                var number => Classify(number),
-            },
+            IOException other => Classify(SystemFiles.Current.ErrnoOf(other)),
+            _ => DiskError.Other,
         };
         return new DiskFailedException(path, operation, offset, error, Describe(error, failure));
     }
 
-    public static void ThrowIfFailed(int error, string path, string operation)
+    private static DiskError Classify(Errno errno) => errno switch
     {
-        if (error != 0)
-        {
-            var text = Marshal.GetPInvokeErrorMessage(error);
-            throw new DiskFailedException(path, operation, offset: null, Classify(error), $"{text} (error {error})");
-        }
-    }
-
-    private static DiskError Classify(int number) => number switch
-    {
-        UnixCalls.InputOutput => DiskError.InputOutput,
-        UnixCalls.NoSpace or UnixCalls.QuotaExceeded => DiskError.Full,
-        UnixCalls.ReadOnlyFileSystem => DiskError.ReadOnly,
-        UnixCalls.AccessDenied or UnixCalls.NotPermitted => DiskError.Denied,
-        UnixCalls.NoEntry => DiskError.NotFound,
-        UnixCalls.NotADirectory or UnixCalls.IsADirectory => DiskError.WrongKind,
-        UnixCalls.TryAgain => DiskError.Locked,
-        UnixCalls.TooManyOpenFiles or UnixCalls.FileTableOverflow => DiskError.TooManyOpenFiles,
+        Errno.InputOutput => DiskError.InputOutput,
+        Errno.NoSpace or Errno.QuotaExceeded => DiskError.Full,
+        Errno.ReadOnlyFileSystem => DiskError.ReadOnly,
+        Errno.AccessDenied or Errno.NotPermitted => DiskError.Denied,
+        Errno.NoEntry => DiskError.NotFound,
+        Errno.NotADirectory or Errno.IsADirectory => DiskError.WrongKind,
+        Errno.WouldBlock => DiskError.Locked,
+        Errno.TooManyOpenFiles or Errno.FileTableOverflow => DiskError.TooManyOpenFiles,
         _ => DiskError.Other,
     };
 
     /// <summary>Returns the system's message for the kind of error. .NET's own messages repeat the path.</summary>
     private static string Describe(DiskError error, Exception failure) => error switch
     {
+        _ when failure is SystemCallException call => $"{call.Message} (error {call.Number})",
         DiskError.Denied => "permission denied",
         DiskError.NotFound => "no such file or directory",
         DiskError.Locked => "another process holds it",

@@ -1,5 +1,5 @@
-using System.Net.Security;
 using Netcd.Host.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Embedded.Tls;
 
@@ -14,7 +14,7 @@ internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
     };
 
     public TlsMaterial Current { get; } = new(
-        SslStreamCertificateContext.Create(tls.Certificate, tls.Intermediates, offline: true), tls.Authorities ?? [], Revoked: null)
+        SystemTls.CreateContext(tls.Certificate, tls.Intermediates), tls.Authorities ?? [], Revoked: null)
     {
         TrustsSystem = tls.Authorities is null,
     };

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Netcd.Platform;
 
 namespace Netcd.Server.Instruments;
 
@@ -36,7 +37,7 @@ internal static class SpaceInstruments
         try
         {
             var used = new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(LengthOf);
-            return (used, new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace);
+            return (used, SystemFiles.Current.FreeBytes(directory));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

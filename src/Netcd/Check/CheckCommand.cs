@@ -4,6 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Host.Tls;
 using Netcd.Logging;
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server.Storage;
 using Netcd.Tls;
@@ -46,7 +47,7 @@ internal static class CheckCommand
             report.Add(DirectoryTitle, [.. Describe(settings, directory, V2Deprecation.FindForbiddenData(settings, files))]);
             report.Add("Memory and disk", [
                 .. ResourceCheck.Memory(directory, MemoryBudget.OfThisProcess, settings.V3?.QuotaBytes ?? -1),
-                ResourceCheck.Disk(directory, new DriveInfo(Path.GetFullPath(settings.DataDir)).AvailableFreeSpace)]);
+                ResourceCheck.Disk(directory, SystemFiles.Current.FreeBytes(settings.DataDir))]);
             return directory;
         }
         catch (Exception failure) when (failure is DiskFailedException or UnauthorizedAccessException)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server;
 
@@ -23,8 +24,7 @@ internal static class VersionText
         $"netcd Version: {Version} (commit {Commit})",
         $"etcd Version: {EtcdVersion}",
         $".NET Version: {Environment.Version}",
-        $".NET OS/Arch: {(OperatingSystem.IsLinux() ? "linux" : "other")}/" +
-            $"{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
+        $".NET OS/Arch: {SystemProcess.Current.SystemName}/{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
     ];
 
     /// <summary>The output of --version.</summary>

@@ -8,6 +8,7 @@ using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
+using Netcd.Platform;
 using Netcd.Tls;
 
 namespace Netcd.Gateway;
@@ -43,8 +44,8 @@ internal static class GatewayCommand
         using var log = LogOutputs.Open("default", "--log-outputs", LogFormat.Capnslog);
         using var loggers = new EtcdLoggerFactory(log, new LogLevels(EtcdLevel.Info), TimeProvider.System);
         using var signal = new TerminationSignal(log.Flush, loggers.CreateLogger("osutil"));
-        using var hangUp = SystemSignal.Handle(
-            SystemSignal.HangUp, static context => context.Cancel = true); // logrotate sends SIGHUP to every process named netcd.
+        using var hangUp = SystemProcess.Current.Handle(
+            ProcessSignal.HangUp, static () => { }); // logrotate sends SIGHUP to every process named netcd.
         var logger = loggers.CreateLogger("tcpproxy");
         try
         {
@@ -58,7 +59,8 @@ internal static class GatewayCommand
 
             var endPoints = urls.Select(url => new DnsEndPoint(url.Host, url.Port)).ToArray();
             var balancer = new GatewayBalancer(endPoints, flags.Get(GatewayFlags.RetryDelay), TimeProvider.System, logger);
-            await using var listeners = new HttpListeners(PortLimits.ForOpenFiles(FileDescriptors.Limit).ForProxy().Clients, loggers);
+            var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
+            await using var listeners = new HttpListeners(limits.Clients, loggers);
             listeners.Add(Listen(listenEndPoint), new GatewayConnection(balancer));
             await listeners.StartAsync(CancellationToken.None);
             var endPointList = string.Join(' ', endPoints.Select(place => $"{place.Host}:{place.Port}"));

@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
+using Netcd.Platform;
 
 namespace Netcd.Hosting;
 
@@ -13,7 +13,7 @@ internal sealed class TerminationSignal : IDisposable
     private readonly TaskCompletionSource<string> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Action _beforeForcedExit;
     private readonly ILogger _logger;
-    private readonly PosixSignalRegistration[] _registrations;
+    private readonly IDisposable[] _registrations;
     private int _signalNumber;
 
     public TerminationSignal(Action beforeForcedExit, ILogger logger)
@@ -22,8 +22,8 @@ internal sealed class TerminationSignal : IDisposable
         _logger = logger;
         _registrations =
         [
-            SystemSignal.Handle(SystemSignal.Terminate, context => Receive(context, SystemSignal.Terminate, "terminated")),
-            SystemSignal.Handle(SystemSignal.Interrupt, context => Receive(context, SystemSignal.Interrupt, "interrupt")),
+            SystemProcess.Current.Handle(ProcessSignal.Terminate, () => Receive(ProcessSignal.Terminate, "terminated")),
+            SystemProcess.Current.Handle(ProcessSignal.Interrupt, () => Receive(ProcessSignal.Interrupt, "interrupt")),
         ];
     }
 
@@ -41,9 +41,9 @@ internal sealed class TerminationSignal : IDisposable
     }
 
     /// <summary>
-    /// Terminates this process with the signal it received. Returns only if that is impossible, as for PID 1 in a container.
+    /// Terminates this process with the signal it received. Returns only if that is impossible, as for PID 1 or a Windows service.
     /// </summary>
-    public void TerminateProcess() => SystemSignal.TerminateWith(_signalNumber);
+    public void TerminateProcess() => SystemProcess.Current.TerminateWith((ProcessSignal)_signalNumber);
 
     public void Dispose()
     {
@@ -53,10 +53,9 @@ internal sealed class TerminationSignal : IDisposable
         }
     }
 
-    private void Receive(PosixSignalContext context, int number, string name)
+    private void Receive(ProcessSignal signal, string name)
     {
-        context.Cancel = true; // Otherwise the runtime terminates the process after this handler.
-        if (Interlocked.CompareExchange(ref _signalNumber, number, comparand: 0) == 0)
+        if (Interlocked.CompareExchange(ref _signalNumber, (int)signal, comparand: 0) == 0)
         {
             _received.SetResult(name);
             return;

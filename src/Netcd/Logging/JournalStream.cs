@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using Netcd.Platform;
 
 namespace Netcd.Logging;
 
@@ -19,20 +20,21 @@ internal sealed class JournalStream : WriteOnlyStream
     /// <summary>Whether systemd has connected stderr to the journal. If so, entries are sent natively, with their level.</summary>
     public static bool IsStderrConnected => Environment.GetEnvironmentVariable("JOURNAL_STREAM") is { } stream
         && File.Exists(SocketPath)
-        && IsStderr(stream, File.ResolveLinkTarget("/proc/self/fd/2", returnFinalTarget: false)?.Name);
+        && IsStderr(stream, SystemProcess.Current.ReadStandardErrorTarget());
 
     /// <exception cref="IOException">The journal's socket is unavailable.</exception>
     public static JournalStream Open(string path = SocketPath)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        Socket? socket = null;
         try
         {
+            socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified); // Windows has no such sockets.
             socket.Connect(new UnixDomainSocketEndPoint(path));
             return new JournalStream(socket);
         }
         catch (SocketException failure)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new IOException(
                 $"can't find journal (dial unixgram {path}: {failure.Message}); give --log-outputs=stderr where systemd does not run");
         }

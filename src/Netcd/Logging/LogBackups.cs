@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Compression;
+using Netcd.Platform;
 
 namespace Netcd.Logging;
 
@@ -54,14 +55,8 @@ internal sealed class LogBackups(string path, LogRotation rotation, TimeProvider
     /// <summary>Deletes the original last, so that the next purge repeats an interrupted compression.</summary>
     private static void Compress(string file)
     {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = File.GetUnixFileMode(file);
-        }
-
         using (var original = File.OpenRead(file))
-        using (var gzip = new GZipStream(new FileStream(file + Compressed, options), CompressionLevel.Fastest))
+        using (var gzip = new GZipStream(SystemFiles.Current.CreateLike(file + Compressed, file), CompressionLevel.Fastest))
         {
             original.CopyTo(gzip);
         }

@@ -1,31 +1,10 @@
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
-using Microsoft.Win32.SafeHandles;
+using Netcd.Platform;
 
 namespace Netcd.Logging;
 
 /// <summary>An append-only log file that can be reopened by path. It may be a named pipe that has no reader yet. Thread-safe.</summary>
-internal sealed partial class LogFile : WriteOnlyStream
+internal sealed class LogFile : WriteOnlyStream
 {
-    // Linux constants for open, fcntl, errno and statx.
-    private const int WriteOnly = 1;
-    private const int ReadAndWrite = 2;
-    private const int Create = 0x40;
-    private const int NoControllingTerminal = 0x100; // O_NOCTTY: a server must not acquire a controlling terminal.
-    private const int Append = 0x400;
-    private const int NonBlocking = 0x800;
-    private const int CloseOnExec = 0x80000;
-    private const int SetFlags = 4;
-    private const int ErrnoNoReader = 6;
-    private const int AtEmptyPath = 0x1000;
-    private const int StatxType = 1;
-    private const int FileTypeMask = 0xF000;
-    private const int Pipe = 0x1000;
-    private const int RegularFile = 0x8000;
-
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode WorldReadable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
     private readonly Lock _gate = new();
     private readonly string _path;
     private readonly string _name;
@@ -71,7 +50,7 @@ internal sealed partial class LogFile : WriteOnlyStream
         lock (_gate)
         {
             SwitchToNextFile();
-            _file.Write(buffer);
+            SystemFiles.Current.Append(_file, buffer);
         }
     }
 
@@ -121,67 +100,12 @@ internal sealed partial class LogFile : WriteOnlyStream
     {
         try
         {
-            return OperatingSystem.IsLinux()
-                ? OpenOnLinux()
-                : new FileStream(_path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            return SystemFiles.Current.OpenForAppend(_path, _isPrivate);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new IOException($"cannot open the {_name}: {failure.Message} (give a file that netcd may create or write)");
+            var reason = failure is SystemCallException ? $"{_path}: {failure.Message}" : failure.Message;
+            throw new IOException($"cannot open the {_name}: {reason} (give a file that netcd may create or write)");
         }
-    }
-
-    [SupportedOSPlatform("linux")]
-    private FileStream OpenOnLinux()
-    {
-        var file = OpenForAppend(WriteOnly | Create | NonBlocking);
-        if (file.IsInvalid && Marshal.GetLastPInvokeError() != ErrnoNoReader)
-        {
-            throw new IOException($"{_path}: {Marshal.GetLastPInvokeErrorMessage()}");
-        }
-
-        var fileType = file.IsInvalid ? Pipe : GetFileType(file);
-        if (fileType == Pipe)
-        {
-            // A pipe opened for reading and writing accepts lines without a reader and never fails with EPIPE.
-            file.Dispose();
-            file = OpenForAppend(ReadAndWrite);
-            if (file.IsInvalid)
-            {
-                throw new IOException($"{_path}: {Marshal.GetLastPInvokeErrorMessage()}");
-            }
-        }
-        else if (_isPrivate && fileType == RegularFile)
-        {
-            File.SetUnixFileMode(file, OwnerOnly); // Regular files only: never change the mode of /dev/null.
-        }
-
-        SetControl(file, SetFlags, Append); // Clears O_NONBLOCK.
-        return new FileStream(file, FileAccess.Write, bufferSize: 0);
-    }
-
-    /// <summary>Opens with O_APPEND. .NET tracks the offset itself, so a file truncated by logrotate would start with zeros.</summary>
-    private SafeFileHandle OpenForAppend(int flags) => new(
-        OpenFile(_path, flags | Append | NoControllingTerminal | CloseOnExec, (int)(_isPrivate ? OwnerOnly : WorldReadable)),
-        ownsHandle: true);
-
-    private static int GetFileType(SafeFileHandle file) =>
-        GetStatus(file, "", AtEmptyPath, StatxType, out var status) == 0 ? status.Mode & FileTypeMask : 0;
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenFile(string path, int flags, int mode);
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int GetStatus(SafeFileHandle file, string path, int flags, uint mask, out FileStatus status);
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int SetControl(SafeFileHandle file, int command, int flags);
-
-    /// <summary>struct statx, whose layout is the same on all architectures.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct FileStatus
-    {
-        [FieldOffset(28)]
-        public ushort Mode;
     }
 }

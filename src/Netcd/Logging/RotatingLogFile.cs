@@ -1,3 +1,5 @@
+using Netcd.Platform;
+
 namespace Netcd.Logging;
 
 /// <summary>A log file that is renamed to a backup before it exceeds its size. Only the log's thread writes to it.</summary>

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
+using Netcd.Platform;
 using Netcd.Tls;
 
 namespace Netcd.Rejoining;
@@ -11,8 +12,6 @@ namespace Netcd.Rejoining;
 /// <param name="Warning">A hint about a likely mistake, such as a trailing space; null if there is none.</param>
 internal sealed record LoginFile(string Credentials, string? Warning)
 {
-    private const UnixFileMode ReadableByOthers = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {
@@ -37,11 +36,12 @@ internal sealed record LoginFile(string Credentials, string? Warning)
     /// </summary>
     public static IEnumerable<StartupNote> Notes(string flag, string file)
     {
-        if (!OperatingSystem.IsWindows() && File.Exists(file) && (File.GetUnixFileMode(file) & ReadableByOthers) != 0)
+        if (File.Exists(file) && SystemFiles.Current.IsReadableByOthers(file))
         {
+            var advice = OperatingSystem.IsWindows() ? "restrict it with icacls" : "chmod 600 it";
             yield return new(
                 LogLevel.Warning,
-                $"{flag}: other users of this machine can read the password in {StrayText.Sanitize(file)} (chmod 600 it)");
+                $"{flag}: other users of this machine can read the password in {StrayText.Sanitize(file)} ({advice})");
         }
     }
 }

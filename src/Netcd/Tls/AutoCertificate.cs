@@ -4,14 +4,13 @@ using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Tls;
 
 /// <summary>The self-signed certificate of --auto-tls, stored at the same path as in etcd.</summary>
 internal static class AutoCertificate
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     /// <summary>Generates a certificate for the hosts of <paramref name="urls"/>, unless a valid one exists.</summary>
     /// <returns>Whether one was generated.</returns>
     /// <exception cref="TlsFileException">The existing certificate cannot be read.</exception>
@@ -86,30 +85,16 @@ internal static class AutoCertificate
     /// </summary>
     private static void CreatePrivate(string directory)
     {
-        const UnixFileMode Private = OwnerOnly | UnixFileMode.UserExecute;
-        if (!OperatingSystem.IsWindows())
+        var fixtures = Path.GetDirectoryName(directory) ?? directory;
+        foreach (var one in new[] { Path.GetDirectoryName(fixtures) ?? fixtures, fixtures, directory })
         {
-            var fixtures = Path.GetDirectoryName(directory) ?? directory;
-            foreach (var one in new[] { Path.GetDirectoryName(fixtures) ?? fixtures, fixtures, directory })
-            {
-                Directory.CreateDirectory(one, Private); // One level at a time: missing parents would get the default mode.
-            }
-        }
-        else
-        {
-            Directory.CreateDirectory(directory);
+            SystemFiles.Current.CreatePrivateDirectory(one); // One level at a time: missing parents would get the default mode.
         }
     }
 
     private static void Write(string file, string text)
     {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = OwnerOnly;
-        }
-
-        using var stream = new StreamWriter(file, options);
+        using var stream = new StreamWriter(SystemFiles.Current.Create(file, isPrivate: true));
         stream.Write(text);
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Configuration;
 using Netcd.Host.Tls;
+using Netcd.Platform;
 
 namespace Netcd.Tls;
 
@@ -19,7 +20,7 @@ internal static class TlsLoader
                 ? AutoCertificate.Load(settings, now)
                 : KeyPair.Load(
                     settings.NameOf(flags.CertFile), settings.CertFile, settings.NameOf(flags.KeyFile), settings.KeyFile, now);
-            own = SslStreamCertificateContext.Create(pair.Certificate, pair.Intermediates, offline: true);
+            own = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
         }
 
         SslStreamCertificateContext? dialing = null;
@@ -28,7 +29,7 @@ internal static class TlsLoader
             var pair = KeyPair.Load(
                 settings.NameOf(flags.ClientCertFile), settings.ClientCertFile,
                 settings.NameOf(flags.ClientKeyFile), settings.ClientKeyFile, now);
-            dialing = SslStreamCertificateContext.Create(pair.Certificate, pair.Intermediates, offline: true);
+            dialing = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
         }
 
         return LoadForOthers(settings, now) with { Own = own, ForDialing = dialing };

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Recovery;
+using Netcd.Platform;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -66,10 +67,10 @@ internal static class SnapshotSaveCommand
                 }
 
                 RequireValidHash(file);
-                file.Flush(flushToDisk: true);
+                SystemFiles.Current.Sync(file.SafeFileHandle);
             }
 
-            File.Move(part, path, overwrite: true);
+            SystemFiles.Current.Rename(part, path);
             SourceDirectory.Files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
         }
         finally
@@ -80,15 +81,9 @@ internal static class SnapshotSaveCommand
 
     private static FileStream Create(string part)
     {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite, Share = FileShare.None };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         try
         {
-            return new FileStream(part, options);
+            return SystemFiles.Current.Create(part, isPrivate: true, isExclusive: true);
         }
         catch (Exception failure) when (failure is DirectoryNotFoundException or FileNotFoundException or UnauthorizedAccessException)
         {

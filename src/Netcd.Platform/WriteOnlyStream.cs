@@ -1,7 +1,7 @@
-namespace Netcd.Logging;
+namespace Netcd.Platform;
 
-/// <summary>The base class of unbuffered, write-only log streams.</summary>
-internal abstract class WriteOnlyStream : Stream
+/// <summary>The base class of unbuffered, write-only streams.</summary>
+public abstract class WriteOnlyStream : Stream
 {
     public sealed override bool CanRead => false;
 

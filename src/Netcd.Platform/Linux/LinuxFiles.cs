@@ -1,0 +1,102 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
+using Netcd.Platform.Unix;
+
+namespace Netcd.Platform.Linux;
+
+/// <summary>Files on Linux.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
+{
+    // The flags of open.
+    private const int CreateIfMissing = 0x40;
+    private const int NoControllingTerminal = 0x100; // A server must not acquire a controlling terminal.
+    private const int AppendOnly = 0x400;
+    private const int NonBlocking = 0x800;
+    private const int CloseOnExec = 0x80000;
+
+    // The commands and arguments of fcntl.
+    private const int SetFlags = 4;
+    private const int SetSignal = 10;
+    private const int SetOpenFileLock = 37;
+    private const int SetLease = 1024;
+    private const short WriteLock = 1;
+    private const int NoLock = 2;
+    private const int UrgentSignal = 23;
+
+    // The arguments and results of statx.
+    private const int EmptyPath = 0x1000;
+    private const uint WithType = 1;
+    private const uint WithLinks = 4;
+    private const int FileTypeMask = 0xF000;
+    private const int Pipe = 0x1000;
+    private const int RegularFile = 0x8000;
+
+    public override bool DetectsLastReference => true;
+
+    /// <summary>O_DIRECTORY. Arm uses a different value; there the x64 value means O_DIRECT, which fails on directories.</summary>
+    private static int DirectoryOnly => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x4000 : 0x10000;
+
+    public override void Sync(SafeFileHandle file) =>
+        SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => LinuxCalls.FDataSync(file)));
+
+    /// <remarks>Takes the locks of both etcd 2.3 (flock) and 3.4 (fcntl, on the open file description).</remarks>
+    public override bool TryLock(SafeFileHandle file) => base.TryLock(file) && IsLockAcquired(
+        UnixCalls.Retry(file, static file => LinuxCalls.Fcntl(file, SetOpenFileLock, new LinuxCalls.FileLock { Type = WriteLock })));
+
+    /// <remarks>
+    /// A write lease is granted only to the last descriptor (fcntl(2)). Opening the file during the lease raises a signal, so one that is
+    /// ignored is selected: the default SIGIO would terminate the process.
+    /// </remarks>
+    public override bool IsLastReference(SafeFileHandle file) =>
+        StatusOf(file, WithLinks) is { Links: 0 }
+        && LinuxCalls.Fcntl(file, SetSignal, UrgentSignal) == 0
+        && LinuxCalls.Fcntl(file, SetLease, WriteLock) == 0
+        && LinuxCalls.Fcntl(file, SetLease, NoLock) == 0;
+
+    /// <remarks>Uses O_APPEND. .NET tracks the offset itself, so a file truncated by logrotate would start with zeros.</remarks>
+    public override FileStream OpenForAppend(string path, bool isPrivate)
+    {
+        const int Flags = AppendOnly | NoControllingTerminal | CloseOnExec;
+        var mode = (int)(isPrivate ? OwnerOnly : WorldReadable);
+        var descriptor = LinuxCalls.Open(path, Flags | UnixCalls.WriteOnly | CreateIfMissing | NonBlocking, mode);
+        if (descriptor == -1 && SystemCallException.OfLastCall() is { Errno: not Errno.NoDevice } failure)
+        {
+            throw failure;
+        }
+
+        var file = new SafeFileHandle(descriptor, ownsHandle: true);
+        var fileType = file.IsInvalid ? Pipe : StatusOf(file, WithType)?.Mode & FileTypeMask;
+        if (fileType == Pipe)
+        {
+            // A pipe opened for reading and writing accepts lines without a reader and never fails with EPIPE.
+            file.Dispose();
+            file = OpenWith(path, Flags | UnixCalls.ReadWrite);
+        }
+        else if (isPrivate && fileType == RegularFile)
+        {
+            File.SetUnixFileMode(file, OwnerOnly); // Regular files only: never change the mode of /dev/null.
+        }
+
+        _ = LinuxCalls.Fcntl(file, SetFlags, AppendOnly); // Clears O_NONBLOCK.
+        return new FileStream(file, FileAccess.Write, bufferSize: 0);
+    }
+
+    protected override Errno Translate(int number) => (Errno)number;
+
+    protected override void SyncWithMetadata(SafeFileHandle file) =>
+        SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => UnixCalls.FSync(file)));
+
+    private static LinuxCalls.FileStatus? StatusOf(SafeFileHandle file, uint wanted)
+    {
+        try
+        {
+            return LinuxCalls.Statx(file, path: "", EmptyPath, wanted, out var status) == 0 && (status.Mask & wanted) != 0 ? status : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return null; // C libraries before glibc 2.28 and musl 1.2.5 lack statx.
+        }
+    }
+}

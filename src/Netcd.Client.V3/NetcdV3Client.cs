@@ -1,22 +1,32 @@
+using System.Runtime.CompilerServices;
 using Netcd.Client.V3.Auth;
+using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Connections;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Maintenance;
 using Netcd.Client.V3.Members;
 using Netcd.Client.V3.Messages;
+using Netcd.Client.V3.Transactions;
 using Netcd.Client.V3.Watching;
 
 namespace Netcd.Client.V3;
 
 /// <summary>A client of the v3 API of netcd and etcd. It is thread-safe, and connects at its first request.</summary>
-/// <remarks>
-/// A failed request throws <see cref="NetcdV3Exception"/>. A canceled one throws <see cref="OperationCanceledException"/>, and may
-/// still be applied.
-/// </remarks>
-public sealed class NetcdV3Client : IDisposable
+/// <remarks>Beside <see cref="INetcdV3Client"/>, it has one property per service that takes the protocol's messages.</remarks>
+public sealed class NetcdV3Client : INetcdV3Client, IDisposable
 {
     private readonly FailoverInvoker _invoker;
+
+    /// <summary>A member without a leader refuses these requests at once, so that even a write can fail over.</summary>
+    private readonly V3KeysClient _keys;
+
+    /// <summary>Creates a client from a connection string, as <see cref="NetcdV3ClientSettings.Parse"/> describes it.</summary>
+    /// <inheritdoc cref="NetcdV3ClientSettings.ToOptions" path="/exception"/>
+    public NetcdV3Client(string connectionString)
+        : this(NetcdV3ClientOptions.Parse(connectionString))
+    {
+    }
 
     /// <summary>Creates a client.</summary>
     /// <exception cref="ArgumentException">There is no endpoint, or one has an unknown scheme.</exception>
@@ -25,7 +35,8 @@ public sealed class NetcdV3Client : IDisposable
         ArgumentNullException.ThrowIfNull(options);
         Options = options;
         _invoker = new FailoverInvoker(options);
-        Keys = new V3KeysClient(_invoker);
+        _keys = new V3KeysClient(_invoker, requiresLeader: true);
+        Keys = new V3KeysClient(_invoker, requiresLeader: false);
         Leases = new V3LeasesClient(_invoker);
         Members = new V3MembersClient(_invoker);
         Maintenance = new V3MaintenanceClient(_invoker);
@@ -50,16 +61,138 @@ public sealed class NetcdV3Client : IDisposable
     /// <summary>Users, roles and permissions.</summary>
     public V3AuthClient Auth { get; }
 
-    /// <summary>Defines a watch, which starts when it is enumerated.</summary>
+    /// <inheritdoc/>
+    public async Task<V3Entry?> GetAsync(V3Bytes key, CancellationToken cancellationToken = default) =>
+        await _keys.RangeAsync(new RangeRequest { Key = key.Bytes }, cancellationToken).ConfigureAwait(false) is { Kvs: [var found] }
+            ? V3Entry.Of(found)
+            : null;
+
+    /// <inheritdoc/>
+    public async Task<V3Listing> ListAsync(V3KeyRange range, V3RangeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var (revision, entries) = (0L, new List<V3Entry>());
+        await foreach (var page in PagesOf(range, options ?? new(), cancellationToken).ConfigureAwait(false))
+        {
+            revision = page.Header.Revision;
+            entries.AddRange(page.Kvs.Select(V3Entry.Of));
+        }
+
+        return new V3Listing(revision, entries);
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<V3Entry> RangeAsync(
+        V3KeyRange range, V3RangeOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await foreach (var page in PagesOf(range, options ?? new(), cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var stored in page.Kvs)
+            {
+                yield return V3Entry.Of(stored);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<long> PutAsync(V3Bytes key, V3Bytes value, long leaseId = 0, CancellationToken cancellationToken = default)
+    {
+        var request = new PutRequest { Key = key.Bytes, Value = value.Bytes, Lease = leaseId };
+        return (await _keys.PutAsync(request, cancellationToken).ConfigureAwait(false)).Header.Revision;
+    }
+
+    /// <inheritdoc/>
+    public async Task<long> DeleteAsync(V3KeyRange range, CancellationToken cancellationToken = default) =>
+        (await _keys.DeleteAsync(new() { Key = range.Key, RangeEnd = range.End }, cancellationToken).ConfigureAwait(false)).Deleted;
+
+    /// <inheritdoc/>
+    public async Task<V3TransactionResult> CommitAsync(V3Transaction transaction, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        var response = await _keys.TxnAsync(transaction.ToRequest(), cancellationToken).ConfigureAwait(false);
+        return V3TransactionResult.Of(response, response.Header.Revision);
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<V3WatchBatch> WatchAsync(
+        V3KeyRange range, V3WatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        options ??= new();
+        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
+        var watch = Watch(new WatchCreateRequest
+        {
+            Key = range.Key,
+            RangeEnd = range.End,
+            StartRevision = options.StartRevision,
+            PrevKv = options.IncludePrevious,
+            ProgressNotify = true, // Keeps the resume revision of an idle watch ahead of compactions.
+        });
+        var revision = options.StartRevision - 1;
+        await foreach (var response in watch.WithCancellation(cancellationToken).ConfigureAwait(false))
+        {
+            if (!response.Created || options.StartRevision == 0)
+            {
+                revision = Math.Max(revision, response.Events is [.., var last] ? last.Kv.ModRevision : response.Header.Revision);
+            }
+
+            yield return new V3WatchBatch(revision, [.. response.Events.Select(V3Change.Of)]);
+        }
+    }
+
+    /// <summary>Defines a watch with the protocol's messages. It starts when it is enumerated.</summary>
     public ResumingWatch Watch(WatchCreateRequest request) => new(_invoker, request);
+
+    /// <inheritdoc/>
+    public async Task<ILeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        await Leases.OpenSessionAsync(ttl, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc/>
+    public async Task<IV3Lock> LockAsync(string name, V3LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        await CampaignAsync(name, value: default, options, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc/>
+    public async Task<IV3Lock?> TryLockAsync(string name, V3LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        await LeaseKeyHolder.AcquireAsync(this, name, value: default, options, waits: false, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc/>
+    public async Task<IV3Leadership> CampaignAsync(
+        string name, V3Bytes value, V3LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        (await LeaseKeyHolder.AcquireAsync(this, name, value, options, waits: true, cancellationToken).ConfigureAwait(false))!;
+
+    /// <inheritdoc/>
+    public async Task<V3Leader?> GetLeaderAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return V3Leader.Of(await QueueOf(name).ReadFirstAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<V3Leader?> ObserveLeaderAsync(
+        string name, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        (bool IsFirst, V3Leader? Leader) last = (true, null);
+        await foreach (var found in QueueOf(name).ObserveAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var leader = V3Leader.Of(found);
+            if (last.IsFirst || leader != last.Leader)
+            {
+                last = (false, leader);
+                yield return leader;
+            }
+        }
+    }
 
     /// <summary>Logs in now instead of at the first request. Does nothing if the options name no user.</summary>
     public Task LoginAsync(CancellationToken cancellationToken = default) =>
         Options.UserName is null ? Task.CompletedTask : _invoker.LoginAsync(cancellationToken);
 
-    /// <summary>Creates a client with the same options for a single member. The caller disposes it.</summary>
-    public NetcdV3Client ForEndpoint(Uri endpoint) => new(Options with { Endpoints = [endpoint] });
-
-    /// <summary>Closes all connections, which fails the requests and watches in progress.</summary>
+    /// <summary>Closes all connections. Requests and watches in progress fail; sessions are lost, and their leases expire.</summary>
     public void Dispose() => _invoker.Dispose();
+
+    internal LeaseKeyQueue QueueOf(V3Bytes name) => new(_invoker, name);
+
+    internal void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_invoker.Disposed.IsCancellationRequested, this);
+
+    private IAsyncEnumerable<RangeResponse> PagesOf(V3KeyRange range, V3RangeOptions options, CancellationToken cancellationToken) =>
+        _keys.RangePagesAsync(options.ToRequest(range), options.PageSize, cancellationToken);
 }

@@ -2,10 +2,13 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using Netcd.Client.V3.Connections;
 
 namespace Netcd.Client.V3;
 
 /// <summary>The endpoints, credentials and timeouts of a v3 client.</summary>
+/// <remarks>To read them from configuration, bind <see cref="NetcdV3ClientSettings"/>.</remarks>
 public sealed record NetcdV3ClientOptions
 {
     /// <summary>
@@ -56,16 +59,23 @@ public sealed record NetcdV3ClientOptions
     /// <summary>The clock for request timeouts, backoff and lease renewals. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Creates the logger of the category <c>Netcd.Client.V3</c>; null for no log.</summary>
+    public ILoggerFactory? LoggerFactory { get; init; }
+
     /// <summary>Called when an attempt fails at an unavailable endpoint, and when a request times out. Null for none.</summary>
     public Action<NetcdV3Exception>? OnTransientFailure { get; init; }
 
     /// <summary>Wraps the HTTP handler of each endpoint, for example to count or trace requests. Null for none.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler>? Wrap { get; init; }
 
+    /// <summary>Parses a connection string, as <see cref="NetcdV3ClientSettings.Parse"/> describes, and reads its PEM files.</summary>
+    /// <inheritdoc cref="NetcdV3ClientSettings.ToOptions" path="/exception"/>
+    public static NetcdV3ClientOptions Parse(string connectionString) => NetcdV3ClientSettings.Parse(connectionString).ToOptions();
+
     /// <summary>Writes the members for <see cref="ToString"/>, without the password.</summary>
     private bool PrintMembers(StringBuilder builder)
     {
-        var endpoints = Endpoints.Select(url => url.UserInfo.Length > 0 ? $"{url.Scheme}://{url.Authority}" : url.OriginalString);
+        var endpoints = Endpoints.Select(EndpointChannel.NameOf);
         builder.Append(CultureInfo.InvariantCulture, $"Endpoints = [{string.Join(", ", endpoints)}], UserName = {UserName}");
         return true;
     }

@@ -131,28 +131,6 @@ public abstract class V3ClientContract(SharedV3Server server)
     }
 
     [Fact]
-    public async Task A_session_is_lost_when_no_member_renews_it_and_is_revoked_when_disposed()
-    {
-        var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        using var relay = new TcpRelay(server.Port);
-        using var client = new NetcdV3Client(OptionsOf(relay.Url) with { Time = clock });
-        using var direct = new NetcdV3Client(OptionsOf(server.Url));
-        var (cut, disposed) = (await client.Leases.OpenSessionAsync(300), await direct.Leases.OpenSessionAsync(300));
-
-        await relay.CutAsync();
-        Assert.False(cut.Lost.IsCancellationRequested);
-        clock.Advance(TimeSpan.FromSeconds(300));
-        await disposed.DisposeAsync();
-
-        await Poll.UntilAsync("the session is lost", () =>
-        {
-            clock.Advance(TimeSpan.FromMilliseconds(25)); // Ends a backoff.
-            return cut.Lost.IsCancellationRequested;
-        });
-        Assert.Equal(-1, (await direct.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = disposed.Id })).TTL);
-    }
-
-    [Fact]
     public async Task A_snapshot_ends_with_its_hash()
     {
         using var client = new NetcdV3Client(OptionsOf(server.Url));

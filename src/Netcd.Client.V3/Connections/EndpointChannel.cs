@@ -13,22 +13,36 @@ internal sealed class EndpointChannel : IDisposable
 
     private readonly Lazy<GrpcChannel> _channel;
     private CallInvoker? _invoker;
+    private int _isFailing;
 
-    public EndpointChannel(Uri endpoint, NetcdV3ClientOptions options)
+    public EndpointChannel(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
         if (endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" or "unix" or "unixs" })
         {
             throw new ArgumentException(
-                $"The endpoint {endpoint} must start with http://, https://, unix:// or unixs://.", nameof(options));
+                $"The endpoint {NameOf(endpoint)} must start with http://, https://, unix:// or unixs://.", nameof(options));
         }
 
         Endpoint = endpoint;
-        _channel = new Lazy<GrpcChannel>(() => CreateChannel(endpoint, options));
+        _channel = new Lazy<GrpcChannel>(() => CreateChannel(endpoint, options, certificate));
     }
 
     public Uri Endpoint { get; }
 
+    public string Name => NameOf(Endpoint);
+
     public CallInvoker Invoker => _invoker ??= _channel.Value.CreateCallInvoker();
+
+    /// <summary>Returns an endpoint as text, without a password that the URL may hold.</summary>
+    public static string NameOf(Uri url) =>
+        url is { IsAbsoluteUri: true, UserInfo.Length: > 0 } ? $"{url.Scheme}://{url.Authority}" : url.OriginalString;
+
+    /// <summary>Records the outcome of an attempt, and returns whether it differs from the previous one.</summary>
+    public bool Record(bool isFailing)
+    {
+        var state = isFailing ? 1 : 0;
+        return Volatile.Read(ref _isFailing) != state && Interlocked.Exchange(ref _isFailing, state) != state;
+    }
 
     public void Dispose()
     {
@@ -38,7 +52,7 @@ internal sealed class EndpointChannel : IDisposable
         }
     }
 
-    private static GrpcChannel CreateChannel(Uri endpoint, NetcdV3ClientOptions options)
+    private static GrpcChannel CreateChannel(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
         var path = SocketPathOf(endpoint);
         var usesTls = endpoint.Scheme is "https" or "unixs";
@@ -55,7 +69,7 @@ internal sealed class EndpointChannel : IDisposable
             KeepAlivePingDelay = options.KeepAliveTime,
             KeepAlivePingTimeout = options.KeepAliveTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            SslOptions = usesTls ? CreateTlsOptions(options) : new SslClientAuthenticationOptions(),
+            SslOptions = usesTls ? CreateTlsOptions(options, certificate) : new SslClientAuthenticationOptions(),
             ConnectCallback = (context, cancellationToken) =>
                 ConnectAsync(path is null ? context.DnsEndPoint : new UnixDomainSocketEndPoint(path), cancellationToken),
 
@@ -105,9 +119,9 @@ internal sealed class EndpointChannel : IDisposable
         }
     }
 
-    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdV3ClientOptions options)
+    private static SslClientAuthenticationOptions CreateTlsOptions(NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
-        var tls = new SslClientAuthenticationOptions();
+        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate };
         if (options.InsecureSkipTlsVerify)
         {
 #pragma warning disable CA5359 // The caller opted out of verification.
@@ -123,11 +137,6 @@ internal sealed class EndpointChannel : IDisposable
                 RevocationMode = X509RevocationMode.NoCheck,
             };
             tls.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
-        }
-
-        if (options.Certificate is { } certificate)
-        {
-            tls.ClientCertificateContext = SslStreamCertificateContext.Create(certificate, options.Intermediates, offline: true);
         }
 
         return tls;

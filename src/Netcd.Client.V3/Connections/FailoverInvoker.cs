@@ -1,6 +1,10 @@
 using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Client.Connections;
+using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Connections;
@@ -13,6 +17,7 @@ internal sealed class FailoverInvoker : IDisposable
     private const int BackoffMsMin = 25;
     private const int BackoffMsMax = 1000;
 
+    private readonly TlsClientCertificate? _certificate;
     private readonly EndpointChannel[] _channels;
     private readonly CancellationTokenSource _disposed = new();
     private readonly SemaphoreSlim _loginLock = new(initialCount: 1);
@@ -28,17 +33,18 @@ internal sealed class FailoverInvoker : IDisposable
             throw new ArgumentException("Endpoints is empty; give the client URL of at least one member.", nameof(options));
         }
 
-        if (options.Certificate is { HasPrivateKey: false })
-        {
-            throw new ArgumentException(
-                "Certificate has no private key; load both, for example with X509Certificate2.CreateFromPemFile.", nameof(options));
-        }
-
         Options = options;
-        _channels = [.. options.Endpoints.Select(endpoint => new EndpointChannel(endpoint, options))];
+        Logger = options.LoggerFactory?.CreateLogger("Netcd.Client.V3") ?? NullLogger.Instance;
+        _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
+        _channels = [.. options.Endpoints.Select(endpoint => new EndpointChannel(endpoint, options, _certificate?.Context))];
     }
 
     public NetcdV3ClientOptions Options { get; }
+
+    public ILogger Logger { get; }
+
+    /// <summary>Canceled when the client is disposed.</summary>
+    public CancellationToken Disposed => _disposed.Token;
 
     /// <summary>Returns whether the failure came from the connection or from a member that cannot serve now.</summary>
     public static bool IsTransient(RpcException failure) =>
@@ -47,30 +53,41 @@ internal sealed class FailoverInvoker : IDisposable
 
     public Task<T> UnaryAsync<T>(string service, string name, IMessage request, RpcPolicy policy, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new() =>
-        InvokeAsync((attempt, token) => attempt.UnaryAsync<T>(service, name, request, token), policy, cancellationToken);
+        InvokeAsync(name, (attempt, token) => attempt.UnaryAsync<T>(service, name, request, token), policy, cancellationToken);
 
     public Task LoginAsync(CancellationToken cancellationToken) =>
-        InvokeAsync(static (_, _) => Task.FromResult(true), RpcPolicy.Read, cancellationToken);
+        InvokeAsync("Authenticate", static (_, _) => Task.FromResult(true), RpcPolicy.Read, cancellationToken);
 
     /// <summary>Makes attempts until one succeeds, a retry is unsafe or useless, or the timeout expires.</summary>
     public async Task<T> InvokeAsync<T>(
-        Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, CancellationToken cancellationToken)
+        string method, Func<RpcAttempt, CancellationToken, Task<T>> send, RpcPolicy policy, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdV3Client));
         var limit = policy.Timeout ?? Options.RequestTimeout;
         using var timeout = new CancellationTokenSource(limit, Options.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token, cancellationToken);
         var history = new AttemptHistory();
+        var measurement = RequestMeasurement.Start(method);
+        var outcome = StatusCode.Cancelled;
         try
         {
-            return await RetryAsync(send, policy, history, linked.Token).ConfigureAwait(false);
+            var response = await RetryAsync(send, policy, history, linked.Token).ConfigureAwait(false);
+            outcome = StatusCode.OK;
+            return response;
+        }
+        catch (NetcdV3Exception failure)
+        {
+            outcome = failure.Status;
+            throw;
         }
         catch (OperationCanceledException) when (linked.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
             ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(NetcdV3Client));
-            Rotate(history.Channel);
-            var reason = history.LastFailure is { } last ? $"; last failure at {last.Endpoint?.OriginalString}: {last.Message}" : "";
+            outcome = StatusCode.DeadlineExceeded;
+            var reason = history.LastFailure is { Endpoint: { } at } last
+                ? $"; last failure at {EndpointChannel.NameOf(at)}: {last.Message}"
+                : "";
             var failure = new NetcdV3Exception(
                 StatusCode.DeadlineExceeded,
                 string.Create(CultureInfo.InvariantCulture, $"no response within {limit.TotalSeconds:0.###} s{reason}"),
@@ -79,8 +96,12 @@ internal sealed class FailoverInvoker : IDisposable
                 Endpoint = _channels[history.Channel].Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
             };
-            Options.OnTransientFailure?.Invoke(failure);
+            FailOver(history.Channel, failure);
             throw failure;
+        }
+        finally
+        {
+            measurement.Stop(_channels[history.Channel].Endpoint, outcome);
         }
     }
 
@@ -98,6 +119,8 @@ internal sealed class FailoverInvoker : IDisposable
         {
             channel.Dispose();
         }
+
+        _certificate?.Dispose();
     }
 
     private async Task<T> RetryAsync<T>(
@@ -115,7 +138,13 @@ internal sealed class FailoverInvoker : IDisposable
             RpcException failure;
             try
             {
-                return await send(attempt, cancellationToken).ConfigureAwait(false);
+                var response = await send(attempt, cancellationToken).ConfigureAwait(false);
+                if (channel.Record(isFailing: false))
+                {
+                    V3ClientLog.EndpointRecovered(Logger, channel.Name);
+                }
+
+                return response;
             }
             catch (RpcException caught)
             {
@@ -126,7 +155,8 @@ internal sealed class FailoverInvoker : IDisposable
             var isLearner = detail == V3Errors.Learner;
             var isTransient = IsTransient(failure) || isLearner;
             var isUnknown = failure.StatusCode is StatusCode.Unknown or StatusCode.Internal;
-            history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isLearner && (isTransient || isUnknown);
+            var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
+            history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
             cancellationToken.ThrowIfCancellationRequested();
             if (!policy.IsLogin && Options.UserName is not null && IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
             {
@@ -145,8 +175,7 @@ internal sealed class FailoverInvoker : IDisposable
             };
             if (isTransient)
             {
-                Options.OnTransientFailure?.Invoke(history.LastFailure);
-                Rotate(history.Channel);
+                FailOver(history.Channel, history.LastFailure);
             }
 
             if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= _channels.Length)
@@ -179,6 +208,7 @@ internal sealed class FailoverInvoker : IDisposable
                 RpcPolicy.Read with { IsLogin = true },
                 history,
                 cancellationToken).ConfigureAwait(false);
+            V3ClientLog.LoggedIn(Logger, Options.UserName!);
             return _token = response.Token;
         }
         catch (NetcdV3Exception failure) when (failure.Message == V3Errors.AuthNotEnabled)
@@ -211,8 +241,16 @@ internal sealed class FailoverInvoker : IDisposable
         return headers;
     }
 
-    /// <summary>Moves on from a failed endpoint, unless a concurrent request already has.</summary>
-    private void Rotate(int failed) => Interlocked.CompareExchange(ref _current, (failed + 1) % _channels.Length, failed);
+    /// <summary>Reports a transient failure, and moves on from its endpoint unless a concurrent request already has.</summary>
+    private void FailOver(int failed, NetcdV3Exception failure)
+    {
+        Interlocked.CompareExchange(ref _current, (failed + 1) % _channels.Length, failed);
+        var channel = _channels[failed];
+        var level = channel.Record(isFailing: true) ? LogLevel.Warning : LogLevel.Debug;
+        V3ClientLog.EndpointFailed(Logger, level, channel.Name, failure.Message);
+        V3Instruments.EndpointFailures.Add(1, V3Instruments.TagsOf(channel.Endpoint));
+        Options.OnTransientFailure?.Invoke(failure);
+    }
 
     private sealed class AttemptHistory
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -51,8 +52,12 @@ internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
 
     private CallOptions OptionsOf(CancellationToken cancellationToken) => new(headers, cancellationToken: cancellationToken);
 
+    /// <summary>Returns the same instance for each call of a method, because gRPC caches the method's URI by instance.</summary>
     private static Method<Outgoing, T> MethodOf<T>(MethodType type, string service, string name)
-        where T : class, IMessage<T>, new() => new(type, service, name, RequestMarshaller, Response<T>.Marshaller);
+        where T : class, IMessage<T>, new() => Response<T>.Methods.GetOrAdd(
+            name,
+            static (name, method) => new(method.type, method.service, name, RequestMarshaller, Response<T>.Marshaller),
+            (type, service));
 
     private static void Serialize(Outgoing outgoing, SerializationContext context)
     {
@@ -71,6 +76,8 @@ internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
     private static class Response<T>
         where T : class, IMessage<T>, new()
     {
+        public static readonly ConcurrentDictionary<string, Method<Outgoing, T>> Methods = new();
+
         public static readonly Marshaller<T> Marshaller = new(static (_, _) => throw new NotSupportedException(), static context =>
         {
             var message = new T();

@@ -6,7 +6,7 @@ namespace Netcd.Client.V3.Connections;
 /// <summary>An open gRPC stream. Disposing it cancels the call.</summary>
 internal sealed class RpcStream<T>(IAsyncStreamReader<T> responses, Func<IMessage, Task> send, IDisposable call) : IDisposable
 {
-    private readonly Lock _sendLock = new();
+    private readonly object _sendLock = new();
     private Task _lastSend = Task.CompletedTask;
 
     public T Current => responses.Current;

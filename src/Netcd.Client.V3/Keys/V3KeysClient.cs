@@ -11,24 +11,26 @@ public sealed class V3KeysClient
     private const string Service = "etcdserverpb.KV";
 
     private readonly FailoverInvoker _invoker;
+    private readonly bool _requiresLeader;
 
-    internal V3KeysClient(FailoverInvoker invoker) => _invoker = invoker;
+    internal V3KeysClient(FailoverInvoker invoker, bool requiresLeader) => (_invoker, _requiresLeader) = (invoker, requiresLeader);
 
     /// <summary>Reads a key or a range in one response.</summary>
     public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<RangeResponse>(Service, "Range", request, RpcPolicy.Read, cancellationToken);
+        _invoker.UnaryAsync<RangeResponse>(
+            Service, "Range", request, request.Serializable ? RpcPolicy.Read : PolicyOf(isIdempotent: true), cancellationToken);
 
     /// <summary>Writes a key.</summary>
     public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<PutResponse>(Service, "Put", request, RpcPolicy.Write, cancellationToken);
+        _invoker.UnaryAsync<PutResponse>(Service, "Put", request, PolicyOf(isIdempotent: false), cancellationToken);
 
     /// <summary>Deletes a key or a range.</summary>
     public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<DeleteRangeResponse>(Service, "DeleteRange", request, RpcPolicy.Write, cancellationToken);
+        _invoker.UnaryAsync<DeleteRangeResponse>(Service, "DeleteRange", request, PolicyOf(isIdempotent: false), cancellationToken);
 
     /// <summary>Executes a transaction. One that cannot write is retried like a read.</summary>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<TxnResponse>(Service, "Txn", request, new RpcPolicy(IsReadOnly(request)), cancellationToken);
+        _invoker.UnaryAsync<TxnResponse>(Service, "Txn", request, PolicyOf(IsReadOnly(request)), cancellationToken);
 
     /// <summary>Discards the history before a revision.</summary>
     public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken = default) =>
@@ -71,6 +73,8 @@ public sealed class V3KeysClient
             }
         }
     }
+
+    private RpcPolicy PolicyOf(bool isIdempotent) => new(isIdempotent) { RequiresLeader = _requiresLeader };
 
     private static bool IsReadOnly(TxnRequest txn) =>
         txn.Success.Concat(txn.Failure).All(op => op.RequestRange is not null || (op.RequestTxn is { } inner && IsReadOnly(inner)));

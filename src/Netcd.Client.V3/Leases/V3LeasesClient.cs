@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Netcd.Client.Keeping;
 using Netcd.Client.V3.Connections;
+using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Leases;
@@ -39,19 +41,58 @@ public sealed class V3LeasesClient
 
     /// <summary>Renews a lease now and after each third of its TTL, for as long as the caller enumerates.</summary>
     /// <returns>Each renewal. The sequence completes when the lease is gone, or when it may have expired without a renewal.</returns>
-    public IAsyncEnumerable<LeaseKeepAliveResponse> KeepAliveAsync(long id, CancellationToken cancellationToken = default) =>
-        RenewUntilLostAsync(id, grant: null, cancellationToken);
-
-    /// <summary>Grants a lease and renews it in the background.</summary>
-    public async Task<LeaseSession> OpenSessionAsync(long ttlSeconds, CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAliveAsync(
+        long id, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var sentAt = _invoker.Options.Time.GetTimestamp();
-        var lease = await GrantAsync(new LeaseGrantRequest { TTL = ttlSeconds }, cancellationToken).ConfigureAwait(false);
-        return new LeaseSession(this, lease.ID, token => RenewUntilLostAsync(lease.ID, new Renewal(sentAt, lease.TTL), token));
+        await foreach (var renewal in RenewUntilLostAsync(id, grant: null, cancellationToken).ConfigureAwait(false))
+        {
+            yield return renewal.Response;
+        }
     }
 
-    private async IAsyncEnumerable<LeaseKeepAliveResponse> RenewUntilLostAsync(
-        long id, Renewal? grant, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Grants a lease and renews it in the background.</summary>
+    internal async Task<LeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ttl, TimeSpan.Zero);
+        var request = new LeaseGrantRequest { TTL = (long)Math.Ceiling(ttl.TotalSeconds) };
+
+        // A grant whose response is lost leaves an empty lease, which expires. So it is retried like a read.
+        var grant = await _invoker.InvokeAsync(
+            "LeaseGrant",
+            async (attempt, token) =>
+            {
+                var sentAt = DualTimestamp.Now(_invoker.Options.Time);
+                var lease = await attempt.UnaryAsync<LeaseGrantResponse>(Service, "LeaseGrant", request, token).ConfigureAwait(false);
+                return new LeaseRenewal(sentAt, new LeaseKeepAliveResponse { ID = lease.ID, TTL = lease.TTL });
+            },
+            RpcPolicy.Read with { RequiresLeader = true },
+            cancellationToken).ConfigureAwait(false);
+        return new LeaseSession(this, _invoker, grant);
+    }
+
+    /// <summary>Revokes the lease of a session, and logs a failure. A repeated revocation is harmless.</summary>
+    internal async Task TryRevokeAsync(long id, TimeSpan timeout)
+    {
+        try
+        {
+            await _invoker.UnaryAsync<LeaseRevokeResponse>(
+                Service,
+                "LeaseRevoke",
+                new LeaseRevokeRequest { ID = id },
+                RpcPolicy.Read with { Timeout = timeout, RequiresLeader = true },
+                CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is NetcdV3Exception or ObjectDisposedException)
+        {
+            if (failure.Message != V3Errors.LeaseNotFound)
+            {
+                V3ClientLog.RevokeFailed(_invoker.Logger, id, failure.Message);
+            }
+        }
+    }
+
+    internal async IAsyncEnumerable<LeaseRenewal> RenewUntilLostAsync(
+        long id, LeaseRenewal? grant, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var time = _invoker.Options.Time;
         var (last, failures) = (grant, 0);
@@ -60,20 +101,21 @@ public sealed class V3LeasesClient
             var timeout = _invoker.Options.RequestTimeout;
             if (last is not null)
             {
-                var pause = last.Interval - time.GetElapsedTime(last.SentAt);
+                var pause = last.Interval - last.SentAt.Elapsed(time);
                 await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, cancellationToken).ConfigureAwait(false);
-                var remaining = last.Ttl - time.GetElapsedTime(last.SentAt);
+                var remaining = last.Ttl - last.SentAt.Elapsed(time);
                 if (remaining <= TimeSpan.Zero)
                 {
                     yield break;
                 }
 
-                // Leave time for other members if this one is frozen.
-                timeout = remaining < last.Interval / 2 ? remaining : last.Interval / 2;
-                timeout = failures >= _invoker.Options.Endpoints.Count - 1 ? remaining : timeout;
+                // Leave time for other members if this one is frozen. Allow more in each round, in case all are slow.
+                var endpoints = _invoker.Options.Endpoints.Count;
+                var share = last.Interval / 2 * (1 + (failures / endpoints));
+                timeout = endpoints > 1 && share < remaining ? share : remaining;
             }
 
-            var sentAt = time.GetTimestamp();
+            var sentAt = DualTimestamp.Now(time);
             LeaseKeepAliveResponse response;
             try
             {
@@ -91,8 +133,8 @@ public sealed class V3LeasesClient
                 yield break;
             }
 
-            (last, failures) = (new Renewal(sentAt, response.TTL), 0);
-            yield return response;
+            (last, failures) = (new LeaseRenewal(sentAt, response), 0);
+            yield return last;
         }
     }
 
@@ -104,14 +146,4 @@ public sealed class V3LeasesClient
             new LeaseKeepAliveRequest { ID = id },
             RpcPolicy.Read with { Timeout = timeout, RequiresLeader = true },
             cancellationToken);
-
-    /// <summary>A grant or renewal. The TTL counts from the request, because the member starts it no earlier.</summary>
-    private sealed record Renewal(long SentAt, long TtlSeconds)
-    {
-        private const long TtlSecondsMax = 24 * 24 * 3600; // The limit of the system's timers.
-
-        public TimeSpan Ttl => TimeSpan.FromSeconds(Math.Min(TtlSeconds, TtlSecondsMax));
-
-        public TimeSpan Interval => Ttl / 3;
-    }
 }

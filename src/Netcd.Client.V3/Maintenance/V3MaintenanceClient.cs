@@ -4,7 +4,7 @@ using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Maintenance;
 
-/// <summary>Operates on the member that the client is connected to. <see cref="NetcdV3Client.ForEndpoint"/> selects one.</summary>
+/// <summary>Operates on the member that the client is connected to. Give it one endpoint to select the member.</summary>
 public sealed class V3MaintenanceClient
 {
     private const string Service = "etcdserverpb.Maintenance";
@@ -39,6 +39,7 @@ public sealed class V3MaintenanceClient
     public async Task<long> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default)
     {
         using var stream = await _invoker.InvokeAsync(
+            "Snapshot",
             static (attempt, token) => attempt.DownloadAsync<SnapshotResponse>(Service, "Snapshot", new SnapshotRequest(), token),
             RpcPolicy.Read,
             cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Netcd.Client.V3.Connections;
+using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Watching;
@@ -61,12 +62,15 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
                 yield return response;
             }
 
+            V3ClientLog.WatchResumes(_invoker.Logger, next.StartRevision);
+            V3Instruments.WatchResumes.Add(1);
             await _invoker.BackOffAsync(failures++, cancellationToken).ConfigureAwait(false);
         }
     }
 
     private Task<RpcStream<WatchResponse>> OpenAsync(WatchCreateRequest request, CancellationToken cancellationToken) =>
         _invoker.InvokeAsync(
+            "Watch",
             async (attempt, token) =>
             {
                 var stream = await attempt.OpenAsync<WatchResponse>(
@@ -113,7 +117,10 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return FailoverInvoker.IsTransient(failure) && !(FailsWithoutLeader && failure.Status.Detail == V3Errors.NoLeader)
+            var canResume = FailoverInvoker.IsTransient(failure)
+                || failure.StatusCode is StatusCode.Unknown or StatusCode.Internal or StatusCode.ResourceExhausted
+                || (_invoker.Options.UserName is not null && TokenErrors.Contains(failure.Status.Detail));
+            return canResume && !(FailsWithoutLeader && failure.Status.Detail == V3Errors.NoLeader)
                 ? null
                 : throw new NetcdV3Exception(failure.StatusCode, failure.Status.Detail, failure.Status.DebugException);
         }

@@ -14,12 +14,12 @@ internal static class PermissionMapper
         {
             return pattern.Length > top.Length && MigrationPlan.IsBelow(pattern, top)
                 ? new V3KeyRange(plan.TargetOf(pattern), ByteString.Empty)
-                : null;
+                : default(V3KeyRange?);
         }
 
         var start = pattern[..^1];
         return top.StartsWith(start, StringComparison.Ordinal) ? V3KeyRange.Prefix(plan.Prefix)
             : MigrationPlan.IsBelow(start, top) ? V3KeyRange.Prefix(plan.TargetOf(start))
-            : null;
+            : default(V3KeyRange?);
     }
 }

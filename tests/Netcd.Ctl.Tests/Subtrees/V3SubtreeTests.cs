@@ -112,7 +112,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
     [Fact]
     public async Task Copy_restores_the_keys_of_a_lost_lease()
     {
-        await using var session = await Source.V3.Leases.OpenSessionAsync(ttlSeconds: 10);
+        await using var session = await Source.V3.OpenSessionAsync(TimeSpan.FromSeconds(10));
         await Source.PutAsync("held/a", "1", session.Id);
         using var copy = NetcdctlProcess.Start(
             "--endpoints", Source.Url, "copy", "--api", "3", "held", "--to", Source.Url, "--to-key", "mirror");
@@ -163,7 +163,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
         await Source.PutAsync("live/b", "2");
         relay.Restore();
         await Target.WaitForAsync("live/", "b=2");
-        await using var session = await Source.V3.Leases.OpenSessionAsync(ttlSeconds: 6);
+        await using var session = await Source.V3.OpenSessionAsync(TimeSpan.FromSeconds(6));
         await Source.PutAsync("live/c", "3", session.Id);
         await Poll.UntilAsync(
             "the copy has renewed a lease",

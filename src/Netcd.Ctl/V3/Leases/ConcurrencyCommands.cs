@@ -10,6 +10,9 @@ internal static class ConcurrencyCommands
 {
     private const long DefaultTtlSeconds = 60;
 
+    /// <summary>Fits a <see cref="TimeSpan"/>, and is more than a member grants.</summary>
+    private const long TtlSecondsMax = 100_000_000_000;
+
     public static Command Lock { get; } = new("lock", "Acquires a named lock")
     {
         Arguments = "<lockname> [exec-command arg1 arg2 ...]",
@@ -41,13 +44,14 @@ internal static class ConcurrencyCommands
     {
         using var session = new V3Session(call, waitsForever: true);
         var client = await session.ConnectAsync().ConfigureAwait(false);
-        var queue = new LeaseKeyQueue(client, call.Arguments[0]);
-        var lease = await client.Leases.OpenSessionAsync(ttlSeconds).ConfigureAwait(false);
+        var queue = client.QueueOf(V3KeyCommands.BytesOf(call.Arguments[0]));
+        var lease = await client.OpenSessionAsync(TimeSpan.FromSeconds(Math.Min(ttlSeconds, TtlSecondsMax))).ConfigureAwait(false);
         await using var revoker = lease.ConfigureAwait(false);
         using var stop = new CtrlCHandler(lease.Lost) { HandlesSigterm = true };
         try
         {
-            var won = await queue.WinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token).ConfigureAwait(false);
+            var (own, _) = await queue.JoinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token).ConfigureAwait(false);
+            var won = await queue.WaitForTurnAsync(own, stop.Token).ConfigureAwait(false);
             if (won.Kvs.Count == 0)
             {
                 throw V3Exit.Error(V3Exit.Failure, expired);
@@ -63,7 +67,7 @@ internal static class ConcurrencyCommands
                 throw V3Exit.Error(exitCode, problem);
             }
 
-            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = queue.KeyOf(lease.Id) }, lease.Lost).ConfigureAwait(false);
+            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = own.Key }, lease.Lost).ConfigureAwait(false);
             return ExitCode.Success;
         }
         catch (OperationCanceledException)
@@ -83,11 +87,17 @@ internal static class ConcurrencyCommands
     private static async Task<int> ObserveAsync(Invocation call)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var queue = new LeaseKeyQueue(await session.ConnectAsync().ConfigureAwait(false), call.Arguments[0]);
+        var queue = (await session.ConnectAsync().ConfigureAwait(false)).QueueOf(V3KeyCommands.BytesOf(call.Arguments[0]));
         using var stop = new CtrlCHandler { HandlesSigterm = true };
         try
         {
-            await queue.ObserveAsync(leader => session.Output.Print(KeyResults.Of(leader)), stop.Token).ConfigureAwait(false);
+            await foreach (var leader in queue.ObserveAsync(stop.Token).ConfigureAwait(false))
+            {
+                if (leader.Kvs.Count > 0)
+                {
+                    session.Output.Print(KeyResults.Of(leader));
+                }
+            }
         }
         catch (OperationCanceledException)
         {

@@ -1,0 +1,14 @@
+using Netcd.Client.Keeping;
+using Netcd.Client.V3.Messages;
+
+namespace Netcd.Client.V3.Leases;
+
+/// <summary>An acknowledged grant or renewal. The TTL counts from the request, because the member starts it no earlier.</summary>
+internal sealed record LeaseRenewal(DualTimestamp SentAt, LeaseKeepAliveResponse Response)
+{
+    private const long TtlSecondsMax = 24 * 24 * 3600; // The limit of the system's timers.
+
+    public TimeSpan Ttl => TimeSpan.FromSeconds(Math.Min(Response.TTL, TtlSecondsMax));
+
+    public TimeSpan Interval => Ttl / 3;
+}

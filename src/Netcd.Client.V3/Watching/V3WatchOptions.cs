@@ -1,0 +1,11 @@
+namespace Netcd.Client.V3.Watching;
+
+/// <summary>Where a watch starts, and what it reports.</summary>
+public sealed record V3WatchOptions
+{
+    /// <summary>The first revision to report; zero for the changes after the watch is established.</summary>
+    public long StartRevision { get; init; }
+
+    /// <summary>Whether changes include the entry that they replace.</summary>
+    public bool IncludePrevious { get; init; }
+}

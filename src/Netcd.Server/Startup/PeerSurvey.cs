@@ -34,7 +34,7 @@ internal sealed record PeerSurvey(IReadOnlyList<PeerProgram> Peers)
             ? throw new MemberStartException(
                 $"incompatible with current running cluster: member {newer.Id} is etcd {newer.Release}, and netcd runs beside etcd 3.5 "
                 + "at most. Stop all members of a 3.6 cluster and start netcd on each data directory, or downgrade it to 3.5 first "
-                + "(etcdctl downgrade enable 3.5), or restore a snapshot into a new cluster")
+                + "(etcdctl downgrade enable 3.5, then replace every member by etcd 3.5), or restore a snapshot into a new cluster")
             : survey;
     }
 }

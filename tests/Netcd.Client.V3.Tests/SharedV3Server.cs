@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.V3.Tests;
 
-/// <summary>One server for all tests of a class.</summary>
+/// <summary>One server for all tests of a collection.</summary>
 public abstract class SharedV3Server(ServerProgram program) : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -9,22 +9,19 @@ using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
-using Netcd.TestKit.Time;
 
 namespace Netcd.Client.V3.Tests;
 
-/// <summary>What the v3 client guarantees, against any server.</summary>
-public abstract class V3ClientContract(SharedV3Server server)
+/// <summary>Connections, logins and the level of protocol messages, against any server.</summary>
+public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer(server)
 {
-    private readonly string _prefix = $"/{Guid.NewGuid():N}/";
-
     [Fact]
     public async Task A_write_skips_endpoints_that_are_down_or_frozen()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, FreePorts.Take());
         frozen.Start(); // The kernel accepts connections, but nothing responds.
         using var client = new NetcdV3Client(
-            OptionsOf($"http://127.0.0.1:{FreePorts.Take()}", $"http://{frozen.LocalEndpoint}", server.Url));
+            OptionsOf($"http://127.0.0.1:{FreePorts.Take()}", $"http://{frozen.LocalEndpoint}", Server.Url));
 
         await PutAsync(client, "a");
 
@@ -35,7 +32,8 @@ public abstract class V3ClientContract(SharedV3Server server)
     public async Task A_write_whose_response_is_lost_is_not_repeated_but_a_read_is()
     {
         var losses = new SemaphoreSlim(initialCount: 1);
-        using var client = new NetcdV3Client(OptionsOf(server.Url, server.Url) with { Wrap = next => new ResponseDropper(losses, next) });
+        var client = Open(
+            OptionsOf(Server.Url, Server.Url) with { Wrap = next => new InterceptingHandler(next, "", () => losses.Wait(0)) });
 
         var failure = await Assert.ThrowsAsync<NetcdV3Exception>(() => PutAsync(client, "a"));
         losses.Release(releaseCount: 3);
@@ -45,14 +43,30 @@ public abstract class V3ClientContract(SharedV3Server server)
         Assert.Equal(0, losses.CurrentCount);
     }
 
+    [Theory]
+    [InlineData(StatusCode.InvalidArgument, V3Errors.OldAuthRevision, true)]
+    [InlineData(StatusCode.Unavailable, V3Errors.NoLeader, true)]
+    [InlineData(StatusCode.FailedPrecondition, V3Errors.Learner, true)]
+    [InlineData(StatusCode.Unavailable, "etcdserver: request timed out", false)]
+    [InlineData(StatusCode.Unknown, "context deadline exceeded", false)]
+    public async Task A_write_is_retried_only_after_a_refusal_that_rules_out_its_effect(StatusCode status, string message, bool isRetried)
+    {
+        var errors = new Queue<Status>([new Status(status, message)]);
+        var client = Open(OptionsOf(Server.Url, Server.Url) with { Wrap = next => new ErrorInjector(errors, next) });
+
+        var failure = await Record.ExceptionAsync(() => client.PutAsync(Prefix, "1"));
+
+        Assert.Equal(isRetried ? null : true, ((NetcdV3Exception?)failure)?.MayHaveBeenApplied);
+        Assert.Equal(isRetried ? 1 : null, (await Client.GetAsync(Prefix))?.Version);
+    }
+
     [Fact]
     public async Task A_write_that_reaches_no_member_times_out_and_was_not_applied()
     {
-        var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        using var client = new NetcdV3Client(OptionsOf($"http://127.0.0.1:{FreePorts.Take()}") with { Time = clock });
+        using var client = new NetcdV3Client(OptionsOf($"http://127.0.0.1:{FreePorts.Take()}") with { Time = Clock });
 
         var put = PutAsync(client, "a");
-        clock.Advance(client.Options.RequestTimeout);
+        Clock.Advance(client.Options.RequestTimeout);
 
         var failure = await Assert.ThrowsAsync<NetcdV3Exception>(() => put);
         Assert.Equal((StatusCode.DeadlineExceeded, false), (failure.Status, failure.MayHaveBeenApplied));
@@ -61,7 +75,7 @@ public abstract class V3ClientContract(SharedV3Server server)
     [Fact]
     public async Task Pages_show_one_revision_and_keep_the_limit()
     {
-        using var client = new NetcdV3Client(OptionsOf(server.Url));
+        using var client = new NetcdV3Client(OptionsOf(Server.Url));
         var revision = 0L;
         foreach (var name in "abcdef")
         {
@@ -69,7 +83,7 @@ public abstract class V3ClientContract(SharedV3Server server)
         }
 
         var pages = new List<string>();
-        var range = V3KeyRange.Prefix(_prefix);
+        var range = V3KeyRange.Prefix(Prefix);
         await foreach (var page in client.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Limit = 5 }, pageSize: 2))
         {
             Assert.Equal(revision, page.Header.Revision);
@@ -84,8 +98,8 @@ public abstract class V3ClientContract(SharedV3Server server)
     [Fact]
     public async Task A_watch_resumes_without_a_gap_or_a_duplicate_and_reports_a_compaction()
     {
-        using var relay = new TcpRelay(server.Port);
-        using var writer = new NetcdV3Client(OptionsOf(server.Url));
+        using var relay = new TcpRelay(Server.Port);
+        using var writer = new NetcdV3Client(OptionsOf(Server.Url));
         using var client = new NetcdV3Client(OptionsOf(relay.Url));
         using var deadline = new CancellationTokenSource(Poll.Deadline);
         await PutAsync(writer, "before");
@@ -114,8 +128,7 @@ public abstract class V3ClientContract(SharedV3Server server)
     [Fact]
     public async Task Keep_alive_renews_until_the_lease_is_revoked()
     {
-        var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        using var client = new NetcdV3Client(OptionsOf(server.Url) with { Time = clock });
+        using var client = new NetcdV3Client(OptionsOf(Server.Url) with { Time = Clock });
         var lease = await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = 300 });
         await using var renewals = client.Leases.KeepAliveAsync(lease.ID).GetAsyncEnumerator();
 
@@ -123,7 +136,7 @@ public abstract class V3ClientContract(SharedV3Server server)
         {
             Assert.True(await renewals.MoveNextAsync());
             Assert.Equal(300, renewals.Current.TTL);
-            clock.Advance(TimeSpan.FromSeconds(100));
+            Clock.Advance(TimeSpan.FromSeconds(100));
         }
 
         await client.Leases.RevokeAsync(new LeaseRevokeRequest { ID = lease.ID });
@@ -133,7 +146,7 @@ public abstract class V3ClientContract(SharedV3Server server)
     [Fact]
     public async Task A_snapshot_ends_with_its_hash()
     {
-        using var client = new NetcdV3Client(OptionsOf(server.Url));
+        using var client = new NetcdV3Client(OptionsOf(Server.Url));
         using var file = new MemoryStream();
 
         Assert.Equal(await client.Maintenance.SnapshotAsync(file), file.Length);
@@ -148,7 +161,7 @@ public abstract class V3ClientContract(SharedV3Server server)
         var (good, socket) = (certificates.Good, certificates.Child("socket"));
         var options = new ServerOptions { DataDir = certificates.Child("data") };
         var secure = $"https://127.0.0.1:{FreePorts.Take()}";
-        using var own = await ServerProcess.StartAsync(server.Program, options with
+        using var own = await ServerProcess.StartAsync(Server.Program, options with
         {
             Extra =
             [
@@ -177,33 +190,69 @@ public abstract class V3ClientContract(SharedV3Server server)
         Assert.Equal(StatusCode.InvalidArgument, (await Assert.ThrowsAsync<NetcdV3Exception>(() => wrong.LoginAsync())).Status);
     }
 
-    private static NetcdV3ClientOptions OptionsOf(params string[] urls) =>
-        new() { Endpoints = [.. urls.Select(url => new Uri(url))], RequestTimeout = Poll.Deadline };
+    [Fact]
+    public async Task A_proxy_tunnels_to_a_member_that_is_verified_by_its_server_name()
+    {
+        using var certificates = new CertificateFolder();
+        var (named, good) = (certificates.Authority.Issue("member", new CertificateSpec { Hosts = ["member.test"] }), certificates.Good);
+        var port = FreePorts.Take();
+        using var own = await ServerProcess.StartAsync(Server.Program, new ServerOptions
+        {
+            DataDir = certificates.Child("data"),
+            SecureClientPort = port,
+            Extra =
+            [
+                "--cert-file", named.CertFile, "--key-file", named.KeyFile, "--client-cert-auth", "--trusted-ca-file",
+                certificates.Authority.File,
+            ],
+        });
+        using var proxy = new ConnectProxy(port);
+        var files = $"CaFile={certificates.Authority.File};CertFile={good.CertFile};KeyFile={good.KeyFile};RequestTimeout=30s";
+        var direct = NetcdV3ClientOptions.Parse($"127.0.0.1:{port};{files};ServerName=member.test");
+        var closed = FreePorts.Take(); // Only the proxy leads from this port to the member.
+        var tunneled = Open(direct with { Endpoints = [new Uri($"https://127.0.0.1:{closed}")], Proxy = new WebProxy(proxy.Url) });
 
-    private ByteString KeyOf(string name) => ByteString.CopyFromUtf8(_prefix + name);
+        await tunneled.PutAsync("key", "1");
 
-    private string NameOf(KeyValue key) => key.Key.ToStringUtf8()[_prefix.Length..];
+        Assert.Equal($"CONNECT 127.0.0.1:{closed} HTTP/1.1", proxy.RequestLine);
+        Assert.Equal("1", await Open(direct).GetStringAsync("key"));
+        Assert.Equal("1", await Open(direct with { ServerName = null, InsecureSkipTlsVerify = true }).GetStringAsync("key"));
+        foreach (var name in (string?[])[null, "other.test"])
+        {
+            var refusal = new TaskCompletionSource<NetcdV3Exception>();
+            var client = Open(direct with { ServerName = name, OnTransientFailure = failure => refusal.TrySetResult(failure) });
+            await Task.WhenAny(client.PutAsync("key", "2"), refusal.Task);
+            Assert.Contains("NameMismatch", (await refusal.Task.WaitAsync(TimeSpan.Zero)).Message, StringComparison.Ordinal);
+        }
+    }
+
+    private ByteString KeyOf(string name) => ByteString.CopyFromUtf8(Prefix + name);
+
+    private string NameOf(KeyValue key) => key.Key.ToStringUtf8()[Prefix.Length..];
 
     private Task<PutResponse> PutAsync(NetcdV3Client client, string name) => client.Keys.PutAsync(new PutRequest { Key = KeyOf(name) });
 
     private Task<RangeResponse> GetAsync(NetcdV3Client client, string name) => client.Keys.RangeAsync(new() { Key = KeyOf(name) });
 
     private ResumingWatch Watch(NetcdV3Client client) =>
-        client.Watch(new WatchCreateRequest { Key = KeyOf(""), RangeEnd = V3KeyRange.Prefix(_prefix).End });
+        client.Watch(new WatchCreateRequest { Key = KeyOf(""), RangeEnd = V3KeyRange.Prefix(Prefix).End });
 
-    /// <summary>Drops a response for each count of the semaphore.</summary>
-    private sealed class ResponseDropper(SemaphoreSlim losses, HttpMessageHandler next) : DelegatingHandler(next)
+    /// <summary>Reads a request and responds with the next error, as a member would.</summary>
+    private sealed class ErrorInjector(Queue<Status> errors, HttpMessageHandler next) : DelegatingHandler(next)
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var response = await base.SendAsync(request, cancellationToken);
-            if (!await losses.WaitAsync(TimeSpan.Zero, cancellationToken))
+            if (!errors.TryDequeue(out var error))
             {
-                return response;
+                return await base.SendAsync(request, cancellationToken);
             }
 
-            response.Dispose();
-            throw new HttpRequestException("The response was lost.", new IOException("Connection reset by peer"));
+            await request.Content!.CopyToAsync(Stream.Null, cancellationToken);
+            return new HttpResponseMessage
+            {
+                Version = HttpVersion.Version20,
+                Headers = { { "grpc-status", $"{(int)error.StatusCode}" }, { "grpc-message", error.Detail } },
+            };
         }
     }
 }

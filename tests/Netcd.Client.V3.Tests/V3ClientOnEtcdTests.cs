@@ -2,10 +2,31 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.V3.Tests;
 
-/// <summary>Runs the client's contract against etcd 3.5.</summary>
-[Trait("Takes", "Long")]
-public sealed class V3ClientOnEtcdTests(V3ClientOnEtcdTests.Server server)
-    : V3ClientContract(server), IClassFixture<V3ClientOnEtcdTests.Server>
+/// <summary>Runs the client's contracts against etcd 3.5. One test runs at a time, because some compact the shared server.</summary>
+public static class V3ClientOnEtcdTests
 {
-    public sealed class Server() : SharedV3Server(ServerProgram.Etcd35);
+    private const string Name = nameof(V3ClientOnEtcdTests);
+
+    private static ServerProgram Program => ServerProgram.Etcd35;
+
+    public sealed class Shared() : SharedV3Server(V3ClientOnEtcdTests.Program);
+
+    [CollectionDefinition(Name)]
+    public sealed class Definition : ICollectionFixture<Shared>;
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Protocol(Shared server) : V3ClientContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Keys(Shared server) : V3KeysContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Locks(Shared server) : V3LockContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -2,9 +2,28 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.V3.Tests;
 
-/// <summary>Runs the client's contract against netcd.</summary>
-public sealed class V3ClientOnNetcdTests(V3ClientOnNetcdTests.Server server)
-    : V3ClientContract(server), IClassFixture<V3ClientOnNetcdTests.Server>
+/// <summary>Runs the client's contracts against netcd. One test runs at a time, because some compact the shared server.</summary>
+public static class V3ClientOnNetcdTests
 {
-    public sealed class Server() : SharedV3Server(ServerProgram.Netcd(typeof(Server).Assembly));
+    private const string Name = nameof(V3ClientOnNetcdTests);
+
+    private static ServerProgram Program => ServerProgram.Netcd(typeof(Shared).Assembly);
+
+    public sealed class Shared() : SharedV3Server(V3ClientOnNetcdTests.Program);
+
+    [CollectionDefinition(Name)]
+    public sealed class Definition : ICollectionFixture<Shared>;
+
+    [Collection(Name)]
+    public sealed class Protocol(Shared server) : V3ClientContract(server);
+
+    [Collection(Name)]
+    public sealed class Keys(Shared server) : V3KeysContract(server);
+
+    [Collection(Name)]
+    public sealed class Locks(Shared server) : V3LockContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -164,6 +164,12 @@ internal sealed class FailoverInvoker : IDisposable
                 continue;
             }
 
+            // A user that is named by its certificate has no token, but its request can still race with a change of users or roles.
+            if (Options.UserName is null && detail == V3Errors.OldAuthRevision && logins++ < LoginsPerRequestMax)
+            {
+                continue;
+            }
+
             var cause = failure.Status.DebugException;
             history.LastFailure = new NetcdV3Exception(
                 isTransient && cause is not null ? StatusCode.Unavailable : failure.StatusCode,

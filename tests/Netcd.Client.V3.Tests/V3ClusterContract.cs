@@ -1,0 +1,188 @@
+using System.Collections.Concurrent;
+using Netcd.Client.V3.Keys;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Client.V3.Tests;
+
+/// <summary>The client's guarantees in a cluster of three whose members are killed.</summary>
+public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime, IDisposable
+{
+    private const int Writers = 3;
+    private const int WritesPerPhase = 20;
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly CancellationTokenSource _deadline = new(8 * Poll.Deadline);
+    private ServerProcess[] _members = [];
+
+    public async Task InitializeAsync()
+    {
+        ServerOptions[] options = [.. Enumerable.Range(0, 3).Select(index => new ServerOptions
+        {
+            Name = $"n{index}",
+            DataDir = _directory.Child($"n{index}"),
+            HeartbeatMs = 50,
+            ElectionMs = 500,
+            Extra = ["--bcrypt-cost", "4"],
+        })];
+        var cluster = string.Join(',', options.Select(member => $"{member.Name}={member.PeerUrl}"));
+        _members = await Task.WhenAll(
+            options.Select(member => ServerProcess.StartAsync(program, member with { InitialCluster = cluster })));
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        _deadline.Cancel();
+        Array.ForEach(_members, member => member.Dispose());
+        _directory.Dispose();
+        _deadline.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task Leader_kills_repeat_no_write_and_break_no_watch_or_lock()
+    {
+        await EnableAuthAsync();
+        var leader = await FindLeaderAsync();
+        using var client = Open([leader, .. _members.Except([leader])]); // The first kill also takes the client's connection.
+        var (all, acknowledged) = (V3KeyRange.Prefix("/w/"), new ConcurrentQueue<string>());
+        await using var held = await client.LockAsync("/lock", new() { Ttl = TimeSpan.FromMinutes(5) });
+        var waiter = client.LockAsync("/lock", new() { Ttl = TimeSpan.FromMinutes(5) }, _deadline.Token);
+        await using var watch = client.WatchAsync(all, cancellationToken: _deadline.Token).GetAsyncEnumerator();
+        await watch.MoveNextAsync();
+        var watching = WatchUntilEndAsync(watch);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_deadline.Token);
+        var writers = Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => WriteAsync(client, writer, acknowledged, stop.Token)));
+
+        for (var kills = 0; kills < 3; kills++)
+        {
+            await UntilMoreAsync();
+            leader = await FindLeaderAsync();
+            await leader.KillAsync();
+            await UntilMoreAsync();
+            _members[Array.IndexOf(_members, leader)] = await ServerProcess.StartAsync(program, leader.Options);
+            leader.Dispose();
+        }
+
+        await stop.CancelAsync();
+        await writers;
+        var end = await UntilDoneAsync(() => client.PutAsync("/w/end", ""));
+        var watched = await watching;
+        var stored = (await client.ListAsync(all, new() { PageSize = 50, Revision = watched[^1].ModRevision })).Entries;
+
+        Assert.InRange(watched[^1].ModRevision, 1, end);
+        Assert.All(stored, entry => Assert.Equal(1, entry.Version));
+        Assert.Empty(acknowledged.Except(stored.Select(entry => entry.Key.ToString())));
+        Assert.Equal(stored.OrderBy(entry => entry.ModRevision), watched);
+        Assert.Equal((true, false), (held.IsHeld, waiter.IsCompleted));
+        await client.Leases.KeepAliveOnceAsync(held.LeaseId);
+        await held.DisposeAsync();
+        await using var next = await waiter;
+        Assert.True(next.FencingToken > held.FencingToken);
+
+        Task UntilMoreAsync()
+        {
+            var target = acknowledged.Count + WritesPerPhase;
+            return Poll.UntilAsync("writes continue", () => writers.IsCompleted || acknowledged.Count >= target);
+        }
+    }
+
+    [Fact]
+    public async Task A_write_that_a_member_without_a_leader_refuses_is_retried()
+    {
+        var (lone, refusals) = (_members[0], 0);
+        await Task.WhenAll(_members[1..].Select(member => member.KillAsync()));
+        using var client = new NetcdV3Client(new NetcdV3ClientOptions
+        {
+            Endpoints = [new Uri(lone.Options.ClientUrl)],
+            RequestTimeout = 2 * Poll.Deadline,
+            OnTransientFailure = failure => Interlocked.Add(ref refusals, failure.Message == V3Errors.NoLeader ? 1 : 0),
+        });
+        await Poll.UntilAsync(
+            "the member knows no leader", async () => (await client.Maintenance.StatusAsync()).Leader == 0 ? "" : null, () => lone.Log);
+
+        var put = client.PutAsync("/key", "1");
+        await Poll.UntilAsync("the write is refused twice", () => put.IsCompleted || Volatile.Read(ref refusals) >= 2);
+        Assert.Empty((await client.ListAsync("/key", new() { Serializable = true })).Entries);
+        using var killed = _members[1];
+        _members[1] = ServerProcess.Launch(program, killed.Options);
+
+        await put;
+        Assert.Equal(1, (await client.GetAsync("/key"))!.Version);
+    }
+
+    private static NetcdV3Client Open(params ServerProcess[] members) =>
+        new($"{string.Join(',', members.Select(member => member.Options.ClientUrl))};User=root;Password=secret;RequestTimeout=30s");
+
+    private static async Task<List<V3Entry>> WatchUntilEndAsync(IAsyncEnumerator<Watching.V3WatchBatch> watch)
+    {
+        var entries = new List<V3Entry>();
+        while (await watch.MoveNextAsync())
+        {
+            foreach (var change in watch.Current.Changes)
+            {
+                entries.Add(change.Entry);
+                if (change.Entry.Key == "/w/end")
+                {
+                    return entries;
+                }
+            }
+        }
+
+        return entries;
+    }
+
+    /// <summary>Writes each key once. A write may fail only with an unknown outcome: any other must have failed over.</summary>
+    private static async Task WriteAsync(NetcdV3Client client, int writer, ConcurrentQueue<string> acknowledged, CancellationToken stop)
+    {
+        for (var number = 0; !stop.IsCancellationRequested; number++)
+        {
+            try
+            {
+                await client.PutAsync($"/w/{writer}/{number}", "x", cancellationToken: CancellationToken.None);
+                acknowledged.Enqueue($"/w/{writer}/{number}");
+            }
+            catch (NetcdV3Exception failure) when (failure.MayHaveBeenApplied)
+            {
+            }
+        }
+    }
+
+    /// <summary>Repeats a write that an election interrupts, as an application may where that is harmless.</summary>
+    private static async Task<T> UntilDoneAsync<T>(Func<Task<T>> write)
+    {
+        while (true)
+        {
+            try
+            {
+                return await write();
+            }
+            catch (NetcdV3Exception failure) when (failure.MayHaveBeenApplied)
+            {
+            }
+        }
+    }
+
+    private async Task EnableAuthAsync()
+    {
+        using var client = Open(_members);
+        await client.Auth.UserAddAsync(new() { Name = "root", Password = "secret" });
+        await client.Auth.UserGrantRoleAsync(new() { User = "root", Role = "root" });
+        await client.Auth.EnableAsync();
+    }
+
+    private Task<ServerProcess> FindLeaderAsync() => Poll.UntilAsync("there is a leader", async () =>
+    {
+        foreach (var member in _members)
+        {
+            using var client = Open(member);
+            if (await client.Maintenance.StatusAsync() is var status && status.Leader == status.Header.MemberId)
+            {
+                return member;
+            }
+        }
+
+        return null;
+    }, () => "");
+}

@@ -1,0 +1,230 @@
+using Netcd.Client.V3.Concurrency;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Leases;
+using Netcd.Client.V3.Transactions;
+using Netcd.TestKit.Logging;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Client.V3.Tests;
+
+/// <summary>Sessions, locks and elections, against any server. The client's time is virtual; no lease expires at the server.</summary>
+public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(server)
+{
+    private static readonly V3LockOptions Long = new() { Ttl = TimeSpan.FromSeconds(300) };
+
+    private string Name => Prefix + "lock";
+
+    [Fact]
+    public async Task A_session_is_lost_before_its_lease_can_have_expired()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        using var log = new RecordingLog();
+        var session = await Open(OptionsOf(relay.Url) with { Time = Clock, LoggerFactory = log }).OpenSessionAsync(Long.Ttl);
+        await relay.CutAsync();
+
+        Clock.Advance(TimeSpan.FromSeconds(269));
+        Assert.False(session.Lost.IsCancellationRequested);
+        Clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(session.Lost.IsCancellationRequested);
+        Assert.False(session.IsAlive);
+        await session.DisposeAsync();
+        Assert.Equal(1, log.Count($"lease {session.Id:x} is lost: no member renewed it in time"));
+    }
+
+    [Fact]
+    public async Task A_session_is_lost_when_the_machine_has_slept()
+    {
+        var client = Open(OptionsOf(Server.Url) with { Time = Clock });
+        var (asked, observed) = (await client.OpenSessionAsync(Long.Ttl), await client.OpenSessionAsync(Long.Ttl));
+
+        Clock.StepWallClock(Long.Ttl);
+
+        Assert.False(asked.IsAlive);
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(observed.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task A_session_outlives_its_TTL_until_it_is_revoked_or_disposed()
+    {
+        var renewals = 0;
+        var client = Open(OptionsOf(Server.Url) with
+        {
+            Time = Clock,
+            Wrap = next => new InterceptingHandler(next, "LeaseKeepAlive", () => Interlocked.Increment(ref renewals) < 0),
+        });
+        var session = await client.OpenSessionAsync(Long.Ttl);
+        await using (var disposed = await Client.OpenSessionAsync(Long.Ttl))
+        {
+            await Client.PutAsync(Name, "x", disposed.Id);
+        }
+
+        // Slow steps: each renewal has many of them to complete in.
+        await Poll.UntilAsync("the lease is renewed three times", () => AdvanceSlowly() && Volatile.Read(ref renewals) >= 3);
+        Assert.True(session.IsAlive);
+        await Client.Leases.RevokeAsync(new() { ID = session.Id });
+        await Poll.UntilAsync("the session is lost", () => AdvanceSlowly() && !session.IsAlive);
+        Assert.InRange(renewals, 3, 4);
+        Assert.Null(await Client.GetAsync(Name));
+
+        bool AdvanceSlowly()
+        {
+            Clock.Advance(TimeSpan.FromSeconds(0.5));
+            return true;
+        }
+    }
+
+    [Fact]
+    public async Task A_lock_passes_on_in_the_order_of_arrival_with_growing_tokens()
+    {
+        var first = await Client.LockAsync(Name, Long);
+        using var impatient = new CancellationTokenSource();
+        var canceled = Client.LockAsync(Name, Long, impatient.Token);
+        await UntilContendersAsync(2);
+        var second = Client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(3);
+        var third = Client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(4);
+
+        await impatient.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+        Assert.Null(await Client.TryLockAsync(Name, Long));
+        Assert.Equal((3, false), (await CountContendersAsync(), second.IsCompleted));
+        await first.DisposeAsync();
+        Assert.Equal((false, true, false), (first.IsHeld, (await second).IsHeld, third.IsCompleted));
+        await (await second).DisposeAsync();
+        await (await third).DisposeAsync();
+
+        Assert.True(first.FencingToken < (await second).FencingToken && (await second).FencingToken < (await third).FencingToken);
+        await using var free = await Client.TryLockAsync(Name, Long);
+        Assert.Equal($"{Name}/{free!.LeaseId:x}", free.Key.ToString());
+    }
+
+    [Fact]
+    public async Task A_holder_that_is_cut_off_learns_it_first_and_is_fenced()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        var stale = await Open(OptionsOf(relay.Url) with { Time = Clock }).LockAsync(Name, Long);
+        var next = Client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(2);
+
+        await relay.CutAsync();
+        Clock.Advance(Long.Ttl * 0.9);
+        Assert.Equal((true, false, false), (stale.Lost.IsCancellationRequested, stale.IsHeld, next.IsCompleted));
+        await Client.Leases.RevokeAsync(new() { ID = stale.LeaseId }); // As its expiry would.
+        await using var holder = await next;
+
+        Assert.False((await Client.CommitAsync(new V3Transaction().If(stale.IsOwner))).Succeeded);
+        Assert.True((await Client.CommitAsync(new V3Transaction().If(holder.IsOwner))).Succeeded);
+        await stale.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_waiter_that_loses_its_session_throws_and_never_holds_the_lock()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        await using var holder = await Client.LockAsync(Name, Long);
+        var revoked = Client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(2);
+        var lease = (await Client.ListAsync(V3KeyRange.Prefix(Name))).Entries.MaxBy(entry => entry.CreateRevision)!.LeaseId;
+        var cutOff = Open(OptionsOf(relay.Url) with { Time = Clock }).CampaignAsync(Name, "x", Long, Deadline);
+        await UntilContendersAsync(3);
+
+        await Client.Leases.RevokeAsync(new() { ID = lease });
+        await relay.CutAsync();
+        Clock.Advance(Long.Ttl);
+
+        Assert.True((await Assert.ThrowsAsync<SessionLostException>(() => revoked)).IsTransient);
+        await Assert.ThrowsAsync<SessionLostException>(() => cutOff);
+        Assert.True(holder.IsHeld);
+    }
+
+    [Fact]
+    public async Task A_lost_response_does_not_queue_a_contender_twice()
+    {
+        var losses = 2;
+        var client = Open(OptionsOf(Server.Url) with { Wrap = next => new InterceptingHandler(next, "Txn", () => losses-- > 0) });
+
+        await using var held = await client.LockAsync(Name, Long, Deadline);
+
+        var entry = Assert.Single((await Client.ListAsync(V3KeyRange.Prefix(Name))).Entries);
+        Assert.Equal((1, held.FencingToken, -1), (entry.Version, entry.CreateRevision, losses));
+    }
+
+    [Fact]
+    public async Task A_lock_survives_a_compaction_during_an_outage()
+    {
+        using var relay = new TcpRelay(Server.Port);
+        var client = Open(OptionsOf(relay.Url));
+        await using var first = await client.LockAsync(Name, Long);
+        var second = client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(2);
+
+        await relay.CutAsync();
+        await Client.DeleteAsync(first.Key);
+        await Client.PutAsync(Prefix, "1");
+        await Client.Keys.CompactAsync(new() { Revision = await Client.PutAsync(Prefix, "2") });
+        relay.Restore();
+
+        await using var holder = await second;
+        await UntilCanceledAsync(first.Lost);
+        Assert.True(holder.IsHeld);
+    }
+
+    [Fact]
+    public async Task Observers_follow_an_election_whose_leader_loses_its_key()
+    {
+        await using var leaders = Client.ObserveLeaderAsync(Name, Deadline).GetAsyncEnumerator();
+        Assert.Null(await NextAsync(leaders));
+        await using var first = await Client.CampaignAsync(Name, "a", Long);
+        var campaign = Client.CampaignAsync(Name, "b", Long, Deadline);
+        await UntilContendersAsync(2);
+        await first.ProclaimAsync("a2");
+        Assert.Equal(new V3Leader(first.Key, "a", first.FencingToken), await NextAsync(leaders));
+        Assert.Equal(new V3Leader(first.Key, "a2", first.FencingToken), await NextAsync(leaders));
+
+        await Client.DeleteAsync(first.Key);
+
+        await Assert.ThrowsAsync<SessionLostException>(() => first.ProclaimAsync("a3"));
+        Assert.True(first.Lost.IsCancellationRequested);
+        var second = await campaign;
+        Assert.Equal(new V3Leader(second.Key, "b", second.FencingToken), await NextAsync(leaders));
+        Assert.Equal(leaders.Current, await Client.GetLeaderAsync(Name));
+        await second.DisposeAsync();
+        Assert.Null(await NextAsync(leaders));
+    }
+
+    [Theory]
+    [Trait("Takes", "Long")]
+    [InlineData("lock", "")]
+    [InlineData("elect", "go")]
+    public async Task Go_contenders_share_the_queue(string command, string value)
+    {
+        using var listener = StartEtcdctl("elect", "--listen", Name);
+        var first = await Client.CampaignAsync(Name, "first", Long);
+        await Poll.UntilAsync("etcdctl sees our leader", () => listener.Output == $"{first.Key}\nfirst\n");
+        using var go = StartEtcdctl(command == "lock" ? [command, "--ttl", "300", Name] : [command, Name, value]);
+        await UntilContendersAsync(2);
+        var last = Client.LockAsync(Name, Long, Deadline);
+        await UntilContendersAsync(3);
+
+        Assert.Empty(go.Output);
+        await first.DisposeAsync();
+        var leader = (await Client.GetLeaderAsync(Name))!;
+        await Poll.UntilAsync("etcdctl wins", () => go.Output.StartsWith($"{leader.Key}\n", StringComparison.Ordinal));
+        Assert.Equal((value, false), (leader.Value.ToString(), last.IsCompleted));
+        go.Signal(UnixSignal.Terminate);
+
+        await using var held = await last;
+        Assert.True(first.FencingToken < leader.FencingToken && leader.FencingToken < held.FencingToken);
+    }
+
+    private ChildProcess StartEtcdctl(params string[] arguments) => ChildProcess.Start(
+        ServerProgram.Etcd35Tool("etcdctl"), ["--endpoints", Server.Url, .. arguments], new Dictionary<string, string>());
+
+    private async Task<int> CountContendersAsync() => (await Client.ListAsync(V3KeyRange.Prefix(Name))).Entries.Count;
+
+    private async Task UntilContendersAsync(int count) =>
+        await Poll.UntilAsync($"{count} contend", async () => await CountContendersAsync() == count ? "" : null, () => "");
+}

@@ -135,8 +135,8 @@ Netcd.*)
     ;;
 esac
 pack_tool
-pack_libraries Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded Netcd.Extensions.Configuration \
-    Netcd.Extensions.Hosting Netcd.Testing
+pack_libraries Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded Netcd.Extensions.Client \
+    Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
 for target in "$@"; do
     [ "$target" != dotnet ] || continue
     compile "$target"

@@ -1,13 +1,15 @@
 #:sdk Aspire.AppHost.Sdk@13.6.5
 #:package Nerdbank.MessagePack@1.3.88
 #:package Netcd.Aspire.Hosting@*
+#:package Netcd.Client.V3@*
 #:property PublishAot=false
 
-// An Aspire app host that runs netcd. It exits once netcd is healthy. A host with your own services would call Run.
+// An Aspire app host that runs netcd, and uses its connection string as a service would. A host with your own services would call Run.
 
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Netcd.Aspire.Hosting;
+using Netcd.Client.V3;
 
 var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
 var store = builder.AddNetcd("store", command: builder.Configuration["netcd"] ?? "netcd");
@@ -15,5 +17,14 @@ var store = builder.AddNetcd("store", command: builder.Configuration["netcd"] ??
 await using var app = builder.Build();
 await app.StartAsync();
 await app.ResourceNotifications.WaitForResourceHealthyAsync("store");
-Console.WriteLine($"The store is healthy at {await store.Resource.ConnectionStringExpression.GetValueAsync(default)}");
+var connectionString = await store.Resource.ConnectionStringExpression.GetValueAsync(default);
+Console.WriteLine($"The store is healthy at {connectionString}");
+
+using (var client = new NetcdV3Client(connectionString!))
+{
+    var revision = await client.PutAsync("colour", "blue");
+    var colour = await client.GetStringAsync("colour");
+    Console.WriteLine($"{Path.GetFileName(store.Resource.Command)} has stored {colour} at revision {revision}.");
+}
+
 await app.StopAsync();

@@ -18,7 +18,7 @@ public sealed class NetcdResource : ExecutableResource, IResourceWithConnectionS
     /// <summary>The endpoint that clients connect to.</summary>
     public EndpointReference ClientEndpoint { get; }
 
-    /// <summary>The client URL, in the form that <c>AddNetcdClient</c> of Netcd.Extensions.Hosting expects.</summary>
+    /// <summary>The client URL, which <c>AddNetcdV3Client</c> and <c>AddNetcdClient</c> of Netcd.Extensions.Client take.</summary>
     public ReferenceExpression ConnectionStringExpression =>
         ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Url)}");
 

@@ -5,6 +5,7 @@ using Netcd.Embedded.Tls;
 using Netcd.Host;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
+using Netcd.Server;
 using Netcd.Server.Startup;
 
 namespace Netcd.Embedded;
@@ -20,6 +21,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
     private readonly MeterReader _meters;
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _kill = new();
     private readonly Lazy<Task> _stopped;
     private readonly Lazy<Task> _disposed;
     private readonly Task _serving;
@@ -32,7 +34,7 @@ public sealed class EmbeddedMember : IAsyncDisposable
         _stopped = new Lazy<Task>(() => Task.Run(StopOnceAsync));
         _disposed = new Lazy<Task>(() => Task.Run(DisposeOnceAsync));
         var refusals = new RejectedConnectionLog(TimeProvider.System, loggers.CreateLogger<EmbeddedMember>());
-        _serving = ServeAsync(new PortServer(ports, PortLimits.Default, refusals, loggers));
+        _serving = ServeAsync(new PortServer(ports, PortLimits.Default, refusals, loggers) { Abort = _kill.Token });
     }
 
     /// <summary>The member ID in hexadecimal.</summary>
@@ -55,6 +57,8 @@ public sealed class EmbeddedMember : IAsyncDisposable
 
     /// <summary>Whether this member believes that it is the leader.</summary>
     public bool IsLeader => _host.Member.Progress.Leader == _host.Member.Id;
+
+    internal Member Member => _host.Member;
 
     /// <summary>Starts a member. When the task completes, the member takes part in its cluster; see <see cref="Ready"/>.</summary>
     /// <param name="options">The member's configuration.</param>
@@ -80,6 +84,13 @@ public sealed class EmbeddedMember : IAsyncDisposable
 
     /// <summary>Stops the member if it is still running, and releases all resources.</summary>
     public ValueTask DisposeAsync() => new(_disposed.Value);
+
+    /// <summary>Resets all connections and stops the member as a crash would. The caller still disposes of it.</summary>
+    internal Task KillAsync() => Task.Run(async () =>
+    {
+        await _kill.CancelAsync(); // First, so that no client gets a response that the stop causes.
+        await _host.Member.KillAsync();
+    });
 
     internal static async Task<EmbeddedMember> StartAsync(
         EmbeddedMemberOptions options, HostDependencies dependencies, ILoggerFactory loggers, CancellationToken cancellationToken)
@@ -155,5 +166,6 @@ public sealed class EmbeddedMember : IAsyncDisposable
         _ports.Dispose();
         _meters.Dispose();
         _stop.Dispose();
+        _kill.Dispose();
     }
 }

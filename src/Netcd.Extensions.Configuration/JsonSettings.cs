@@ -22,7 +22,7 @@ internal static class JsonSettings
     {
         switch (value.ValueKind)
         {
-            case JsonValueKind.Object when value.GetPropertyCount() == 0:
+            case JsonValueKind.Object when !value.EnumerateObject().Any():
                 settings[path] = null;
                 break;
             case JsonValueKind.Array when value.GetArrayLength() == 0:
@@ -36,9 +36,10 @@ internal static class JsonSettings
 
                 break;
             case JsonValueKind.Array:
-                foreach (var (index, item) in value.EnumerateArray().Index())
+                var index = 0;
+                foreach (var item in value.EnumerateArray())
                 {
-                    Add(settings, Join(path, index.ToString(CultureInfo.InvariantCulture)), item);
+                    Add(settings, Join(path, index++.ToString(CultureInfo.InvariantCulture)), item);
                 }
 
                 break;

@@ -2,8 +2,8 @@ using Netcd.Client;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Options for loading configuration from a cluster and for handling failures.</summary>
-public sealed class NetcdConfigurationOptions
+/// <summary>Options for loading configuration from v2 keys and for handling failures.</summary>
+public sealed class NetcdConfigurationOptions : IProviderOptions
 {
     /// <summary>The client's connection options. Default: a member on this machine.</summary>
     public NetcdClientOptions Client { get; set; } = new();
@@ -31,7 +31,7 @@ public sealed class NetcdConfigurationOptions
 
     /// <summary>
     /// Called on each failure: no response, a rejected request, invalid JSON, or a file that cannot be written. May be called from any
-    /// thread. Optional.
+    /// thread. Default null: failures are written to standard error, an outage once.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
 }

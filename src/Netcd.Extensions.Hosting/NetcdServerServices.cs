@@ -4,7 +4,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Netcd.Client;
+using Netcd.Client.V3;
 using Netcd.Embedded;
+using Netcd.Extensions.Hosting.Health;
 
 namespace Netcd.Extensions.Hosting;
 
@@ -12,8 +14,8 @@ namespace Netcd.Extensions.Hosting;
 public static class NetcdServerServices
 {
     /// <summary>
-    /// Adds a member with its own ports as <see cref="NetcdServer"/>. Also adds a <see cref="NetcdClient"/> connected to it, unless the
-    /// application registers another.
+    /// Adds a member with its own ports as <see cref="NetcdServer"/>. Also adds a <see cref="NetcdClient"/> and a
+    /// <see cref="NetcdV3Client"/> connected to it, unless the application registers others.
     /// </summary>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Sets the data directory and other options. They are validated at startup.</param>
@@ -23,10 +25,13 @@ public static class NetcdServerServices
         services.AddSingleton(provider => Create(provider, Options.DefaultName));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredService<NetcdServer>());
         services.TryAddSingleton(provider => CreateClient(provider, Options.DefaultName));
+        services.TryAddSingleton(provider => CreateV3Client(provider, Options.DefaultName));
+        services.TryAddSingleton<INetcdV3Client>(provider => provider.GetRequiredService<NetcdV3Client>());
+        services.AddSingleton<IMemberHealthCheck>(provider => new MemberHealthCheck(provider.GetRequiredService<NetcdServer>()));
         return services;
     }
 
-    /// <summary>Adds one of several members and a client for it, both as keyed services.</summary>
+    /// <summary>Adds one of several members and its clients, all as keyed services.</summary>
     /// <param name="services">The service collection.</param>
     /// <param name="serviceKey">The service key, which is also the name of the member's options.</param>
     /// <param name="configure">Sets the data directory and other options. They are validated at startup.</param>
@@ -38,6 +43,10 @@ public static class NetcdServerServices
         services.AddKeyedSingleton(serviceKey, (provider, _) => Create(provider, serviceKey));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<NetcdServer>(serviceKey));
         services.TryAddKeyedSingleton(serviceKey, (provider, _) => CreateClient(provider, serviceKey));
+        services.TryAddKeyedSingleton(serviceKey, (provider, _) => CreateV3Client(provider, serviceKey));
+        services.TryAddKeyedSingleton<INetcdV3Client>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
+        services.AddKeyedSingleton<IMemberHealthCheck>(
+            serviceKey, (provider, key) => new MemberHealthCheck(provider.GetRequiredKeyedService<NetcdServer>(key)));
         return services;
     }
 
@@ -59,6 +68,18 @@ public static class NetcdServerServices
     {
         var options = GetOptions(provider, name);
         return NetcdClientServices.Create(new NetcdClientOptions
+        {
+            Endpoints = options.Endpoints(),
+            Authorities = options.ClientTls?.Authorities,
+            Certificate = options.ClientTls?.Certificate,
+            Intermediates = options.ClientTls?.Intermediates,
+        });
+    }
+
+    private static NetcdV3Client CreateV3Client(IServiceProvider provider, string name)
+    {
+        var options = GetOptions(provider, name);
+        return NetcdV3ClientServices.Create(provider, new NetcdV3ClientOptions
         {
             Endpoints = options.Endpoints(),
             Authorities = options.ClientTls?.Authorities,

@@ -258,6 +258,24 @@ public sealed class Member : IAsyncDisposable
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>Stops as a crash would, for tests: transfers no leadership, and leaves the log unclosed.</summary>
+    public async Task KillAsync()
+    {
+        _parts.Lifetime.Fail(new InvalidOperationException("a test killed the member"));
+        await Task.WhenAny(Completion);
+        await Task.WhenAny(_snapshots.Saving); // A restart must not meet a thread that still writes.
+        ObserveException(Completion);
+    }
+
+    /// <summary>Returns whether a v2 key that expires by the given time is still stored, for tests. True after a stop.</summary>
+    public async Task<bool> HasKeysDueAsync(long timeNs)
+    {
+        var hasKeys = true;
+        _parts.Inbox.Post(() => hasKeys = _parts.State.Keys.NextExpirationNs <= timeNs);
+        await DrainInboxAsync();
+        return hasKeys;
+    }
+
     /// <summary>Transfers leadership to another voter. Returns false if that does not succeed within 1.5 election timeouts.</summary>
     public Task<bool> TransferLeadershipAsync(MemberId successor) => CreateHandover().RunAsync(
         successor, _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, 1.5 * _parts.Options.ElectionTimeout,

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Client;
-using Netcd.Client.Keys;
-using Netcd.Client.Watching;
+using Netcd.Client.V3;
+using Netcd.Server;
 using Netcd.Testing.Links;
 using Netcd.Testing.Time;
 
@@ -17,12 +17,12 @@ namespace Netcd.Testing;
 /// </example>
 public sealed class NetcdTestCluster : IAsyncDisposable
 {
-    private const string ClockKey = "/_netcd/clock"; // Hidden, so listings and watches of parent directories do not show it.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("netcd-testing-");
     private readonly OffsetTimeProvider _time = new();
     private readonly NetworkPartition _partition = new();
-    private readonly List<NetcdClient> _clients = [];
+    private readonly List<IDisposable> _clients = [];
     private readonly NetcdClient _internalClient;
 
     private NetcdTestCluster(int count, ILoggerFactory loggers)
@@ -38,6 +38,7 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         }
 
         Client = CreateClient();
+        V3Client = CreateV3Client();
         _internalClient = new NetcdClient(Endpoints);
     }
 
@@ -47,8 +48,14 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     /// <summary>The client URLs of all members.</summary>
     public IReadOnlyList<Uri> Endpoints => [.. Members.Select(member => member.Endpoint)];
 
-    /// <summary>A client that uses all members.</summary>
+    /// <summary>The client URLs of all members, separated by commas: a connection string for netcd's packages and dotnet-etcd.</summary>
+    public string ConnectionString => string.Join(',', Endpoints.Select(url => url.GetLeftPart(UriPartial.Authority)));
+
+    /// <summary>A v2 client that uses all members.</summary>
     public NetcdClient Client { get; }
+
+    /// <summary>A v3 client that uses all members. It does not log in.</summary>
+    public NetcdV3Client V3Client { get; }
 
     /// <summary>The clock of the members and of the clients created here. <see cref="AdvanceAsync"/> advances it.</summary>
     public TimeProvider Time => _time;
@@ -82,13 +89,18 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     public NetcdClient CreateClient(Func<NetcdClientOptions, NetcdClientOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        var client = new NetcdClient(configure(new NetcdClientOptions { Endpoints = Endpoints, Time = _time }));
-        lock (_clients)
-        {
-            _clients.Add(client);
-        }
+        return Own(new NetcdClient(configure(new NetcdClientOptions { Endpoints = Endpoints, Time = _time })));
+    }
 
-        return client;
+    /// <summary>Creates another v3 client that uses all members and the cluster's clock. It is disposed with the cluster.</summary>
+    public NetcdV3Client CreateV3Client() => CreateV3Client(static options => options);
+
+    /// <summary>Creates another v3 client with custom options, such as a user.</summary>
+    /// <param name="configure">Receives the default options and returns the options to use.</param>
+    public NetcdV3Client CreateV3Client(Func<NetcdV3ClientOptions, NetcdV3ClientOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return Own(new NetcdV3Client(configure(new NetcdV3ClientOptions { Endpoints = Endpoints, Time = _time })));
     }
 
     /// <summary>Waits until there is a leader and returns it.</summary>
@@ -110,7 +122,7 @@ public sealed class NetcdTestCluster : IAsyncDisposable
                 // An election is in progress.
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(10), cancellationToken).ConfigureAwait(false);
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -122,34 +134,23 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     public void Heal() => _partition.Heal();
 
     /// <summary>
-    /// Advances the clock of the members and their clients, and waits until the expired keys are deleted. A request in flight may time
-    /// out.
+    /// Advances the clock of the members and their clients, and waits until the expired v2 keys are deleted. v3 leases expire shortly
+    /// afterwards. A request in flight may time out.
     /// </summary>
     /// <param name="time">How far to advance the clock.</param>
     /// <param name="cancellationToken">Cancels the wait, which never completes without a quorum.</param>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        var wholeSeconds = TimeSpan.FromSeconds(Math.Floor(time.TotalSeconds));
-        if (wholeSeconds == TimeSpan.Zero)
+        _time.Advance(time);
+        if (time < TimeSpan.FromSeconds(1))
         {
-            _time.Advance(time);
             return;
         }
 
-        // Keys are deleted in expiration order, and this sentinel key expires last.
-        var sentinel = await _internalClient.Keys.SetAsync(ClockKey, "", new WriteOptions { TimeToLive = wholeSeconds }, cancellationToken)
-            .ConfigureAwait(false);
-        _time.Advance(time);
-        var changes = _internalClient.Keys.WatchAsync(
-            ClockKey, new WatchOptions { AfterIndex = sentinel.Node.ModifiedIndex }, cancellationToken);
-        await foreach (var change in changes.ConfigureAwait(false))
-        {
-            if (change is KeyResync { Node: null } or KeyChanged { Event.Action: KeyAction.Expire })
-            {
-                return;
-            }
-        }
+        // Ask the members directly: authentication may reject a client, and a v2 write changes what v3 authentication protects.
+        var nowNs = _time.NowNs();
+        await Task.Run(() => WaitForExpiryAsync(nowNs, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Stops all members and removes their data.</summary>
@@ -167,5 +168,40 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         {
             _directory.Delete(recursive: true);
         }
+    }
+
+    /// <summary>Waits until a leader with a quorum and its followers have deleted the v2 keys that were due.</summary>
+    private async Task WaitForExpiryAsync(long timeNs, CancellationToken cancellationToken)
+    {
+        Member? leader;
+        while ((leader = Running().FirstOrDefault(LeadsQuorum)) is null || await leader.HasKeysDueAsync(timeNs))
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+
+        var applied = leader.Progress.AppliedIndex;
+        while (ConnectedTo(leader).Any(member => member.Progress.AppliedIndex < applied))
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+
+        bool LeadsQuorum(Member member) =>
+            member.Progress.Leader == member.Id && ConnectedTo(member).Count() > member.Cluster.Members.Count / 2;
+
+        IEnumerable<Member> ConnectedTo(Member one) => Running().Where(other => !_partition.AreSeparated(one.Id, other.Id));
+
+        IEnumerable<Member> Running() =>
+            Members.Select(member => member.Server).OfType<Member>().Where(member => !member.Completion.IsCompleted);
+    }
+
+    private T Own<T>(T client)
+        where T : IDisposable
+    {
+        lock (_clients)
+        {
+            _clients.Add(client);
+        }
+
+        return client;
     }
 }

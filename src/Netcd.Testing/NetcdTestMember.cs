@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Embedded;
 using Netcd.Host;
 using Netcd.Raft;
+using Netcd.Server;
 using Netcd.Testing.Links;
 using Netcd.Testing.Ports;
 
@@ -37,6 +38,11 @@ public sealed class NetcdTestMember
     /// <summary>Whether the member considers itself the leader. A partitioned member learns of a new leader only after a delay.</summary>
     public bool IsLeader => _running is { IsLeader: true };
 
+    /// <summary>The running member; null while it is stopped.</summary>
+    internal Member? Server => _running?.Member;
+
+    internal string DataDirectory => _directory;
+
     internal string PeerUrl => _peerPort.Url;
 
     /// <summary>The member ID; none before the first start.</summary>
@@ -46,16 +52,13 @@ public sealed class NetcdTestMember
     internal string InitialCluster { get; set; } = "";
 
     /// <summary>Stops the member gracefully. A leader transfers leadership first.</summary>
-    public async Task StopAsync()
-    {
-        if (_running is { } member)
-        {
-            _running = null;
-            await member.DisposeAsync().ConfigureAwait(false);
-            _clientPort.Reclaim();
-            _peerPort.Reclaim();
-        }
-    }
+    public Task StopAsync() => StopAsync(static member => member.StopAsync());
+
+    /// <summary>
+    /// Stops the member as a crash would: its connections are reset, a leader does not transfer leadership, and its log is not closed.
+    /// <see cref="StartAsync"/> recovers it.
+    /// </summary>
+    public Task KillAsync() => StopAsync(static member => member.KillAsync());
 
     /// <summary>Starts the member with its existing data and waits until it is ready.</summary>
     /// <param name="cancellationToken">Cancels the wait, which never completes without a quorum.</param>
@@ -101,5 +104,16 @@ public sealed class NetcdTestMember
         await StopAsync().ConfigureAwait(false);
         _clientPort.Dispose();
         _peerPort.Dispose();
+    }
+
+    private async Task StopAsync(Func<EmbeddedMember, Task> stop)
+    {
+        if (Interlocked.Exchange(ref _running, null) is { } member)
+        {
+            await stop(member).ConfigureAwait(false);
+            await member.DisposeAsync().ConfigureAwait(false);
+            _clientPort.Reclaim();
+            _peerPort.Reclaim();
+        }
     }
 }

@@ -60,7 +60,7 @@ public sealed partial class LayoutTests
     private static string ExpectedNamespace(Project project, string file)
     {
         var folder = Path.GetRelativePath(project.Folder, Path.GetDirectoryName(file) ?? project.Folder);
-        return folder == "." ? project.Name : $"{project.Name}.{folder.Replace('/', '.').Replace('\\', '.')}";
+        return folder == "." ? project.RootNamespace : $"{project.RootNamespace}.{folder.Replace('/', '.').Replace('\\', '.')}";
     }
 
     [GeneratedRegex(@"^namespace\s+(?<name>[\w.]+)\s*;", RegexOptions.Multiline)]

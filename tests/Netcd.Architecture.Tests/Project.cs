@@ -5,6 +5,9 @@ namespace Netcd.Architecture.Tests;
 /// <summary>A project file: its name, folder and references.</summary>
 internal sealed record Project(string Name, string Folder, string[] References, string[] Frameworks, string[] Packages)
 {
+    /// <summary>The namespace of the files in the project's folder: its name, unless the project file sets another.</summary>
+    public string RootNamespace { get; private init; } = Name;
+
     public bool IsSource => Path.GetRelativePath(Repository.Root, Folder).StartsWith("src", StringComparison.Ordinal);
 
     public IEnumerable<string> SourceFiles =>
@@ -13,12 +16,16 @@ internal sealed record Project(string Name, string Folder, string[] References, 
     public static Project Read(string path)
     {
         var document = XDocument.Load(path);
+        var name = Path.GetFileNameWithoutExtension(path);
         return new Project(
-            Path.GetFileNameWithoutExtension(path),
+            name,
             Path.GetDirectoryName(path) ?? Repository.Root,
             [.. Included(document, "ProjectReference").Select(item => Path.GetFileNameWithoutExtension(item.Replace('\\', '/')))],
             [.. Included(document, "FrameworkReference")],
-            [.. Included(document, "PackageReference")]);
+            [.. Included(document, "PackageReference")])
+        {
+            RootNamespace = document.Descendants("RootNamespace").FirstOrDefault()?.Value ?? name,
+        };
     }
 
     private static IEnumerable<string> Included(XDocument document, string item) =>

@@ -15,7 +15,6 @@ public sealed class ReferenceTests
         ["Netcd.Platform"] = [],
         ["Netcd.Client"] = [],
         ["Netcd.Client.V3"] = [],
-        ["Netcd.Aspire.Hosting"] = [],
 
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
         ["Netcd.Store"] = ["Netcd.GoText"],
@@ -57,9 +56,11 @@ public sealed class ReferenceTests
             "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
             "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire", "Netcd.Platform",
         ],
-        ["Netcd.Extensions.Configuration"] = ["Netcd.Client"],
-        ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Embedded"],
-        ["Netcd.Testing"] = ["Netcd.Client", "Netcd.Embedded", "Netcd.Host", "Netcd.Raft", "Netcd.Transport"],
+        ["Netcd.Extensions.Configuration"] = ["Netcd.Client", "Netcd.Client.V3"],
+        ["Netcd.Extensions.Client"] = ["Netcd.Client", "Netcd.Client.V3"],
+        ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Client.V3", "Netcd.Embedded", "Netcd.Extensions.Client"],
+        ["Netcd.Testing"] =
+            ["Netcd.Client", "Netcd.Client.V3", "Netcd.Embedded", "Netcd.Host", "Netcd.Raft", "Netcd.Server", "Netcd.Transport"],
 
         // The executable.
         ["Netcd"] =
@@ -67,6 +68,9 @@ public sealed class ReferenceTests
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
             "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
         ],
+
+        // Its package carries the executable.
+        ["Netcd.Aspire.Hosting"] = ["Netcd"],
     };
 
     private static readonly string[] MayUseAspNetCore =

@@ -14,6 +14,9 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     private static readonly byte[] TlsHandshake = [22]; // The type of the first record (RFC 8446 §5.1).
     private static readonly byte[] Http2Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray(); // RFC 9113 §3.4.
 
+    /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
+    public CancellationToken Abort { get; init; }
+
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) => ServeAsync(limits.Peers, Bind(PortKind.Peer, api, http2: null));
 
     public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) => ServeAsync(limits.Metrics, Bind(PortKind.Metrics, api, http2: null));
@@ -39,7 +42,7 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
         var listeners = new HttpListeners(limit, loggers);
         foreach (var (port, handler) in bindings)
         {
-            listeners.Add(port.Socket, handler);
+            listeners.Add(port.Socket, Abort.CanBeCanceled ? new AbortableHandler(handler, Abort) : handler);
         }
 
         await listeners.StartAsync(CancellationToken.None);
@@ -67,6 +70,15 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
         var tls = port.Tls ?? throw new InvalidOperationException($"{port.Urls[0]} has no certificate.");
         var https = new TlsConnectionHandler(http, new TlsServer(tls, time, servesHttp2: http2 is not null), listener, time);
         return port.ServesHttp ? new ProtocolMultiplexer([(TlsHandshake, https)], http, time) : https;
+    }
+
+    private sealed class AbortableHandler(ConnectionHandler inner, CancellationToken abort) : ConnectionHandler
+    {
+        public override async Task OnConnectedAsync(ConnectionContext connection)
+        {
+            await using var registration = abort.Register(connection.Abort);
+            await inner.OnConnectedAsync(connection);
+        }
     }
 
     private sealed class PeerPortRejections(IRejectedConnectionListener inner) : IRejectedConnectionListener

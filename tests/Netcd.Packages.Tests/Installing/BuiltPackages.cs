@@ -24,7 +24,8 @@ internal static class BuiltPackages
     /// <param name="id">The package ID.</param>
     /// <param name="extension">The file extension: <c>nupkg</c>, or <c>snupkg</c> for symbols.</param>
     public static ZipArchive Open(string id, string extension) =>
-        ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Folder, $"{id}.*.{extension}")));
+        ZipFile.OpenRead(Assert.Single(
+            Directory.GetFiles(Folder, $"{id}.*.{extension}"), file => char.IsAsciiDigit(Path.GetFileName(file)[id.Length + 1])));
 
     /// <summary>Returns the source commit recorded in a package's manifest.</summary>
     public static string CommitOf(string id)

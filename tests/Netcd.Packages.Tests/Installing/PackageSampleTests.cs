@@ -13,8 +13,8 @@ public sealed class PackageSampleTests
     public Task The_lock_sample_runs() => RunInClusterAsync("lock.cs", "The balance is 200.\n");
 
     [Fact]
-    public Task The_configuration_reload_sample_runs() =>
-        RunInClusterAsync("configuration-reload.cs", "Hello, world.\nGood morning, world.\n");
+    public Task The_live_configuration_sample_runs() =>
+        RunInClusterAsync("live-configuration.cs", "Hello, world.\nGood morning, world.\n");
 
     [Fact]
     public Task The_service_discovery_sample_runs() => RunInClusterAsync(
@@ -28,10 +28,45 @@ public sealed class PackageSampleTests
     public Task The_test_cluster_sample_runs() => RunAsync(
         "three-members.cs", "The colour is blue, without the first leader.\nThe colour is green, with all three.\n");
 
+    /// <summary>The machine need not have .NET 8, so the program rolls forward to the runtime that it finds.</summary>
     [Fact]
-    public Task The_Aspire_app_host_sample_runs() => RunAsync(
-        "app-host.cs", "The store is healthy at http://localhost:", "--netcd", ServerProgram.Shipped
-            ?? throw new InvalidOperationException("NETCD_PROGRAM must name the netcd to start; eng/test.sh sets it."));
+    public async Task The_leader_election_sample_builds_for_NET_8_and_runs_without_the_server_or_ASP_NET_Core()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        using var program = new StandaloneSample("leader-election.cs");
+        await program.DotnetAsync(
+            "build", "leader-election.cs", "--output", "out", "-p:TargetFramework=net8.0", "-p:PublishAot=false", "-p:UseAppHost=false",
+            "-p:DisableTransitiveFrameworkReferenceDownloads=true");
+
+        var output = await program.DotnetAsync("--roll-forward", "Major", "out/leader-election.dll", cluster.ConnectionString);
+
+        var frameworks = await File.ReadAllTextAsync(program.Child("out/leader-election.runtimeconfig.json"));
+        Assert.Contains("Report 3 of leader ", output, StringComparison.Ordinal);
+        Assert.Contains("net8.0", frameworks, StringComparison.Ordinal);
+        Assert.DoesNotContain("AspNetCore", frameworks, StringComparison.Ordinal);
+        Assert.Equal(
+            ["Netcd.Client", "Netcd.Client.V3", "Netcd.Extensions.Client"],
+            Directory.GetFiles(program.Child("out"), "Netcd.*.dll").Select(Path.GetFileNameWithoutExtension).Order());
+    }
+
+    [Fact]
+    public async Task The_xunit_sample_passes()
+    {
+        using var project = new StandaloneSample("xunit");
+
+        Assert.Matches(@"Failed:\s+0, Passed:\s+1,", await project.DotnetAsync("test"));
+    }
+
+    [Fact]
+    public async Task The_Aspire_app_host_sample_runs_with_nothing_installed_and_with_a_given_executable()
+    {
+        using var program = new StandaloneSample("app-host.cs");
+        var netcd = ServerProgram.Shipped
+            ?? throw new InvalidOperationException("NETCD_PROGRAM must name the netcd to start; eng/test.sh sets it.");
+
+        Assert.Contains("dotnet has stored blue at revision 2.", await program.RunAsync(), StringComparison.Ordinal);
+        Assert.Contains("netcd has stored blue at revision 3.", await program.RunAsync("--netcd", netcd), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task The_embedded_member_sample_runs()

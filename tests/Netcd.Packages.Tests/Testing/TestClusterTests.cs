@@ -65,6 +65,26 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    public async Task Advancing_the_clock_expires_keys_on_all_connected_members()
+    {
+        using var timeout = new CancellationTokenSource(Poll.Deadline);
+        await using var cluster = await NetcdTestCluster.StartAsync(3);
+        await cluster.Client.Keys.SetAsync("/a", "", new WriteOptions { TimeToLive = TimeSpan.FromMinutes(1) });
+        var cutOff = await cluster.FindLeaderAsync();
+        cluster.Partition(cutOff);
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(2), timeout.Token);
+
+        foreach (var member in cluster.Members.Except([cutOff]))
+        {
+            using var client = new NetcdClient(member.Endpoint);
+            Assert.Null(await client.Keys.FindValueAsync("/a"));
+        }
+
+        cluster.Heal();
+    }
+
+    [Fact]
     public void Blocking_in_a_single_threaded_context_does_not_deadlock()
     {
         SynchronizationContext.SetSynchronizationContext(new BlockedContext());

@@ -1,0 +1,65 @@
+using Netcd.Client;
+using Netcd.Client.Contents;
+using Netcd.Client.Keys;
+using Netcd.Client.Watching;
+
+namespace Netcd.Extensions.Configuration.Sources;
+
+/// <summary>The v2 keys below a directory.</summary>
+internal sealed class V2KeySource(string directory, NetcdClientOptions options) : IKeySource
+{
+    private readonly NetcdClient _client = new(options);
+
+    public string Root { get; } = $"/{directory.Trim('/')}";
+
+    public IReadOnlyList<Uri> Endpoints => options.Endpoints;
+
+    public async Task<KeySnapshot> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(timeout, options.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            var readOptions = new ReadOptions { Recursive = true, Quorum = true };
+            var response = await _client.Keys.GetAsync(Root, readOptions, linked.Token).ConfigureAwait(false);
+            return new KeySnapshot(ValuesOf(DirectoryContent.Empty.After(new KeyResync(response.StoreIndex, response.Node, Loss: null))));
+        }
+        catch (NetcdException failure)
+        {
+            return new KeySnapshot(failure.ErrorCode == NetcdErrorCode.KeyNotFound ? ValuesOf(DirectoryContent.Empty) : null, failure);
+        }
+        catch (OperationCanceledException)
+        {
+            return new KeySnapshot(Values: null, new TimeoutException($"No member responded within {timeout.TotalSeconds:0.###} s."));
+        }
+    }
+
+    public async Task WatchAsync(
+        Action<IReadOnlyDictionary<string, string>> onKeys, Action<Exception> onFailure, CancellationToken cancellationToken)
+    {
+        var watchOptions = new WatchOptions { Recursive = true, Interrupted = onFailure };
+        while (true)
+        {
+            try
+            {
+                var content = DirectoryContent.Empty;
+                await foreach (var change in _client.Keys.WatchAsync(Root, watchOptions, cancellationToken).ConfigureAwait(false))
+                {
+                    content = content.After(change);
+                    onKeys(ValuesOf(content));
+                }
+            }
+            catch (NetcdException error)
+            {
+                onFailure(error); // The user may lack a permission, which can still be granted.
+            }
+
+            await Task.Delay(options.LongestBackOff, options.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private static Dictionary<string, string> ValuesOf(DirectoryContent content) =>
+        content.Keys.ToDictionary(key => key.Key, key => key.Value.Value ?? "", StringComparer.Ordinal);
+}

@@ -1,0 +1,53 @@
+using System.Reflection;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Netcd.Extensions.Hosting;
+using Netcd.Packages.Tests.Installing;
+
+namespace Netcd.Packages.Tests.Hosting;
+
+/// <summary>The packages for clients bring no server, and programs that were compiled before the split still find their types.</summary>
+public sealed class ClientPackageTests
+{
+    [Theory]
+    [InlineData("Netcd.Extensions.Client")]
+    [InlineData("Netcd.Extensions.Configuration")]
+    public void The_dependencies_are_the_clients_gRPC_and_Microsoft_Extensions(string project)
+    {
+        string[] allowed =
+            ["Netcd.Client", "Microsoft.Extensions.", "Microsoft.Bcl.", "System.", "Google.Protobuf", "Grpc.Core.Api", "Grpc.Net."];
+        string[] buildOnly = ["Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.NET.ILLink.Tasks"];
+        var path = Path.Combine(BuiltPackages.Repository, "src", project, "packages.lock.json");
+        using var lockFile = JsonDocument.Parse(File.ReadAllText(path));
+        var frameworks = lockFile.RootElement.GetProperty("dependencies").EnumerateObject().ToArray();
+
+        Assert.Equal(["net10.0", "net8.0"], frameworks.Select(framework => framework.Name));
+        Assert.All(
+            frameworks.SelectMany(framework => framework.Value.EnumerateObject()).Select(package => package.Name).Except(buildOnly),
+            name => Assert.Contains(allowed, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));
+        Assert.Contains(
+            Assembly.Load(project).GetCustomAttributes<AssemblyMetadataAttribute>(), data => data is { Key: "IsTrimmable", Value: "True" });
+    }
+
+    [Theory]
+    [InlineData(typeof(LeaderService))]
+    [InlineData(typeof(NetcdClientServices))]
+    [InlineData(typeof(NetcdHealthChecks))]
+    [InlineData(typeof(NetcdTelemetry))]
+    public void A_moved_type_is_found_under_its_released_name(Type type) =>
+        Assert.Equal(type, Type.GetType($"Netcd.Extensions.Hosting.{type.Name}, Netcd.Extensions.Hosting"));
+
+    [Fact]
+    public async Task The_check_of_a_member_names_the_package_that_adds_one()
+    {
+        var services = new ServiceCollection().AddLogging();
+        services.AddHealthChecks().AddNetcdServer();
+        await using var provider = services.BuildServiceProvider();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => provider.GetRequiredService<HealthCheckService>().CheckHealthAsync());
+
+        Assert.Contains("Netcd.Extensions.Hosting", failure.Message, StringComparison.Ordinal);
+    }
+}

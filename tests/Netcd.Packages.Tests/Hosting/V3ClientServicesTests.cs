@@ -1,0 +1,133 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Embedded;
+using Netcd.Embedded.Tls;
+using Netcd.Extensions.Hosting;
+using Netcd.Testing;
+using Netcd.Testing.Time;
+using Netcd.TestKit.Certificates;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Packages.Tests.Hosting;
+
+/// <summary>v3 clients from dependency injection, their settings and their health checks.</summary>
+public sealed class V3ClientServicesTests
+{
+    [Fact]
+    public async Task An_embedded_member_with_TLS_and_users_is_reached_by_connection_string_and_by_appsettings()
+    {
+        using var folder = new CertificateFolder();
+        var url = $"https://127.0.0.1:{FreePorts.Take()}";
+        void Configure(EmbeddedMemberOptions options)
+        {
+            (options.DataDirectory, options.ListenClientUrls) = (folder.Child("data"), url);
+            options.ListenPeerUrls = $"http://127.0.0.1:{FreePorts.Take()}";
+            options.ClientTls = new EmbeddedTls
+            {
+                Certificate = X509Certificate2.CreateFromPemFile(folder.Good.CertFile, folder.Good.KeyFile),
+                Authorities = [X509Certificate2.CreateFromPem(folder.Authority.Pem)],
+                RequiresClientCertificate = false,
+            };
+        }
+
+        var first = CreateBuilder("{}");
+        first.Services.AddNetcdServer(Configure);
+        using (var server = first.Build())
+        {
+            await server.StartAsync();
+            await V3Users.EnableAsync(server.Services.GetRequiredService<NetcdV3Client>());
+            await server.StopAsync();
+        }
+
+        var ca = folder.Authority.File;
+        var builder = CreateBuilder(JsonSerializer.Serialize(new
+        {
+            ConnectionStrings = new
+            {
+                store = $"Endpoints={url};User=app;Password=\"{V3Users.Password}\";CaFile={ca}",
+                wrong = $"{url};User=app;Password=\"{V3Users.Password}\";CaFile={ca}",
+            },
+            Netcd = new
+            {
+                section = new { Endpoints = new[] { url }, UserName = "app", V3Users.Password, CaFile = ca, RequestTimeout = "00:00:20" },
+                wrong = new { Password = "overrides" },
+                anonymous = new { Endpoints = url, CaFile = ca },
+            },
+        }));
+        builder.AddNetcdV3Client("store");
+        builder.AddKeyedNetcdV3Client("section").AddKeyedNetcdV3Client("wrong").AddKeyedNetcdV3Client("anonymous");
+        builder.Services.AddNetcdServer(Configure);
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        await host.Services.GetRequiredService<INetcdV3Client>().PutAsync("/app/a", "1");
+
+        Assert.Equal("1", await host.Services.GetRequiredKeyedService<INetcdV3Client>("section").GetStringAsync("/app/a"));
+        Assert.Equal(TimeSpan.FromSeconds(20), host.Services.GetRequiredKeyedService<NetcdV3Client>("section").Options.RequestTimeout);
+        Assert.Equal(
+            [
+                ("netcd-v3", HealthStatus.Healthy), ("netcd-v3-anonymous", HealthStatus.Unhealthy),
+                ("netcd-v3-section", HealthStatus.Healthy), ("netcd-v3-wrong", HealthStatus.Unhealthy),
+            ],
+            (await CheckAsync(host.Services)).Entries.Select(entry => (entry.Key, entry.Value.Status)).Order());
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_check_is_degraded_by_an_alarm_and_fails_without_a_quorum_even_for_a_user_who_may_not_read_its_key()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync(2);
+        await V3Users.EnableAsync(cluster.V3Client);
+        var services = new ServiceCollection().AddLogging();
+        services.AddNetcdV3Client(_ => V3Users.AsUser(new NetcdV3ClientOptions { Endpoints = [cluster.Endpoints[0]], Time = cluster.Time }))
+            .AddHealthChecks().AddNetcdV3Client();
+        await using var provider = services.BuildServiceProvider();
+        Assert.Equal(HealthStatus.Healthy, (await CheckAsync(provider)).Status);
+
+        var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace };
+        await cluster.CreateV3Client(V3Users.AsRoot).Maintenance.AlarmAsync(alarm);
+        var degraded = (await CheckAsync(provider)).Entries["netcd-v3"];
+        Assert.Equal(HealthStatus.Degraded, degraded.Status);
+        Assert.Contains("NOSPACE", degraded.Description, StringComparison.Ordinal);
+
+        await cluster.Members[1].KillAsync();
+        var check = CheckAsync(provider);
+        await Poll.UntilAsync("the check times out", () =>
+        {
+            ((OffsetTimeProvider)cluster.Time).Advance(TimeSpan.FromSeconds(1));
+            return check.IsCompleted;
+        });
+        Assert.Equal(HealthStatus.Unhealthy, (await check).Status);
+    }
+
+    [Theory]
+    [InlineData("{}", "ndpoint")]
+    [InlineData("""{"Netcd":{"store":{"Endpoints":["http://127.0.0.1:1"],"Pasword":"hidden"}}}""", "Pasword")]
+    [InlineData("""{"Netcd":{"store":{"Endpoints":["http://127.0.0.1:1"],"RequestTimeout":"soon"}}}""", "RequestTimeout")]
+    [InlineData("""{"ConnectionStrings":{"store":"https://127.0.0.1:1;User=a;Password=hidden;CaFile=missing.pem"}}""", "missing.pem")]
+    public void Unusable_settings_are_reported_without_the_password(string json, string expected)
+    {
+        var failure = Assert.Throws<InvalidOperationException>(() => CreateBuilder(json).AddNetcdV3Client("store"));
+
+        Assert.Contains("ConnectionStrings:store and Netcd:store", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", failure.ToString(), StringComparison.Ordinal);
+    }
+
+    private static Task<HealthReport> CheckAsync(IServiceProvider services) =>
+        services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+
+    private static HostApplicationBuilder CreateBuilder(string appsettings)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(appsettings)));
+        return builder;
+    }
+}

@@ -81,9 +81,11 @@ internal sealed class MvccState
     {
         var previous = position.IsFound ? Index[position] : 0;
         var address = Log.Append(previous, revision, isTombstone, fields);
+        var record = Log.At(address);
         var wasLive = position.IsFound && !Log.At(previous).IsTombstone;
         if (wasLive == isTombstone)
         {
+            Log.AddLiveKeyChange(address);
             Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + ((isTombstone ? -1 : 1) * (LiveKeyOverheadBytes + fields.Key.Length)));
         }
 
@@ -94,7 +96,7 @@ internal sealed class MvccState
 
         if (position.IsFound)
         {
-            LinkJump(Log.At(address), previous);
+            LinkJump(record, previous);
             Log.Replace(previous, revision.Main);
             Index[position] = address;
             if (wasLive == isTombstone)
@@ -107,7 +109,7 @@ internal sealed class MvccState
             Index.Insert(position, fields.Key, address);
         }
 
-        return Log.At(address);
+        return record;
     }
 
     /// <summary>Merges two consecutive jumps of equal length into one, or else starts a jump of length 1.</summary>

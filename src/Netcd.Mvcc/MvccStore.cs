@@ -22,6 +22,7 @@ public sealed class MvccStore : MvccReader
     private const int CompactionHashesMax = 10; // As in etcd.
 
     private int _pendingChanges; // Made by the request being applied.
+    private long _replacedBytes; // The blocks of the states that snapshots have replaced.
 
     public MvccStore()
         : this(new MvccState())
@@ -43,6 +44,12 @@ public sealed class MvccStore : MvccReader
         private set => Volatile.Write(ref field, value);
     } = [];
 
+    /// <summary>The memory of the blocks that hold the records.</summary>
+    public long BlockBytes => Data.Log.AllocatedBytes;
+
+    /// <summary>The memory of all blocks that the store has let go so far. Readers and snapshots may still hold some of them.</summary>
+    public long ReleasedBytes => _replacedBytes + Data.Log.RemovedBytes;
+
     /// <summary>The view of the request being applied, including its own uncommitted changes.</summary>
     private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
 
@@ -59,6 +66,7 @@ public sealed class MvccStore : MvccReader
         lock (Feeds.Gate)
         {
             var next = CurrentRevision + 1;
+            _replacedBytes = ReleasedBytes + BlockBytes;
             Data = loaded.Data;
             CompactionHashes = [];
             Feeds.MarkMissedFrom(next);
@@ -118,11 +126,14 @@ public sealed class MvccStore : MvccReader
             return new V3Result.Rejected(Alarms.Has(AlarmKind.Corrupt) ? V3Error.Corrupt : V3Error.LeaseNotFound);
         }
 
-        var keys = Leases.KeysOf(id);
-        Leases.Remove(id); // Remove the lease first, to avoid detaching its keys one by one.
-        foreach (var key in keys)
+        KeyPosition position = default;
+        foreach (var key in Leases.Remove(id))
         {
-            Delete(KeyRange.Of(key), deleted: null);
+            position = Data.Index.FindAfter(position, key.Span);
+            if (position.IsFound && !Data.Log.At(Data.Index[position]).IsTombstone)
+            {
+                Write(position, isTombstone: true, new KeyValueFields { Key = key.Span });
+            }
         }
 
         Commit();

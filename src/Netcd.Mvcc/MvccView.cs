@@ -49,7 +49,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         }
         else
         {
-            var walk = new KeyCursor(Data.Index, request.Keys.Key.Span);
+            var walk = new KeyCursor(Data.Index, request.Keys.Key.Span, liveAt: revision);
             while (found.Count < wanted && walk.MoveNext() && walk.Current is var newest && request.Keys.EndsAfter(newest.Key))
             {
                 if (TryFindAt(newest, revision, out var record))
@@ -59,7 +59,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
                 }
             }
 
-            count = found.Count < wanted ? count : Count(request.Keys, revision);
+            count = found.Count < wanted ? count : new RangeCounter(this, request.Keys).Count(revision);
         }
 
         var hasMore = RangeOrder.Apply(request, found);
@@ -79,7 +79,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
         }
     }
 
-    /// <summary>Returns an upper bound on the number of keys that <see cref="Range"/> scans.</summary>
+    /// <summary>Estimates the number of keys and changes that <see cref="Range"/> scans.</summary>
     public long CountScannedAtMost(RangeRequest request)
     {
         if (request.Keys.IsOneKey)
@@ -87,39 +87,18 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
             return 1;
         }
 
-        var (counted, others) = (0L, 0L);
-        foreach (var (node, liveKeys) in Data.Index.Cover(request.Keys, request.Revision <= 0 ? Current : request.Revision))
+        var wanted = RangeOrder.KeysNeeded(request);
+        var (all, live, tombstones) = (0L, 0L, 0L);
+        foreach (var (node, liveKeys) in Data.Index.Cover(request.Keys, long.MaxValue))
         {
-            counted += liveKeys ?? 0;
-            others += node.Count - (liveKeys ?? 0); // Tombstones, and leaves that are counted key by key.
+            // A page skips leaves without live keys, and never reaches the tombstones after its end.
+            tombstones += live >= wanted ? 0 : liveKeys == 0 ? node.Count / KeyLeaf.Capacity : node.Count - (liveKeys ?? node.Count);
+            live += liveKeys ?? 0;
+            all += node.Count;
         }
 
-        return others + Math.Min(counted, RangeOrder.KeysNeeded(request));
-    }
-
-    /// <summary>Counts the keys of a range at a revision, from the counts in the index wherever they hold.</summary>
-    private long Count(KeyRange keys, long revision)
-    {
-        Span<long> slots = stackalloc long[KeyLeaf.Capacity];
-        var count = 0L;
-        foreach (var (node, liveKeys) in Data.Index.Cover(keys, revision))
-        {
-            count += liveKeys ?? CountIn(slots[..((KeyLeaf)node).CopyTo(slots)], keys, revision);
-        }
-
-        return count;
-    }
-
-    private int CountIn(ReadOnlySpan<long> leaf, KeyRange keys, long revision)
-    {
-        var end = keys.IsOpen ? leaf.Length : Data.Index.Search(leaf, keys.End.Span, out _);
-        var count = 0;
-        for (var slot = Data.Index.Search(leaf, keys.Key.Span, out _); slot < end; slot++)
-        {
-            count += TryFindAt(Data.Log.At(leaf[slot]), revision, out _) ? 1 : 0;
-        }
-
-        return count;
+        var counted = new RangeCounter(this, request.Keys).CountScannedAtMost(request.Revision <= 0 ? Current : request.Revision);
+        return Math.Min(all, Math.Min(live, wanted) + tombstones + counted);
     }
 
     private int CapacityFor(RangeRequest request, long wanted) =>

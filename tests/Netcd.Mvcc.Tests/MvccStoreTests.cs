@@ -59,6 +59,29 @@ public sealed class MvccStoreTests
     }
 
     [Fact]
+    public void Revoking_a_lease_deletes_exactly_its_keys_across_many_leaves()
+    {
+        const int Keys = 5000;
+        _store.Grant(id: 7, ttlSeconds: 60);
+        for (var i = 0; i < Keys; i++)
+        {
+            var key = i * 7919 % Keys;
+            Apply(Text.Put($"k{key:D4}", "v", lease: IsLeased(key) ? 7 : 0));
+        }
+
+        _store.Revoke(id: 7);
+
+        var deleted = _store.ReadChanges(Text.Range("k", "l"), from: Keys + 2, revisionsMax: 10, withPrevious: false)!.Changes;
+        var left = (V3Result.Found)_store.Range(new RangeRequest(Text.Range("k", "l")) { CountOnly = true });
+        Assert.Equal(
+            Enumerable.Range(0, Keys).Where(IsLeased).Select(static (key, sub) => $"{Keys + 2}.{sub} k{key:D4} deleted"),
+            deleted.Select(Text.Of));
+        Assert.Equal(Keys - deleted.Count, left.Count);
+
+        static bool IsLeased(int key) => key < 1000 || (key > 2000 && key % 3 != 0);
+    }
+
+    [Fact]
     public void Tombstones_at_the_compacted_revision_stay_visible_to_watches_until_the_next_compaction()
     {
         Apply(Text.Put("a", "1"));

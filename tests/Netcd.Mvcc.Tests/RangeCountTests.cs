@@ -103,11 +103,59 @@ public sealed class RangeCountTests
         Assert.Equal(Keys, store.CountAtMost(AllKeys));
     }
 
+    /// <summary>Every leaf changes, so no count in the index holds for the older revisions.</summary>
+    [Fact]
+    public void A_count_after_scattered_creates_and_deletes_scans_only_those()
+    {
+        var store = CreateStore();
+        var range = Text.Range(Name(10_000), Name(Keys - 10_000));
+        List<(long Revision, long Count)> history = [(store.CurrentRevision, Keys - 20_000)];
+        for (var round = 0; round < 3000; round++)
+        {
+            var key = round * 7919 % Keys;
+            MvccRequest[] writes = (round % 4) switch
+            {
+                0 => [Text.Put(Name(key), "updated")],
+                1 => [Text.Delete(Name(key))],
+                2 => [Text.Delete(Name(key)), Text.Put(Name(key), "again"), Text.Put($"{Name(key)}+", "v")],
+                _ => [Text.Put($"{Name(key)}+", "v")],
+            };
+            store.Apply(new TxnRequest(Compares: [], [.. writes], Failure: []));
+            var change = round % 4 == 0 || !range.Contains(Text.Bytes(Name(key))) ? 0 : round % 4 == 1 ? -1 : 1;
+            history.Add((store.CurrentRevision, history[^1].Count + change));
+        }
+
+        store.Compact(history[0].Revision);
+        foreach (var (revision, count) in history.Where(static (_, index) => index % 37 == 0))
+        {
+            var request = new RangeRequest(range) { Revision = revision, CountOnly = true };
+            Assert.Equal(count, ((V3Result.Found)store.Range(request)).Count);
+            Assert.InRange(store.CountScannedAtMost(request), 1, 10_000);
+        }
+    }
+
+    [Fact]
+    public void A_page_scans_neither_leaves_of_tombstones_nor_the_tombstones_after_its_end()
+    {
+        var store = CreateStore();
+        var page = new RangeRequest(AllKeys) { Limit = 500 };
+
+        store.Apply(Text.Delete(Name(40_000), Name(Keys)), hasWaiter: false);
+        Assert.InRange(store.CountScannedAtMost(page), 501, 1000);
+
+        store.Apply(Text.Delete(Name(0), Name(39_999)), hasWaiter: false);
+        Assert.Equal($"found {Keys + 3} 1 [{Name(39_999)}]", Text.Of(store.Range(page with { KeysOnly = true })));
+
+        store.Apply(Text.Delete(Name(39_999)));
+        Assert.InRange(store.CountScannedAtMost(page), 1, 2000);
+    }
+
     /// <summary>Each transaction deletes one key and creates another far away, so every revision has the same number of keys.</summary>
     [Fact]
     public async Task A_concurrent_count_sees_one_revision()
     {
         var store = CreateStore();
+        var first = store.CurrentRevision;
         var writer = Task.Run(() =>
         {
             for (var round = 0; round < 30_000; round++)
@@ -119,7 +167,9 @@ public sealed class RangeCountTests
 
         do
         {
-            Assert.Equal(Keys, ((V3Result.Found)store.Range(new RangeRequest(AllKeys) { CountOnly = true })).Count);
+            var count = new RangeRequest(AllKeys) { CountOnly = true };
+            Assert.Equal(Keys, ((V3Result.Found)store.Range(count)).Count);
+            Assert.Equal(Keys, ((V3Result.Found)store.Range(count with { Revision = first })).Count);
         }
         while (!writer.IsCompleted);
         await writer;

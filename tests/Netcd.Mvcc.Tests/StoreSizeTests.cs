@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Tests;
 
@@ -44,6 +45,52 @@ public sealed class StoreSizeTests
         _store.Apply(Text.Put("k", "v"));
         CompactAll();
         Assert.InRange(_store.ReadSize().MemoryBytes, 1, 600_000);
+    }
+
+    [Theory]
+    [InlineData(1_000, 1_000)]
+    [InlineData(100_000, 100_000)]
+    [InlineData(135_000, 135_000)]
+    [InlineData(70_000, 200_000)]
+    [InlineData(10, 300_000)]
+    public void Blocks_have_little_unused_room_and_keep_every_version(int evenBytes, int oddBytes)
+    {
+        var puts = 20_000_000 / (evenBytes + oddBytes);
+        for (var i = 0; i < puts; i++)
+        {
+            _store.Apply(Text.Put($"k{i % 3}", ValueOf(i)));
+        }
+
+        Assert.InRange(_store.BlockBytes, 9_000_000, _store.ReadSize().Bytes * 11 / 10);
+        _store.Compact(puts / 2);
+        while (_store.ContinueCompaction())
+        {
+        }
+
+        for (var i = puts / 2; i < puts; i++)
+        {
+            var found = (V3Result.Found)_store.Range(new RangeRequest(Text.Range($"k{i % 3}")) { Revision = i + 2 });
+            Assert.Equal(ValueOf(i), Text.Of(found.Keys[0].Fields.Value));
+        }
+
+        string ValueOf(int i) => new((char)('a' + (i % 26)), i % 2 == 0 ? evenBytes : oddBytes);
+    }
+
+    [Fact]
+    public void Blocks_count_as_released_after_a_compaction_and_after_a_restore()
+    {
+        PutLongKeys();
+        PutLongKeys();
+        var filled = _store.BlockBytes;
+        Assert.Equal(0, _store.ReleasedBytes);
+
+        CompactAll();
+        var (released, kept) = (_store.ReleasedBytes, _store.BlockBytes);
+        Assert.InRange(released, filled - kept, filled);
+        Assert.InRange(kept, filled * 4 / 10, filled * 6 / 10);
+
+        _store.Restore(new MvccStore());
+        Assert.Equal((released + kept, 0), (_store.ReleasedBytes, _store.BlockBytes));
     }
 
     private void PutLongKeys()

@@ -10,14 +10,19 @@ internal ref struct KeyCursor
 {
     private readonly RecordLog _log;
     private readonly KeyBranch[] _branches;
+    private readonly long? _liveAt;
     private int _branch;
     private int _leaf;
     private int _slot;
     private int _count;
     private Slots _slots;
 
-    public KeyCursor(KeyIndex index, ReadOnlySpan<byte> from)
+    /// <param name="index">The index.</param>
+    /// <param name="from">The start key.</param>
+    /// <param name="liveAt">If set, the cursor may skip keys that do not exist at this revision.</param>
+    public KeyCursor(KeyIndex index, ReadOnlySpan<byte> from, long? liveAt = null)
     {
+        _liveAt = liveAt;
         _log = index.Log;
         _branches = index.Branches;
         _branch = KeyIndexNode.Find(_branches, from);
@@ -49,7 +54,8 @@ internal ref struct KeyCursor
                 _leaf = 0;
             }
 
-            _count = _branches[_branch].Leaves[_leaf].CopyTo(_slots);
+            var leaf = _branches[_branch].Leaves[_leaf];
+            _count = _liveAt is { } revision && leaf.LiveKeysAt(revision) == 0 ? 0 : leaf.CopyTo(_slots);
             _slot = 0;
         }
 

@@ -24,6 +24,16 @@ internal sealed class KeyIndex(RecordLog log)
         return new KeyPosition(branch, leaf, slot, isFound);
     }
 
+    /// <summary>Finds a key that is likely to follow an earlier position directly, which spares the search.</summary>
+    public KeyPosition FindAfter(KeyPosition previous, ReadOnlySpan<byte> key)
+    {
+        var newest = LeafAt(previous).Newest;
+        var slot = previous.Slot + 1;
+        return slot < newest.Length && log.At(newest[slot]).Key.SequenceEqual(key)
+            ? new KeyPosition(previous.Branch, previous.Leaf, slot, IsFound: true)
+            : Find(key);
+    }
+
     /// <summary>Returns an upper bound on the number of keys in a range: the total of all leaves it overlaps. Any thread.</summary>
     public int CountAtMost(KeyRange keys) => Cover(keys, long.MaxValue).Sum(static part => part.Node.Count);
 

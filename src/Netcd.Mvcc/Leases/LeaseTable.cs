@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Netcd.Mvcc.Requests;
 
 namespace Netcd.Mvcc.Leases;
 
@@ -11,9 +10,6 @@ public sealed class LeaseTable
 {
     /// <summary>A lease here, in the leader's clocks and in a snapshot, with the slack of the tables.</summary>
     private const long LeaseMemoryBytes = 400;
-
-    /// <summary>A tree node and an array header.</summary>
-    private const long KeyOverheadBytes = 96;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<long, Entry> _leases = [];
@@ -56,23 +52,21 @@ public sealed class LeaseTable
     /// <summary>Returns the keys attached to a lease in byte order, or none if the lease does not exist.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(long id)
     {
+        LeaseKeys? copy;
         lock (_gate)
         {
-            return [.. _leases.GetValueOrDefault(id)?.Keys ?? []];
+            copy = _leases.GetValueOrDefault(id)?.Keys?.Copy();
         }
+
+        return [.. copy?.List() ?? []];
     }
 
     /// <summary>Returns the first key of a lease that is not below <paramref name="from"/>, in O(log n). Null if there is none.</summary>
-    internal ReadOnlyMemory<byte>? FindKeyFrom(long id, ReadOnlyMemory<byte> from)
+    internal ReadOnlyMemory<byte>? FindKeyFrom(long id, ReadOnlySpan<byte> from)
     {
         lock (_gate)
         {
-            if (_leases.GetValueOrDefault(id)?.Keys is not { Count: > 0 } keys || KeyComparer.Instance.Compare(from, keys.Max) > 0)
-            {
-                return null;
-            }
-
-            return keys.GetViewBetween(from, keys.Max).Min;
+            return _leases.GetValueOrDefault(id)?.Keys?.FindFrom(from) is { } key ? key : default(ReadOnlyMemory<byte>?);
         }
     }
 
@@ -85,14 +79,17 @@ public sealed class LeaseTable
         }
     }
 
-    internal void Remove(long id)
+    /// <summary>Removes a lease in constant time, and returns the keys that were attached to it in byte order.</summary>
+    internal IEnumerable<ReadOnlyMemory<byte>> Remove(long id)
     {
         lock (_gate)
         {
             if (_leases.Remove(id, out var entry))
             {
-                _memoryBytes -= LeaseMemoryBytes + (entry.Keys?.Sum(static key => KeyOverheadBytes + key.Length) ?? 0);
+                _memoryBytes -= LeaseMemoryBytes + entry.KeyMemoryBytes;
             }
+
+            return entry?.Keys?.List() ?? [];
         }
     }
 
@@ -115,18 +112,20 @@ public sealed class LeaseTable
             return;
         }
 
-        var copy = key.ToArray();
         lock (_gate)
         {
-            if (_leases.GetValueOrDefault(from)?.Keys?.Remove(copy) == true)
+            if (_leases.GetValueOrDefault(from) is { } old)
             {
-                _memoryBytes -= KeyOverheadBytes + copy.Length;
+                _memoryBytes -= old.KeyMemoryBytes;
+                old.Keys?.Remove(key);
+                _memoryBytes += old.KeyMemoryBytes;
             }
 
             if (_leases.GetValueOrDefault(to) is { } entry)
             {
-                (entry.Keys ??= new SortedSet<ReadOnlyMemory<byte>>(KeyComparer.Instance)).Add(copy);
-                _memoryBytes += KeyOverheadBytes + copy.Length;
+                _memoryBytes -= entry.KeyMemoryBytes;
+                (entry.Keys ??= new LeaseKeys()).Add(key);
+                _memoryBytes += entry.KeyMemoryBytes;
             }
         }
     }
@@ -146,6 +145,8 @@ public sealed class LeaseTable
         public Lease Lease { get; set; } = lease;
 
         /// <summary>Allocated with the first key, since most leases that expire unused have none.</summary>
-        public SortedSet<ReadOnlyMemory<byte>>? Keys { get; set; }
+        public LeaseKeys? Keys { get; set; }
+
+        public long KeyMemoryBytes => Keys?.MemoryBytes ?? 0;
     }
 }

@@ -7,8 +7,10 @@ namespace Netcd.Mvcc.Records;
 /// <remarks>The driver thread writes. Any thread can read the records that existed when its read began.</remarks>
 internal sealed class RecordBlock(int id, int words, long firstMain)
 {
-    private readonly long[] _words = GC.AllocateUninitializedArray<long>(words);
+    private long[] _words = GC.AllocateUninitializedArray<long>(words);
     private int _usedWords;
+    private ushort[] _liveKeyChanges = [];
+    private int _liveKeyChangeCount;
 
     public int Id => id;
 
@@ -37,6 +39,16 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
 
     public int UsedWords => Volatile.Read(ref _usedWords);
 
+    /// <summary>The word offsets of the records that create or delete a key. Empty for a block of moved records.</summary>
+    public ReadOnlySpan<ushort> LiveKeyChanges
+    {
+        get
+        {
+            var count = Volatile.Read(ref _liveKeyChangeCount); // Read first and written last, so the array is long enough.
+            return Volatile.Read(ref _liveKeyChanges).AsSpan(0, count);
+        }
+    }
+
     public bool HasRoomFor(int words) => _words.Length - _usedWords >= words;
 
     public KeyRecord At(int start) => new(_words, start);
@@ -60,6 +72,27 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
         Publish(record.Main, record.Words);
         return start;
     }
+
+    /// <summary>Adds a record to <see cref="LiveKeyChanges"/>, before its revision is visible.</summary>
+    public void AddLiveKeyChange(int start)
+    {
+        if (_liveKeyChangeCount == _liveKeyChanges.Length)
+        {
+            var longer = new ushort[Math.Max(4, 2 * _liveKeyChangeCount)];
+            _liveKeyChanges.CopyTo(longer, 0);
+            Volatile.Write(ref _liveKeyChanges, longer);
+        }
+
+        _liveKeyChanges[_liveKeyChangeCount] = checked((ushort)start); // A block with more words has only one record.
+        Volatile.Write(ref _liveKeyChangeCount, _liveKeyChangeCount + 1);
+    }
+
+    /// <summary>Drops the unused capacity of a block that gets no more records. Addresses stay valid.</summary>
+    /// <remarks>
+    /// A reader may keep the old array, and then misses later changes to its links. Those concern only revisions and compactions after
+    /// the start of that read.
+    /// </remarks>
+    public void Trim() => Volatile.Write(ref _words, _words[.._usedWords]);
 
     private void Publish(long main, int words)
     {

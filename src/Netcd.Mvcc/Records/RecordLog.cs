@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Mvcc.Records;
 
 /// <summary>All records in revision order: those since the last compaction, and those that survived it.</summary>
@@ -12,6 +14,9 @@ internal sealed class RecordLog
 
     /// <summary>The first block is small, since many stores stay small.</summary>
     private const int FirstBlockWords = 1024;
+
+    /// <summary>A finished block is trimmed if more than one part in this many is unused.</summary>
+    private const int UnusedShareMax = 16;
 
     private readonly BlockTable _table = new();
     private BlockList _blocks = BlockList.Empty;
@@ -32,6 +37,9 @@ internal sealed class RecordLog
     /// <summary>The memory of all blocks.</summary>
     public long AllocatedBytes => Volatile.Read(ref _allocatedWords) * sizeof(long);
 
+    /// <summary>The memory of all blocks that were removed so far. Driver thread only.</summary>
+    public long RemovedBytes { get; private set; }
+
     /// <summary>Appends a record.</summary>
     /// <param name="previous">The address of the key's previous record, or 0 for none.</param>
     /// <param name="revision">Must be higher than all earlier revisions.</param>
@@ -44,8 +52,9 @@ internal sealed class RecordLog
         var words = KeyRecord.WordsFor(storedBytes);
         if (_last is null || !_last.HasRoomFor(words))
         {
+            TrimLastBlock();
             var usual = _last is null ? FirstBlockWords : BlockWords;
-            _last = AllocateBlock(Math.Max(usual, words), revision.Main);
+            _last = AllocateBlock(Math.Max(usual / words, 1) * words, revision.Main); // Records of this size fill it exactly.
             Volatile.Write(ref _blocks, _blocks.Append(_last));
         }
 
@@ -60,6 +69,7 @@ internal sealed class RecordLog
     }
 
     /// <summary>Returns false if a compaction removed the record. The key then had no such version at any readable revision.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryFind(long address, out KeyRecord record)
     {
         if (address != 0 && _table.Find((int)(address >> 32)) is { } block)
@@ -73,9 +83,8 @@ internal sealed class RecordLog
     }
 
     /// <summary>Returns the record at an address taken from the index.</summary>
-    public KeyRecord At(long address) => TryFind(address, out var record)
-        ? record
-        : throw new InvalidOperationException($"The index points to a removed record at {address:x}.");
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public KeyRecord At(long address) => TryFind(address, out var record) ? record : throw Removed(address);
 
     /// <summary>Marks the record at <paramref name="address"/> as superseded by a newer one.</summary>
     public void Replace(long address, long main)
@@ -103,6 +112,9 @@ internal sealed class RecordLog
         }
     }
 
+    /// <summary>Notes that the record that was just appended creates or deletes its key.</summary>
+    public void AddLiveKeyChange(long address) => _last!.AddLiveKeyChange((int)address); // Set by Append.
+
     /// <summary>Takes the record that was just appended out of <see cref="UncompactedBytes"/>.</summary>
     public void CountAsCompacted(long address)
     {
@@ -128,6 +140,19 @@ internal sealed class RecordLog
         for (var start = 0; start < block.UsedWords && block.At(start) is var record && record.Main <= main; start += record.Words)
         {
             count += record.StaleCount;
+        }
+
+        return count;
+    }
+
+    /// <summary>Returns an upper bound on the number of keys that were created or deleted after a revision.</summary>
+    public long CountLiveKeyChangesAtMost(long main)
+    {
+        var blocks = Blocks;
+        var count = 0L;
+        for (var position = blocks.Find(main + 1); position < blocks.Count; position++)
+        {
+            count += blocks[position].LiveKeyChanges.Length;
         }
 
         return count;
@@ -161,6 +186,18 @@ internal sealed class RecordLog
     {
         _table.Remove(block);
         Volatile.Write(ref _allocatedWords, _allocatedWords - block.Words);
+        RemovedBytes += (long)block.Words * sizeof(long);
+    }
+
+    private static InvalidOperationException Removed(long address) => new($"The index points to a removed record at {address:x}.");
+
+    private void TrimLastBlock()
+    {
+        if (_last is { } block && block.Words - block.UsedWords is var unused && unused > block.Words / UnusedShareMax)
+        {
+            block.Trim();
+            Volatile.Write(ref _allocatedWords, _allocatedWords - unused);
+        }
     }
 
     private void AddUncompacted(long words) => Volatile.Write(ref _uncompactedWords, _uncompactedWords + words);

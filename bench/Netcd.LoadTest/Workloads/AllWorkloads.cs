@@ -2,6 +2,7 @@ using Netcd.LoadTest.Clients;
 using Netcd.LoadTest.Http;
 using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Workloads.V3;
+using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads;
 
@@ -62,7 +63,7 @@ internal static class AllWorkloads
         yield return new FailoverWorkload();
         yield return new RestartWorkload();
         yield return new CatchUpWorkload("catchup", v2, options.KeyCount);
-        foreach (var workload in V3Workloads.Create(options))
+        foreach (var workload in V3Workloads.Create(options).Concat(StoreWorkloads.Create(options)))
         {
             yield return workload;
         }

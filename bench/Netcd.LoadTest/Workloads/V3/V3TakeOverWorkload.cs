@@ -30,8 +30,15 @@ internal sealed class V3TakeOverWorkload(string? etcdCommand, int keyCount) : Be
         server.Restart();
         server.WaitFor(V3CallTemplates.Get(Prefix, isSerializable: false), keyCount - 1, _valueBytes);
         var ready = Stopwatch.GetElapsedTime(start);
+        var rssMB = server.RssMB;
+        Thread.Sleep(TimeSpan.FromSeconds(10));
         return new Measurement(
-            [new("ms to first read", ready.TotalMilliseconds, Better.Lower), new("RSS MB", server.RssMB, Better.Lower)], 0);
+            [
+                new("ms to first read", ready.TotalMilliseconds, Better.Lower),
+                new("RSS MB", rssMB, Better.Lower),
+                new("RSS 10 s later MB", server.RssMB, Better.Lower),
+            ],
+            ErrorCount: 0);
     }
 
     private static void Run(string program, params string[] arguments)

@@ -123,6 +123,9 @@ public sealed record MemberOptions
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
+    /// <summary>Whether the member starts garbage collections to keep its memory low. Only for a member that owns its process.</summary>
+    public bool TrimsHeap { get; init; }
+
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;
 
@@ -133,7 +136,7 @@ public sealed record MemberOptions
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// Bytes of entries after which a snapshot is taken however few they are, and which are held in memory: 128 MB, or what fits.
+    /// Bytes of entries after which a snapshot is taken however few they are, and the most that memory holds: 128 MB, or what fits.
     /// </summary>
     internal long LogBytesMax { get => Math.Min(field, Memory.LogBytesMax); init; } = 128_000_000;
 

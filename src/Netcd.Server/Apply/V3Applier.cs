@@ -48,7 +48,7 @@ internal sealed class V3Applier(
             // A replay or a catch-up applies many entries in one iteration, and would outrun the sweep.
         }
 
-        var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.KeysOf(revoked.Lease).Count : 0;
+        var leasedKeys = command is V3Command.Revocation revoked ? state.Revisions.Leases.CountKeysOf(revoked.Lease) : 0;
         var compactedBefore = state.Revisions.CompactedRevision;
         var startedAt = time.GetTimestamp();
         var result = _commands.Apply(command, hasWaiter, command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules);

@@ -3,6 +3,7 @@ using Netcd.Server.Membership;
 using Netcd.Server.Reads;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Driver;
 
@@ -44,6 +45,7 @@ internal sealed class DriverComponents
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
+            new MemoryUpkeep(state.Revisions, log, Snapshots, options),
             new MessageSender(peers, shared.ClockSync, transfers),
             shared.Inbox,
             pending,

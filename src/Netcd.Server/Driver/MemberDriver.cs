@@ -6,6 +6,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Reads;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Stats;
+using Netcd.Server.Storage;
 
 namespace Netcd.Server.Driver;
 
@@ -22,6 +23,7 @@ internal sealed class MemberDriver(
     LeaderDuties duties,
     Snapshotter snapshots,
     SnapshotInstaller installer,
+    MemoryUpkeep memory,
     MessageSender sender,
     DriverInbox inbox,
     PendingProposals pending,
@@ -105,6 +107,10 @@ internal sealed class MemberDriver(
 
         snapshots.LimitLog();
         _isFreeing = applier.FreeCompacted();
+        if (batch.Tick)
+        {
+            memory.Tick();
+        }
     }
 
     /// <summary>Reports a lost message to Raft. Driver thread only.</summary>

@@ -15,6 +15,10 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
     /// </summary>
     private const int FactorDuringTransfer = 8;
 
+    /// <summary>Entries that no follower is known to lack may take an eighth of the limit, or a 32nd of the store's size.</summary>
+    private const int SpareShareOfLimit = 8;
+    private const int SpareShareOfStore = 32;
+
     /// <summary>Limits the number of entries after a snapshot is saved or skipped.</summary>
     public void LimitCount(ulong snapshot)
     {
@@ -28,6 +32,23 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
         {
             node.CompactTo(index);
             MemberLog.Compacted(logger, index);
+        }
+    }
+
+    /// <summary>
+    /// Discards most entries that all followers have, since the store holds the same values. Some stay for the followers of a later
+    /// term: more with a large store, whose snapshot costs more.
+    /// </summary>
+    public void DiscardReplicated(long storeBytes)
+    {
+        var spareBytes = Math.Max(options.LogBytesMax / SpareShareOfLimit, storeBytes / SpareShareOfStore);
+        if (node.LogBytes > spareBytes)
+        {
+            var replicated = node.Progress().Select(static follower => follower.Match).Append(node.AppliedIndex).Min();
+            if (replicated > node.Compacted.Index)
+            {
+                node.CompactTo(Math.Min(replicated, node.CompactionIndexFor(spareBytes / 4 * 3)));
+            }
         }
     }
 

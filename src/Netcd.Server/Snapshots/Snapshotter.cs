@@ -43,6 +43,9 @@ internal sealed class Snapshotter(
     public bool IsDue => _saving.IsCompleted
         && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes));
 
+    /// <summary>The file size of the last snapshot; 0 if unknown.</summary>
+    public long LastBytes => _lastBytes;
+
     /// <summary>Whether a snapshot is being written. Any thread.</summary>
     public bool IsSaving => !_saving.IsCompleted;
 

@@ -57,6 +57,7 @@ internal static class MemberOptionsFactory
         AnnouncesEtcd35 = settings.Dialect == "3.5",
         AllowV3Keys = settings.AllowV3Keys,
         ServesV3 = settings.V3 is not null,
+        TrimsHeap = true,
         QuotaBytes = settings.V3?.QuotaBytes ?? 0,
         CompactionRule = settings.V3?.CompactionRule ?? CompactionRule.KeepAll,
         CorruptionChecks = settings.CorruptionChecks,

@@ -48,6 +48,33 @@ public class SnapshotTransferTests
         Assert.Equal(snapshots, cluster.Network.SnapshotCount);
     }
 
+    /// <summary>The writes take a fifth of the limit, and an eighth of it stays in any case.</summary>
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task Only_the_leader_keeps_many_entries_for_a_lagging_follower(bool changesLeader, int snapshots)
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(options => options with { LogBytesMax = 100_000 }, "a", "b", "c");
+        var lagging = await IsolateFollowerAsync(cluster);
+        var leader = cluster.FindLeader()!;
+        for (var i = 0; i < 20; i++)
+        {
+            await cluster.PutAsync(leader, "/k", new string('x', 1000));
+        }
+
+        await cluster.PutAsync(leader, "/last", "x");
+        await cluster.TickAsync(3);
+        if (changesLeader)
+        {
+            cluster.Network.Isolate(leader.Id);
+        }
+
+        cluster.Network.Reconnect(lagging.Id);
+        await cluster.TickUntilAsync(() => RunningCluster.Read(lagging, "/last") == "x", "the follower to catch up");
+
+        Assert.Equal(snapshots, cluster.Network.SnapshotCount);
+    }
+
     [Fact]
     public async Task An_interrupted_snapshot_leaves_the_member_unchanged_and_is_resent()
     {

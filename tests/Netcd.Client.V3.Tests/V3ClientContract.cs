@@ -51,13 +51,55 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     [InlineData(StatusCode.Unknown, "context deadline exceeded", false)]
     public async Task A_write_is_retried_only_after_a_refusal_that_rules_out_its_effect(StatusCode status, string message, bool isRetried)
     {
-        var errors = new Queue<Status>([new Status(status, message)]);
+        var errors = new Queue<HttpResponseMessage>(
+            [new() { Headers = { { "grpc-status", $"{(int)status}" }, { "grpc-message", Uri.EscapeDataString(message) } } }]);
         var client = Open(OptionsOf(Server.Url, Server.Url) with { Wrap = next => new ErrorInjector(errors, next) });
 
         var failure = await Record.ExceptionAsync(() => client.PutAsync(Prefix, "1"));
 
         Assert.Equal(isRetried ? null : true, ((NetcdV3Exception?)failure)?.MayHaveBeenApplied);
         Assert.Equal(isRetried ? 1 : null, (await Client.GetAsync(Prefix))?.Version);
+    }
+
+    [Theory]
+    [InlineData(404, "text/plain", "", null, StatusCode.Unimplemented)]
+    [InlineData(502, "text/html", "", null, StatusCode.Unavailable)]
+    [InlineData(200, "text/html", "0000000000", "0", StatusCode.Unknown)]
+    [InlineData(200, "application/grpc", "", "0", StatusCode.Unavailable)]
+    [InlineData(200, "application/grpc", "0000000000", null, StatusCode.Unavailable)]
+    [InlineData(200, "application/grpc", "0000000000", "8", StatusCode.ResourceExhausted)]
+    [InlineData(200, "application/grpc", "0000000000", "x", StatusCode.Internal)]
+    [InlineData(200, "application/grpc", "000000000208", "0", StatusCode.Unavailable)]
+    [InlineData(200, "application/grpc", "0100000000", "0", StatusCode.Internal)]
+    [InlineData(200, "application/grpc", "00ffffffff", "0", StatusCode.Internal)]
+    [InlineData(200, "application/grpc", "00000000000000000000", "0", StatusCode.Internal)]
+    public async Task A_malformed_response_is_a_failure(int http, string type, string bodyHex, string? trailer, StatusCode expected)
+    {
+        var response = new HttpResponseMessage((HttpStatusCode)http) { Content = new ByteArrayContent(Convert.FromHexString(bodyHex)) };
+        response.Content.Headers.Add("Content-Type", type);
+        if (trailer is not null)
+        {
+            response.TrailingHeaders.Add("grpc-status", trailer);
+        }
+
+        var client = Open(OptionsOf(Server.Url) with { Wrap = next => new ErrorInjector(new([response]), next) });
+
+        Assert.Equal(expected, (await Assert.ThrowsAsync<NetcdV3Exception>(() => PutAsync(client, "a"))).Status);
+    }
+
+    [Fact]
+    public async Task Large_values_arrive_whole_and_too_large_ones_are_refused()
+    {
+        var value = RandomNumberGenerator.GetBytes(1_400_000);
+        foreach (var name in "abcd")
+        {
+            await Client.PutAsync(Prefix + name, value);
+        }
+
+        var refusal = await Assert.ThrowsAsync<NetcdV3Exception>(() => Client.PutAsync(Prefix, new byte[8_000_000]));
+
+        Assert.Equal((StatusCode.ResourceExhausted, false), (refusal.Status, refusal.MayHaveBeenApplied));
+        Assert.Equal(4, (await Client.ListAsync(V3KeyRange.Prefix(Prefix))).Entries.Count(entry => entry.Value == value));
     }
 
     [Fact]
@@ -237,8 +279,8 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
     private ResumingWatch Watch(NetcdV3Client client) =>
         client.Watch(new WatchCreateRequest { Key = KeyOf(""), RangeEnd = V3KeyRange.Prefix(Prefix).End });
 
-    /// <summary>Reads a request and responds with the next error, as a member would.</summary>
-    private sealed class ErrorInjector(Queue<Status> errors, HttpMessageHandler next) : DelegatingHandler(next)
+    /// <summary>Reads a request and returns the next prepared response instead of sending it.</summary>
+    private sealed class ErrorInjector(Queue<HttpResponseMessage> errors, HttpMessageHandler next) : DelegatingHandler(next)
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -248,11 +290,7 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
             }
 
             await request.Content!.CopyToAsync(Stream.Null, cancellationToken);
-            return new HttpResponseMessage
-            {
-                Version = HttpVersion.Version20,
-                Headers = { { "grpc-status", $"{(int)error.StatusCode}" }, { "grpc-message", error.Detail } },
-            };
+            return error;
         }
     }
 }

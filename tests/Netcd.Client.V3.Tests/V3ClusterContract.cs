@@ -20,8 +20,8 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         {
             Name = $"n{index}",
             DataDir = _directory.Child($"n{index}"),
-            HeartbeatMs = 50,
-            ElectionMs = 500,
+            HeartbeatMs = 100,
+            ElectionMs = 1000,
             Extra = ["--bcrypt-cost", "4"],
         })];
         var cluster = string.Join(',', options.Select(member => $"{member.Name}={member.PeerUrl}"));

@@ -194,10 +194,11 @@ public abstract partial class V3KeysContract(SharedV3Server server) : V3ClientOn
         relay.Restore();
         await resumed;
 
+        Activity[] own = [.. activities.Where(activity => activity.TraceId == parent.TraceId)]; // Listeners also see other tests.
         Assert.Equal(
             [("Put", null), ("Put", nameof(StatusCode.NotFound)), ("Watch", null), ("Put", null), ("Watch", (object?)null)],
-            activities.Select(activity => (activity.OperationName, activity.GetTagItem("error.type"))));
-        Assert.Equal(new Uri(relay.Url).Port, activities.First().GetTagItem("server.port"));
+            own.Select(activity => (activity.OperationName, activity.GetTagItem("error.type"))));
+        Assert.Equal(new Uri(relay.Url).Port, own[0].GetTagItem("server.port"));
         Assert.Equal(["endpoint.failures", "request.duration", "watch.resumes"], measurements.Distinct().Order());
         Assert.All(
             [$"http://{down} failed", "resumes at revision", $"{relay.Url} responds again"], line => Assert.True(log.Has(line), line));

@@ -48,31 +48,25 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
     [Fact]
     public async Task A_session_outlives_its_TTL_until_it_is_revoked_or_disposed()
     {
-        var renewals = 0;
-        var client = Open(OptionsOf(Server.Url) with
-        {
-            Time = Clock,
-            Wrap = next => new InterceptingHandler(next, "LeaseKeepAlive", () => Interlocked.Increment(ref renewals) < 0),
-        });
-        var session = await client.OpenSessionAsync(Long.Ttl);
+        var interval = Long.Ttl / 3;
+        var pauses = new TimerCounter(Clock, interval);
+        var session = await Open(OptionsOf(Server.Url) with { Time = pauses }).OpenSessionAsync(Long.Ttl);
         await using (var disposed = await Client.OpenSessionAsync(Long.Ttl))
         {
             await Client.PutAsync(Name, "x", disposed.Id);
         }
 
-        // Slow steps: each renewal has many of them to complete in.
-        await Poll.UntilAsync("the lease is renewed three times", () => AdvanceSlowly() && Volatile.Read(ref renewals) >= 3);
+        for (var renewals = 1; renewals <= 5; renewals++)
+        {
+            Clock.Advance(interval);
+            await Poll.UntilAsync("the session waits for its next renewal", () => pauses.Count > renewals);
+        }
+
         Assert.True(session.IsAlive);
         await Client.Leases.RevokeAsync(new() { ID = session.Id });
-        await Poll.UntilAsync("the session is lost", () => AdvanceSlowly() && !session.IsAlive);
-        Assert.InRange(renewals, 3, 4);
+        Clock.Advance(interval);
+        await UntilCanceledAsync(session.Lost);
         Assert.Null(await Client.GetAsync(Name));
-
-        bool AdvanceSlowly()
-        {
-            Clock.Advance(TimeSpan.FromSeconds(0.5));
-            return true;
-        }
     }
 
     [Fact]
@@ -227,4 +221,25 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
 
     private async Task UntilContendersAsync(int count) =>
         await Poll.UntilAsync($"{count} contend", async () => await CountContendersAsync() == count ? "" : null, () => "");
+
+    /// <summary>Counts the timers of one duration that are started on a clock.</summary>
+    private sealed class TimerCounter(TimeProvider clock, TimeSpan duration) : TimeProvider
+    {
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
+
+        public override long TimestampFrequency => clock.TimestampFrequency;
+
+        public override long GetTimestamp() => clock.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = clock.CreateTimer(callback, state, dueTime, period);
+            Interlocked.Add(ref _count, dueTime == duration ? 1 : 0);
+            return timer;
+        }
+    }
 }

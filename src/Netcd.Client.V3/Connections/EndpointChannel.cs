@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -6,13 +7,15 @@ using Grpc.Net.Client;
 
 namespace Netcd.Client.V3.Connections;
 
-/// <summary>The gRPC channel to one endpoint, created at its first use.</summary>
+/// <summary>The connections to one endpoint, created at their first use. Unary calls and streams share them.</summary>
 internal sealed class EndpointChannel : IDisposable
 {
     private const int StreamWindowBytes = 2 * 1024 * 1024;
 
+    private readonly string _address;
+    private readonly ConcurrentDictionary<string, Uri> _methodUrls = new();
+    private readonly Lazy<(HttpMessageHandler Handler, HttpMessageInvoker Invoker)> _http;
     private readonly Lazy<GrpcChannel> _channel;
-    private CallInvoker? _invoker;
     private int _isFailing;
 
     public EndpointChannel(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
@@ -24,14 +27,27 @@ internal sealed class EndpointChannel : IDisposable
         }
 
         Endpoint = endpoint;
-        _channel = new Lazy<GrpcChannel>(() => CreateChannel(endpoint, options, certificate));
+        _address = $"{(UsesTls(endpoint) ? "https" : "http")}://{(SocketPathOf(endpoint) is null ? endpoint.Authority : "localhost")}";
+        _http = new(() =>
+        {
+            var handler = CreateHandler(endpoint, options, certificate);
+            return (handler, new HttpMessageInvoker(handler));
+        });
+        _channel = new(() => GrpcChannel.ForAddress(
+            _address, new GrpcChannelOptions { HttpHandler = _http.Value.Handler, MaxReceiveMessageSize = null }));
     }
 
     public Uri Endpoint { get; }
 
     public string Name => NameOf(Endpoint);
 
-    public CallInvoker Invoker => _invoker ??= _channel.Value.CreateCallInvoker();
+    public HttpMessageInvoker Http => _http.Value.Invoker;
+
+    public CallInvoker Streams => _channel.Value.CreateCallInvoker();
+
+    /// <summary>Returns the URL of a method. No two services have a method of the same name.</summary>
+    public Uri UrlOf(string service, string name) =>
+        _methodUrls.GetOrAdd(name, static (name, at) => new Uri($"{at._address}/{at.service}/{name}"), (_address, service));
 
     /// <summary>Returns an endpoint as text, without a password that the URL may hold.</summary>
     public static string NameOf(Uri url) =>
@@ -50,12 +66,19 @@ internal sealed class EndpointChannel : IDisposable
         {
             _channel.Value.Dispose();
         }
+
+        if (_http.IsValueCreated)
+        {
+            Http.Dispose();
+        }
     }
 
-    private static GrpcChannel CreateChannel(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
+    private static bool UsesTls(Uri endpoint) => endpoint.Scheme is "https" or "unixs";
+
+    private static HttpMessageHandler CreateHandler(Uri endpoint, NetcdV3ClientOptions options, SslStreamCertificateContext? certificate)
     {
         var path = SocketPathOf(endpoint);
-        var usesTls = endpoint.Scheme is "https" or "unixs";
+        var usesTls = UsesTls(endpoint);
         var handler = new SocketsHttpHandler
         {
             UseProxy = options.Proxy is not null && endpoint.Scheme == "https",
@@ -80,14 +103,7 @@ internal sealed class EndpointChannel : IDisposable
 
         // The TLS server name is that of the URL, unless the request has a Host header.
         HttpMessageHandler named = usesTls && options.ServerName is { } name ? new HostHeaderHandler(name, handler) : handler;
-        return GrpcChannel.ForAddress(
-            $"{(usesTls ? "https" : "http")}://{(path is null ? endpoint.Authority : "localhost")}",
-            new GrpcChannelOptions
-            {
-                HttpHandler = options.Wrap?.Invoke(named) ?? named,
-                DisposeHttpClient = true,
-                MaxReceiveMessageSize = null,
-            });
+        return options.Wrap?.Invoke(named) ?? named;
     }
 
     /// <summary>Returns the socket path, or null for a network endpoint.</summary>

@@ -134,7 +134,7 @@ internal sealed class FailoverInvoker : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             var channel = _channels[history.Channel = Volatile.Read(ref _current)];
-            var attempt = new RpcAttempt(channel.Invoker, HeadersOf(token, policy));
+            var attempt = new RpcAttempt(channel, token, policy.RequiresLeader);
             RpcException failure;
             try
             {
@@ -230,22 +230,6 @@ internal sealed class FailoverInvoker : IDisposable
 
     private static bool IsTokenRefused(string detail, string token) =>
         detail is V3Errors.InvalidToken or V3Errors.OldAuthRevision || (detail == V3Errors.UserEmpty && token.Length == 0);
-
-    private static Metadata HeadersOf(string token, RpcPolicy policy)
-    {
-        var headers = new Metadata { { "client-api-version", "3.5" } };
-        if (token.Length > 0)
-        {
-            headers.Add("token", token);
-        }
-
-        if (policy.RequiresLeader)
-        {
-            headers.Add("hasleader", "true");
-        }
-
-        return headers;
-    }
 
     /// <summary>Reports a transient failure, and moves on from its endpoint unless a concurrent request already has.</summary>
     private void FailOver(int failed, NetcdV3Exception failure)

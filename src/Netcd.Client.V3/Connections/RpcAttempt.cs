@@ -5,8 +5,8 @@ using Grpc.Core;
 namespace Netcd.Client.V3.Connections;
 
 /// <summary>One attempt of a request at one endpoint. It records whether the request may have left this process.</summary>
-/// <remarks>gRPC serializes a request only after it has a connection. A request that was never serialized was never sent.</remarks>
-internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
+/// <remarks>A request is serialized only once there is a connection. One that was never serialized was never sent.</remarks>
+internal sealed class RpcAttempt(EndpointChannel channel, string token, bool requiresLeader)
 {
     private const int Unsent = 0;
     private const int Sent = 1;
@@ -19,20 +19,40 @@ internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
     /// <summary>Prevents a late send, and returns whether the request was sent before.</summary>
     public bool Abandon() => Interlocked.CompareExchange(ref _state, Abandoned, Unsent) == Sent;
 
-    public async Task<T> UnaryAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
-        where T : class, IMessage<T>, new()
+    /// <summary>Records that the request is about to be written to a connection.</summary>
+    /// <exception cref="OperationCanceledException">The attempt was abandoned, so the request must not be written.</exception>
+    public void MarkSent()
     {
-        using var call = invoker.AsyncUnaryCall(
-            MethodOf<T>(MethodType.Unary, service, name), host: null, OptionsOf(cancellationToken), new Outgoing(this, request));
-        return await call.ResponseAsync.ConfigureAwait(false);
+        if (Interlocked.CompareExchange(ref _state, Sent, Unsent) == Abandoned)
+        {
+            throw new OperationCanceledException("The attempt was abandoned.");
+        }
     }
+
+    public void AddHeaders<THeaders>(THeaders headers, Action<THeaders, string, string> add)
+    {
+        add(headers, "client-api-version", "3.5");
+        if (token.Length > 0)
+        {
+            add(headers, "token", token);
+        }
+
+        if (requiresLeader)
+        {
+            add(headers, "hasleader", "true");
+        }
+    }
+
+    public Task<T> UnaryAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
+        where T : class, IMessage<T>, new() =>
+        UnaryGrpcCall.SendAsync<T>(channel.Http, channel.UrlOf(service, name), this, request, cancellationToken);
 
     /// <summary>Opens a stream, sends the request and waits for the first response. The token covers only these steps.</summary>
     public async Task<RpcStream<T>> OpenAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
-        var call = invoker.AsyncDuplexStreamingCall(
-            MethodOf<T>(MethodType.DuplexStreaming, service, name), host: null, OptionsOf(CancellationToken.None));
+        var call = channel.Streams.AsyncDuplexStreamingCall(
+            MethodOf<T>(MethodType.DuplexStreaming, service, name), host: null, CreateOptions());
         var stream = new RpcStream<T>(
             call.ResponseStream, message => call.RequestStream.WriteAsync(new Outgoing(this, message), CancellationToken.None), call);
 
@@ -45,12 +65,17 @@ internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
     public Task<RpcStream<T>> DownloadAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
-        var call = invoker.AsyncServerStreamingCall(
-            MethodOf<T>(MethodType.ServerStreaming, service, name), host: null, OptionsOf(CancellationToken.None), new(this, request));
+        var call = channel.Streams.AsyncServerStreamingCall(
+            MethodOf<T>(MethodType.ServerStreaming, service, name), host: null, CreateOptions(), new(this, request));
         return new RpcStream<T>(call.ResponseStream, static _ => throw new NotSupportedException(), call).StartAsync(cancellationToken);
     }
 
-    private CallOptions OptionsOf(CancellationToken cancellationToken) => new(headers, cancellationToken: cancellationToken);
+    private CallOptions CreateOptions()
+    {
+        var metadata = new Metadata();
+        AddHeaders(metadata, static (headers, name, value) => headers.Add(name, value));
+        return new CallOptions(metadata);
+    }
 
     /// <summary>Returns the same instance for each call of a method, because gRPC caches the method's URI by instance.</summary>
     private static Method<Outgoing, T> MethodOf<T>(MethodType type, string service, string name)
@@ -61,11 +86,7 @@ internal sealed class RpcAttempt(CallInvoker invoker, Metadata headers)
 
     private static void Serialize(Outgoing outgoing, SerializationContext context)
     {
-        if (Interlocked.CompareExchange(ref outgoing.Attempt._state, Sent, Unsent) == Abandoned)
-        {
-            throw new OperationCanceledException("The attempt was abandoned.");
-        }
-
+        outgoing.Attempt.MarkSent();
         context.SetPayloadLength(outgoing.Message.CalculateSize());
         outgoing.Message.WriteTo(context.GetBufferWriter());
         context.Complete();

@@ -1,0 +1,138 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Net;
+using System.Net.Http.Headers;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Netcd.Client.V3.Connections;
+
+/// <summary>Makes a unary gRPC call directly over HTTP/2, which costs less than through Grpc.Net.Client.</summary>
+internal static class UnaryGrpcCall
+{
+    private const int FrameHeaderBytes = 5;
+    private const string ContentType = "application/grpc";
+
+    /// <summary>Sends a request and reads its response.</summary>
+    /// <exception cref="RpcException">Any failure, also a cancellation. One of the connection is its debug exception.</exception>
+    public static async Task<T> SendAsync<T>(
+        HttpMessageInvoker http, Uri method, RpcAttempt attempt, IMessage message, CancellationToken cancellationToken)
+        where T : class, IMessage<T>, new()
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, method)
+            {
+                Version = HttpVersion.Version20,
+                VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+                Content = new RequestFrame(attempt, message),
+            };
+            request.Content.Headers.TryAddWithoutValidation("Content-Type", ContentType);
+            request.Headers.TryAddWithoutValidation("TE", "trailers");
+            attempt.AddHeaders(request.Headers, static (headers, name, value) => headers.TryAddWithoutValidation(name, value));
+            using var response = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            T? result = null;
+            var status = StatusIn(response.Headers);
+            if (status is null)
+            {
+                RequireGrpc(response);
+                var body = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+                result = await ReadAsync<T>(body, cancellationToken).ConfigureAwait(false);
+                status = StatusIn(response.TrailingHeaders);
+            }
+
+            return status is { StatusCode: not StatusCode.OK } ? throw new RpcException(status.Value)
+                : status is not null && result is not null ? result
+                : throw new RpcException(new Status(StatusCode.Unavailable, "the member ended the call without a whole response"));
+        }
+        catch (Exception failure) when (failure is not RpcException)
+        {
+            throw new RpcException(new Status(StatusCode.Internal, failure.Message, failure));
+        }
+    }
+
+    /// <summary>Reads the only message, and on to the trailers. Returns null if there is no message.</summary>
+    private static async ValueTask<T?> ReadAsync<T>(Stream body, CancellationToken cancellationToken)
+        where T : class, IMessage<T>, new()
+    {
+        var header = new byte[FrameHeaderBytes];
+        if (await body.ReadAtLeastAsync(header, FrameHeaderBytes, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)
+            < FrameHeaderBytes)
+        {
+            return null;
+        }
+
+        var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1));
+        if (header[0] != 0 || length < 0)
+        {
+            throw new InvalidDataException("The response is compressed or larger than 2 GiB.");
+        }
+
+        var buffer = ArrayPool<byte>.Shared.Rent(length);
+        var message = new T();
+        try
+        {
+            await body.ReadExactlyAsync(buffer.AsMemory(0, length), cancellationToken).ConfigureAwait(false);
+            message.MergeFrom(new ReadOnlySpan<byte>(buffer, 0, length));
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+
+        return await body.ReadAsync(header, cancellationToken).ConfigureAwait(false) == 0
+            ? message
+            : throw new InvalidDataException("The response has more than one message.");
+    }
+
+    private static Status? StatusIn(HttpHeaders headers) => headers.NonValidated.TryGetValues("grpc-status", out var code)
+        ? new Status(
+            (StatusCode)int.Parse(code.ToString(), CultureInfo.InvariantCulture),
+            headers.NonValidated.TryGetValues("grpc-message", out var text) ? Uri.UnescapeDataString(text.ToString()) : "")
+        : null;
+
+    /// <summary>Maps the response of a plain HTTP server or proxy to a status, as gRPC specifies.</summary>
+    private static void RequireGrpc(HttpResponseMessage response)
+    {
+        response.Content.Headers.NonValidated.TryGetValues("Content-Type", out var type);
+        if (response.StatusCode != HttpStatusCode.OK || !type.ToString().StartsWith(ContentType, StringComparison.OrdinalIgnoreCase))
+        {
+            var status = (int)response.StatusCode switch
+            {
+                400 => StatusCode.Internal,
+                401 => StatusCode.Unauthenticated,
+                403 => StatusCode.PermissionDenied,
+                404 => StatusCode.Unimplemented,
+                429 or 502 or 503 or 504 => StatusCode.Unavailable,
+                _ => StatusCode.Unknown,
+            };
+            throw new RpcException(new Status(status, $"the response is not gRPC: HTTP {(int)response.StatusCode}, content type '{type}'"));
+        }
+    }
+
+    /// <summary>The request body. HTTP asks for it only once it has a connection, which marks the attempt as sent.</summary>
+    private sealed class RequestFrame(RpcAttempt attempt, IMessage message) : HttpContent
+    {
+        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+            SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        {
+            attempt.MarkSent();
+            var length = message.CalculateSize();
+
+            // Not pooled: after a cancellation, the connection's writer may still read it.
+            var frame = new byte[FrameHeaderBytes + length];
+            BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), length);
+            message.WriteTo(frame.AsSpan(FrameHeaderBytes));
+            await stream.WriteAsync(frame, cancellationToken).ConfigureAwait(false);
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = 0;
+            return false;
+        }
+    }
+}

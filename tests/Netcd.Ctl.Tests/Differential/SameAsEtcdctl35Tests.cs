@@ -56,7 +56,8 @@ public sealed partial class SameAsEtcdctl35Tests
         {
             var directory = Directory.CreateDirectory(placeholders["dir"]);
             using var process = server == "none" ? null : await ServerProcess.StartAsync(program, options);
-            using var client = new NetcdV3Client(new() { Endpoints = [new Uri(options.ClientUrl)], RequestTimeout = Poll.Deadline });
+            using var client = new NetcdV3Client(
+                new NetcdV3ClientOptions { Endpoints = [new Uri(options.ClientUrl)], RequestTimeout = Poll.Deadline });
             foreach (var (number, call) in calls.Index())
             {
                 if (call.Line.StartsWith('!'))
@@ -92,7 +93,8 @@ public sealed partial class SameAsEtcdctl35Tests
     {
         using var directory = new TemporaryDirectory();
         using var server = await ServerProcess.StartAsync(ServerProgram.Etcd, new() { Name = "名前 n", DataDir = directory.Child("data") });
-        using var client = new NetcdV3Client(new() { Endpoints = [new Uri(server.Options.ClientUrl)], RequestTimeout = Poll.Deadline });
+        using var client = new NetcdV3Client(
+            new NetcdV3ClientOptions { Endpoints = [new Uri(server.Options.ClientUrl)], RequestTimeout = Poll.Deadline });
         var placeholders = new Dictionary<string, string> { ["url"] = server.Options.ClientUrl };
         await PrepareAsync(client, "!alarm", placeholders);
         await client.Maintenance.DefragmentAsync(); // Commits the backend, whose size then stays the same.

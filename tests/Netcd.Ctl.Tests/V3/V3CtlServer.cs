@@ -11,7 +11,8 @@ public sealed class V3CtlServer : IAsyncLifetime, IDisposable
     private readonly int _port = FreePorts.Take();
     private ServerProcess? _process;
 
-    public V3CtlServer() => Client = new NetcdV3Client(new() { Endpoints = [new Uri(Url)], RequestTimeout = Poll.Deadline });
+    public V3CtlServer() =>
+        Client = new NetcdV3Client(new NetcdV3ClientOptions { Endpoints = [new Uri(Url)], RequestTimeout = Poll.Deadline });
 
     public string Url => $"http://127.0.0.1:{_port}";
 

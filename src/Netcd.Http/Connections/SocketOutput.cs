@@ -13,30 +13,32 @@ namespace Netcd.Http.Connections;
 /// </summary>
 internal sealed class SocketOutput : PipeWriter
 {
-    /// <summary>A client that reads less than this within <see cref="StallTimeout.TimeMax"/> counts as disconnected.</summary>
+    /// <summary>A client that reads less than this within the stall timeout counts as disconnected.</summary>
     private const int ChunkBytes = 64 << 10;
 
     private readonly Socket _socket;
     private readonly PipeWriter _kestrel;
     private readonly TimeProvider _time;
+    private readonly TimeSpan _stallTimeout;
     private readonly PooledBuffer _buffer = new();
     private volatile CancellationTokenSource? _pendingFlush; // Never disposed: it holds no resources once its timer is stopped.
     private volatile bool _isCancelled;
     private bool _isClientGone;
 
-    private SocketOutput(Socket socket, PipeWriter kestrel, TimeProvider time)
+    private SocketOutput(Socket socket, PipeWriter kestrel, TimeProvider time, TimeSpan stallTimeout)
     {
         socket.Blocking = false; // Otherwise a send to a slow client would block the thread.
         _socket = socket;
         _kestrel = kestrel;
         _time = time;
+        _stallTimeout = stallTimeout;
     }
 
     /// <summary>Returns the writer for a connection: directly to the socket, unless a layer such as TLS transforms the bytes.</summary>
-    public static PipeWriter For(ConnectionContext connection, TimeProvider time) =>
+    public static PipeWriter For(ConnectionContext connection, TimeProvider time, TimeSpan? stallTimeout = null) =>
         connection.Features.Get<IConnectionSocketFeature>() is { } feature
         && connection.Features.Get<TlsPeer>() is null
-            ? new SocketOutput(feature.Socket, connection.Transport.Output, time)
+            ? new SocketOutput(feature.Socket, connection.Transport.Output, time, stallTimeout ?? StallTimeout.TimeMax)
             : connection.Transport.Output;
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => _buffer.GetMemory(sizeHint);
@@ -46,22 +48,11 @@ internal sealed class SocketOutput : PipeWriter
     public override void Advance(int bytes) => _buffer.Advance(bytes);
 
     /// <summary>Sends all buffered bytes. The result has <c>IsCompleted</c> set if the client disconnected.</summary>
-    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
-    {
-        var rest = _buffer.Written;
-        while (!rest.IsEmpty && !_isClientGone)
-        {
-            if (!TrySend(rest, out var sent))
-            {
-                return SendRemainingAsync(_buffer.Written.Length - rest.Length);
-            }
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => SendAsync(_buffer.WrittenMemory);
 
-            rest = rest[sent..];
-        }
-
-        _buffer.Clear();
-        return new ValueTask<FlushResult>(Result());
-    }
+    /// <summary>Writes and flushes, without a copy if nothing is buffered.</summary>
+    public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default) =>
+        _buffer.Written.IsEmpty ? SendAsync(source) : base.WriteAsync(source, cancellationToken);
 
     /// <summary>Cancels the flush that is waiting for a slow client. If there is none, cancels the next one that would wait.</summary>
     public override void CancelPendingFlush()
@@ -75,6 +66,22 @@ internal sealed class SocketOutput : PipeWriter
     {
         _buffer.Clear();
         _kestrel.Complete(exception);
+    }
+
+    private ValueTask<FlushResult> SendAsync(ReadOnlyMemory<byte> rest)
+    {
+        while (!rest.IsEmpty && !_isClientGone)
+        {
+            if (!TrySend(rest.Span, out var sent))
+            {
+                return SendRemainingAsync(rest);
+            }
+
+            rest = rest[sent..];
+        }
+
+        _buffer.Clear();
+        return new ValueTask<FlushResult>(Result());
     }
 
     /// <summary>Returns false if the send would block.</summary>
@@ -94,9 +101,9 @@ internal sealed class SocketOutput : PipeWriter
         }
     }
 
-    private async ValueTask<FlushResult> SendRemainingAsync(int sent)
+    private async ValueTask<FlushResult> SendRemainingAsync(ReadOnlyMemory<byte> rest)
     {
-        var cancellation = new CancellationTokenSource(StallTimeout.TimeMax, _time);
+        var cancellation = new CancellationTokenSource(_stallTimeout, _time);
         _pendingFlush = cancellation;
         try
         {
@@ -105,11 +112,11 @@ internal sealed class SocketOutput : PipeWriter
                 return Result();
             }
 
-            while (sent < _buffer.Written.Length)
+            while (!rest.IsEmpty)
             {
-                var piece = _buffer.WrittenMemory.Slice(sent, Math.Min(_buffer.Written.Length - sent, ChunkBytes));
-                sent += await _socket.SendAsync(piece, SocketFlags.None, cancellation.Token);
-                cancellation.CancelAfter(StallTimeout.TimeMax);
+                var sent = await _socket.SendAsync(rest[..Math.Min(rest.Length, ChunkBytes)], SocketFlags.None, cancellation.Token);
+                rest = rest[sent..];
+                cancellation.CancelAfter(_stallTimeout);
             }
         }
         catch (OperationCanceledException)

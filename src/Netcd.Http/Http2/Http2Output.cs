@@ -10,10 +10,6 @@ internal sealed class Http2Output(PipeWriter inner, Http2Input input, PingPolicy
 {
     private bool _hasSentGoAway;
 
-    public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
-
-    public override long UnflushedBytes => inner.UnflushedBytes;
-
     private static ReadOnlySpan<byte> GoAwayHeader => [0, 0, 22, 7, 0, 0, 0, 0, 0]; // RFC 9113 §6.8.
 
     private static ReadOnlySpan<byte> EnhanceYourCalm => [0, 0, 0, 11];

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
+using Netcd.Http.Connections;
 using Netcd.Http.Tls;
 
 namespace Netcd.Http.Http2;
@@ -51,11 +52,16 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         // With TLS, etcd serves gRPC through Go's HTTP server, which has no ping policy.
         var pings = connection.Features.Get<TlsPeer>() is null ? new PingPolicy(_options.MinClientPingInterval, TimeProvider.System) : null;
         var input = new Http2Input(connection.Transport.Input, pings, _options.BytesReceived);
-        var output = new Http2Output(connection.Transport.Output, input, pings, _options.BytesSent);
+        var batches = new BatchingOutput(
+            SocketOutput.For(connection, TimeProvider.System, Timeout.InfiniteTimeSpan), // Pings detect dead clients.
+            static sendLoop => ThreadPool.UnsafeQueueUserWorkItem(sendLoop, preferLocal: false));
+        var output = new Http2Output(batches, input, pings, _options.BytesSent);
         var handoff = new HandoffConnection(connection, new Http2Transport(input, output));
         handoff.Features.Set<IMemoryPoolFeature>(_blocks);
         handoff.Features.Set(pings);
+        handoff.Features.Set(batches);
         await _listener.ServeAsync(handoff);
+        await batches.DrainAsync();
     }
 
     /// <summary>Aborts the connections that are left. The listeners that accepted them close them gracefully first.</summary>
@@ -110,7 +116,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
     private sealed record Http2Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     /// <summary>The state of a stream. Kestrel pools it with the stream, within one connection.</summary>
-    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings);
+    private sealed record StreamState(DefaultHttpContext Http, PingPolicy? Pings, BatchingOutput Output);
 
     private sealed class Http2Application(RequestDelegate handler) : IHttpApplication<StreamState>
     {
@@ -118,9 +124,11 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         {
             var container = (IHostContextContainer<StreamState>)contextFeatures;
             var stream = container.HostContext ??= new StreamState(
-                new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>());
+                new DefaultHttpContext(contextFeatures), contextFeatures.Get<PingPolicy>(),
+                contextFeatures.GetRequiredFeature<BatchingOutput>());
             stream.Http.Initialize(contextFeatures);
             stream.Pings?.OnStreamOpened();
+            stream.Output.OnStreamOpened();
             return stream;
         }
 
@@ -129,6 +137,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
         public void DisposeContext(StreamState context, Exception? exception)
         {
             context.Pings?.OnStreamClosed();
+            context.Output.OnStreamClosed();
             context.Http.Uninitialize();
         }
     }

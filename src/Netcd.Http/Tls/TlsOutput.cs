@@ -18,23 +18,11 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
     public override void Advance(int bytes) => _buffer.Advance(bytes);
 
     /// <summary>Sends all buffered bytes. The result has <c>IsCompleted</c> set if the client disconnected.</summary>
-    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
-    {
-        if (_buffer.WrittenMemory.IsEmpty || _isClientGone)
-        {
-            _buffer.Clear();
-            return new ValueTask<FlushResult>(Result());
-        }
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => SendAsync(_buffer.WrittenMemory);
 
-        var write = tls.WriteAsync(_buffer.WrittenMemory, CancellationToken.None);
-        if (!write.IsCompletedSuccessfully)
-        {
-            return AwaitAsync(write);
-        }
-
-        _buffer.Clear();
-        return new ValueTask<FlushResult>(Result());
-    }
+    /// <summary>Writes and flushes, without a copy if nothing is buffered.</summary>
+    public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default) =>
+        _buffer.Written.IsEmpty ? SendAsync(source) : base.WriteAsync(source, cancellationToken);
 
     /// <summary>Cancels the flush that is waiting for a slow client. If there is none, cancels the next one that would wait.</summary>
     public override void CancelPendingFlush()
@@ -45,6 +33,18 @@ internal sealed class TlsOutput(SslStream tls, PipeWriter transport) : PipeWrite
 
     /// <summary>Stops sending. The underlying transport stays open for the TLS shutdown.</summary>
     public override void Complete(Exception? exception = null) => _buffer.Clear();
+
+    private ValueTask<FlushResult> SendAsync(ReadOnlyMemory<byte> bytes)
+    {
+        var write = bytes.IsEmpty || _isClientGone ? ValueTask.CompletedTask : tls.WriteAsync(bytes, CancellationToken.None);
+        if (!write.IsCompletedSuccessfully)
+        {
+            return AwaitAsync(write);
+        }
+
+        _buffer.Clear();
+        return new ValueTask<FlushResult>(Result());
+    }
 
     private async ValueTask<FlushResult> AwaitAsync(ValueTask write)
     {

@@ -33,8 +33,7 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        output.Write(buffer.Span);
-        var flush = output.FlushAsync(cancellationToken);
+        var flush = output.WriteAsync(buffer, cancellationToken);
         if (!flush.IsCompletedSuccessfully)
         {
             return AwaitFlushAsync(flush);

@@ -1,0 +1,157 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Netcd.Http.Connections;
+
+namespace Netcd.Http.Http2;
+
+/// <summary>Sends the responses that a busy HTTP/2 connection flushes in a row with one system call, and in one TLS record.</summary>
+/// <remarks>
+/// Kestrel flushes each response by itself. Here a flush only queues its bytes. One send loop at a time drains the queue: on the
+/// caller's thread, or, if many streams are open, behind the work that the thread pool already has. No timer delays a byte.
+/// </remarks>
+/// <param name="inner">The socket, or TLS. Only the send loop uses it.</param>
+/// <param name="schedule">Runs the send loop later, on another thread.</param>
+internal sealed class BatchingOutput(PipeWriter inner, Action<IThreadPoolWorkItem> schedule) : PipeWriter, IThreadPoolWorkItem
+{
+    /// <summary>From this size on, the queue is sent at once, and a flush waits until the send loop takes it (backpressure).</summary>
+    public const int BatchBytesMax = 64 * 1024;
+
+    /// <summary>With fewer open streams, the thread switch costs more than it saves.</summary>
+    public const int BusyStreamsMin = 4;
+
+    private readonly Lock _lock = new();
+    private PooledBuffer _unflushed = new(); // Only the writer uses it.
+    private PooledBuffer _queued = new();
+    private PooledBuffer _sending = new(); // Only the send loop uses it.
+    private TaskCompletionSource<FlushResult>? _waitingFlush;
+    private TaskCompletionSource? _drained;
+    private bool _isSending; // Whether the send loop is scheduled or runs.
+    private volatile bool _isClosed;
+    private int _openStreams;
+
+    public void OnStreamOpened() => Interlocked.Increment(ref _openStreams);
+
+    public void OnStreamClosed() => Interlocked.Decrement(ref _openStreams);
+
+    public override Memory<byte> GetMemory(int sizeHint = 0) => _unflushed.GetMemory(sizeHint);
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => _unflushed.GetSpan(sizeHint);
+
+    public override void Advance(int bytes) => _unflushed.Advance(bytes);
+
+    /// <summary>Queues the written bytes. The result has <c>IsCompleted</c> set once a send has found the client gone.</summary>
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+    {
+        if (_unflushed.Written.IsEmpty)
+        {
+            return new(Result());
+        }
+
+        bool isFull;
+        lock (_lock)
+        {
+            Enqueue();
+            isFull = _queued.Written.Length >= BatchBytesMax;
+            if (_isSending)
+            {
+                return isFull
+                    ? new((_waitingFlush ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task.WaitAsync(cancellationToken))
+                    : new(Result());
+            }
+
+            _isSending = true;
+        }
+
+        if (isFull || Volatile.Read(ref _openStreams) < BusyStreamsMin)
+        {
+            Execute();
+        }
+        else
+        {
+            schedule(this);
+        }
+
+        return new(Result());
+    }
+
+    /// <summary>Completes when all flushed bytes are sent, or the client is gone.</summary>
+    public Task DrainAsync()
+    {
+        lock (_lock)
+        {
+            return _isSending ? (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Ends the wait of a flush. Its bytes stay queued.</summary>
+    public override void CancelPendingFlush()
+    {
+        lock (_lock)
+        {
+            ReleaseFlush(new FlushResult(isCanceled: true, _isClosed));
+        }
+    }
+
+    /// <summary>Drops the unflushed bytes. The connection's owner completes the inner writer, after <see cref="DrainAsync"/>.</summary>
+    public override void Complete(Exception? exception = null) => _unflushed.Clear();
+
+    /// <summary>Runs the send loop.</summary>
+    public void Execute() => _ = SendAsync();
+
+    private void Enqueue()
+    {
+        if (_queued.Written.IsEmpty)
+        {
+            (_queued, _unflushed) = (_unflushed, _queued);
+        }
+        else
+        {
+            _queued.Write(_unflushed.Written);
+            _unflushed.Clear();
+        }
+    }
+
+    private async Task SendAsync()
+    {
+        while (TryDequeue())
+        {
+            try
+            {
+                _isClosed = _isClosed || (await inner.WriteAsync(_sending.WrittenMemory)).IsCompleted;
+            }
+#pragma warning disable CA1031 // No caller waits for this loop. After any failure the bytes have a gap, so nothing may follow them.
+            catch (Exception)
+#pragma warning restore CA1031
+            {
+                _isClosed = true;
+            }
+
+            _sending.Clear();
+        }
+    }
+
+    private bool TryDequeue()
+    {
+        lock (_lock)
+        {
+            (_sending, _queued) = (_queued, _sending);
+            ReleaseFlush(Result());
+            _isSending = !_sending.Written.IsEmpty;
+            if (!_isSending)
+            {
+                _drained?.SetResult();
+                _drained = null;
+            }
+
+            return _isSending;
+        }
+    }
+
+    private void ReleaseFlush(FlushResult result)
+    {
+        _waitingFlush?.SetResult(result);
+        _waitingFlush = null;
+    }
+
+    private FlushResult Result() => new(isCanceled: false, _isClosed);
+}

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Wire;
 
 /// <summary>Reads protobuf fields in sequence (proto2 wire format). Unknown fields can be skipped.</summary>
@@ -34,7 +36,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         _wireType = (int)(tag & 7);
         if (tag >> 3 is 0 or > int.MaxValue)
         {
-            throw new WireFormatException($"illegal field number {tag >> 3} at byte {_position}");
+            throw IllegalField(tag >> 3);
         }
 
         Field = (int)(tag >> 3);
@@ -56,7 +58,7 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         var length = ReadVarint();
         if (length > (ulong)(_input.Length - _position))
         {
-            throw new WireFormatException($"field {Field} of {length} bytes extends past the end at byte {_input.Length}");
+            throw PastTheEnd(length);
         }
 
         var bytes = _input.Slice(_position, (int)length);
@@ -133,9 +135,17 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
     {
         if (_wireType != wireType)
         {
-            throw new WireFormatException($"field {Field} has wire type {_wireType}, expected {wireType}");
+            throw Unexpected(wireType);
         }
     }
+
+    // The messages are built apart, so that the methods which throw them are small enough to be inlined.
+    private readonly WireFormatException IllegalField(ulong field) => new($"illegal field number {field} at byte {_position}");
+
+    private readonly WireFormatException PastTheEnd(ulong length) =>
+        new($"field {Field} of {length} bytes extends past the end at byte {_input.Length}");
+
+    private readonly WireFormatException Unexpected(int wireType) => new($"field {Field} has wire type {_wireType}, expected {wireType}");
 
     /// <summary>
     /// Reads the varint at <paramref name="position"/> and advances past it. Returns false if it is truncated or exceeds 64 bits.
@@ -156,7 +166,10 @@ public ref struct ProtoReader(ReadOnlySpan<byte> input)
         return false;
     }
 
-    private ulong ReadVarint()
+    [MethodImpl(MethodImplOptions.AggressiveInlining)] // Nearly all tags and lengths are one byte.
+    private ulong ReadVarint() => _position < _input.Length && _input[_position] < 0x80 ? _input[_position++] : ReadLongVarint();
+
+    private ulong ReadLongVarint()
     {
         var start = _position;
         if (TryReadVarint(_input, ref _position, out var value))

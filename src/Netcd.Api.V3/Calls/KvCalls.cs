@@ -13,10 +13,10 @@ namespace Netcd.Api.V3.Calls;
 internal sealed class KvCalls(
     Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota, V3Options options)
 {
-    public async ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
+    public ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
-        return await ReadAsync(request, request.IsSerializable, call);
+        return ReadAsync(request, request.IsSerializable, call);
     }
 
     public async ValueTask<V3Result> PutAsync(PutRequest request, V3Call call)
@@ -24,21 +24,25 @@ internal sealed class KvCalls(
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        return await raft.ProposeAsync(EntryKind.Put, call);
+        return await raft.ProposeKeysAsync(request, call.RequestBytes, completeInline: true, call);
     }
 
     public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
-        return await raft.ProposeAsync(EntryKind.DeleteRange, call);
+        return await raft.ProposeKeysAsync(request, call.RequestBytes, completeInline: true, call);
     }
 
-    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) => TxnAsync(request, composed: null, call);
+    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) =>
+        TxnAsync(request, call.RequestBytes, completeInline: true, call);
 
     /// <summary>Executes a transaction that another service has composed, as if the caller had sent it.</summary>
-    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call) =>
-        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), composed, call);
+    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call)
+    {
+        var bytes = composed.ToByteArray();
+        return (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(bytes), bytes, completeInline: false, call);
+    }
 
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
@@ -46,40 +50,44 @@ internal sealed class KvCalls(
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 
-    private async ValueTask<V3Result> TxnAsync(TxnRequest request, IMessage? composed, V3Call call)
+    private async ValueTask<V3Result> TxnAsync(TxnRequest request, ReadOnlyMemory<byte> bytes, bool completeInline, V3Call call)
     {
         await KvWorkEstimate.ToCheck(request);
         KvRequestValidator.Check(request, options.TxnOpsMax);
-        var result = request.IsReadOnly
-            ? await ReadAsync(request, request.Success.Concat(request.Failure).All(IsSerializable), call)
-            : await WriteAsync(request, composed, call);
+        V3Result result;
+        if (request.IsReadOnly)
+        {
+            result = await ReadAsync(request, request.Operations.All(static read => read is RangeRequest { IsSerializable: true }), call);
+        }
+        else
+        {
+            await AuthorizeAsync(request, isCurrent: false, call);
+            using var space = await quota.ReserveAsync(request, call.CancellationToken);
+            if (request.ReadsAtRevision)
+            {
+                await CheckRevisionsAsync(request, call);
+            }
+
+            result = await raft.ProposeKeysAsync(request, bytes, completeInline, call);
+        }
+
         return result switch
         {
             V3Result.Txn { IsTooLarge: true } => throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly),
             V3Result.Txn { RangeError: { } error } => throw RpcErrors.TxnRangeSkipped(error),
             _ => result,
         };
-
-        static bool IsSerializable(MvccRequest operation) => operation is RangeRequest { IsSerializable: true };
     }
 
-    private async ValueTask<V3Result> WriteAsync(TxnRequest request, IMessage? composed, V3Call call)
+    /// <summary>In the log, a range that fails would not stop the writes: etcd skips it where no client waits.</summary>
+    private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)
     {
-        await AuthorizeAsync(request, isCurrent: false, call);
-        using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        if (request.ReadsAtRevision) // In the log, a range that fails would not stop the writes: etcd skips it where no client waits.
+        await raft.WaitForReadIndexAsync(call);
+        await KvWorkEstimate.ForRead(member.V3.Revisions, request);
+        if (member.V3.Revisions.FindError(request) is { } error)
         {
-            await raft.WaitForReadIndexAsync(call);
-            await KvWorkEstimate.ForRead(member.V3.Revisions, request);
-            if (member.V3.Revisions.FindError(request) is { } error)
-            {
-                throw RpcErrors.Of(error);
-            }
+            throw RpcErrors.Of(error);
         }
-
-        return composed is null
-            ? await raft.ProposeAsync(EntryKind.Txn, call)
-            : await raft.ProposeAsync<V3Result>(EntryKind.Txn, composed, call);
     }
 
     /// <summary>Executes a range or a read-only transaction, without a log entry.</summary>

@@ -14,6 +14,21 @@ internal static class KvRequestValidator
         }
     }
 
+    /// <summary>Checks the request of a range stream. A target without an order sorts too, as it does in a range.</summary>
+    public static void CheckStream(RangeRequest request)
+    {
+        Check(request);
+        if (request.Order == SortOrder.Descending || request.Target != SortTarget.Key)
+        {
+            throw RpcErrors.RangeStreamSorts();
+        }
+
+        if (request is not { ModRevisionMin: 0, ModRevisionMax: 0, CreateRevisionMin: 0, CreateRevisionMax: 0 })
+        {
+            throw RpcErrors.RangeStreamFilters();
+        }
+    }
+
     public static void Check(PutRequest request)
     {
         RequireKey(request.Key);
@@ -54,7 +69,7 @@ internal static class KvRequestValidator
             RequireKey(compare.Keys.Key);
         }
 
-        foreach (var operation in request.Success.Concat(request.Failure))
+        foreach (var operation in request.Operations)
         {
             CheckOperation(operation, operationsMax - longest);
         }

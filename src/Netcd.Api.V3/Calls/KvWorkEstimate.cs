@@ -28,7 +28,7 @@ internal static class KvWorkEstimate
 
     private static long CostNs(MvccReader store, TxnRequest txn) =>
         txn.Compares.Sum(compare => store.CountAtMost(compare.Keys) * DecodedKeyNs)
-        + txn.Success.Concat(txn.Failure).Sum(request => CostNs(store, request));
+        + txn.Operations.Sum(request => CostNs(store, request));
 
     private static long CostNs(MvccReader store, RangeRequest range) =>
         store.CountScannedAtMost(range) * (range.Target == SortTarget.Key ? KeyNs : DecodedKeyNs);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Api.V3.Auth;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
 using Netcd.Server.Proposals;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
@@ -19,12 +20,13 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
             _ => throw new UnreachableException($"{typeof(TResult).Name} was expected, not {result.GetType().Name}."),
         };
 
-    public ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
-        where TResult : V3Result => ProposeAsync<TResult>(field, request.ToByteArray(), completeInline: false, call);
+    public async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
+        where TResult : V3Result =>
+        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request.ToByteArray()), completeInline: false, call));
 
-    /// <summary>Proposes a call's request bytes without re-encoding them. The continuation may run on the driver thread.</summary>
-    public ValueTask<V3Result> ProposeAsync(EntryKind field, V3Call call) =>
-        ProposeAsync<V3Result>(field, call.RequestBytes, completeInline: true, call);
+    /// <summary>Proposes a key request in the bytes that it was decoded from.</summary>
+    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, ReadOnlyMemory<byte> bytes, bool completeInline, V3Call call) =>
+        ProposeAsync(ProposalBody.OfDecoded(request, bytes), completeInline, call);
 
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
     public async ValueTask WaitForReadIndexAsync(V3Call call)
@@ -36,14 +38,13 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
     }
 
     /// <summary>Proposes again if users or roles changed before the entry was applied. A rejected entry has changed nothing.</summary>
-    private async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, ReadOnlyMemory<byte> body, bool completeInline, V3Call call)
-        where TResult : V3Result
+    private async ValueTask<V3Result> ProposeAsync(ProposalBody body, bool completeInline, V3Call call)
     {
         while (true)
         {
             var (caller, auth) = (call.Identity, member.V3.Revisions.Auth);
             var result = ResultOf(await member.Proposals.ProposeRequestAsync(
-                field, body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
+                body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
             if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
             {
                 await authorizer.RecheckAsync(call);
@@ -53,7 +54,7 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
                 }
             }
 
-            return Unwrap<TResult>(result);
+            return result is V3Result.Rejected rejected ? throw RpcErrors.Of(rejected.Error) : result;
         }
     }
 

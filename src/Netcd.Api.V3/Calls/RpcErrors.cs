@@ -153,6 +153,12 @@ internal static class RpcErrors
     public static RpcException DowngradeNotSupported() =>
         New(StatusCode.Unimplemented, "netcd does not lower the cluster version; restore a snapshot into a new cluster, which is at 3.4");
 
+    public static RpcException RangeStreamSorts() =>
+        new(new Status(StatusCode.Unimplemented, "RangeStream does not support custom sort orders"));
+
+    public static RpcException RangeStreamFilters() =>
+        new(new Status(StatusCode.Unimplemented, "RangeStream does not support revision filters"));
+
     public static RpcException TooManyAlarms() => New(StatusCode.ResourceExhausted, "too many alarms; disarm some first");
 
     public static RpcException EmptyKey() => New(StatusCode.InvalidArgument, "key is not provided");

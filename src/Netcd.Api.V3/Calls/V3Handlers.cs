@@ -23,6 +23,7 @@ internal sealed class V3Handlers
         var authorizer = new CallAuthorizer(member, authenticator);
         var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options), new V3Quota(member));
         Keys = new KvCalls(member, headers, raft, authorizer, quota, options);
+        RangeStreams = new RangeStreamCalls(Keys, headers, options);
         Watches = new WatchCalls(member, headers, authorizer, options);
         Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
         Cluster = new ClusterCalls(member, headers, raft);
@@ -45,6 +46,8 @@ internal sealed class V3Handlers
     public CallDispatcher Dispatcher { get; }
 
     public KvCalls Keys { get; }
+
+    public RangeStreamCalls RangeStreams { get; }
 
     public WatchCalls Watches { get; }
 

@@ -73,7 +73,16 @@ internal sealed class V3Quota(Member member)
         _ => 0,
     };
 
-    private long CostOf(ImmutableArray<MvccRequest> branch) => branch.Sum(CostOf);
+    private long CostOf(ImmutableArray<MvccRequest> branch)
+    {
+        var cost = 0L;
+        foreach (var request in branch)
+        {
+            cost += CostOf(request);
+        }
+
+        return cost;
+    }
 
     private long ValueLengthOf(ReadOnlyMemory<byte> key) =>
         member.V3.Revisions.Range(new RangeRequest(KeyRange.Of(key))) is V3Result.Found { Keys: [var record] }

@@ -42,6 +42,10 @@ internal sealed class MethodTable
         All =
         [
             Keys("KV/Range", RangeAccess, MvccRequestCodec.DecodeRange, keys.RangeAsync, "kv/range"),
+            Streaming("KV/RangeStream", RangeAccess, calls.RangeStreams.RunAsync, "kv/rangestream") with
+            {
+                Decode = MvccRequestCodec.DecodeRange,
+            },
             Keys("KV/Put", ByKeys, MvccRequestCodec.DecodePut, keys.PutAsync, "kv/put"),
             Keys("KV/DeleteRange", ByKeys, MvccRequestCodec.DecodeDeleteRange, keys.DeleteRangeAsync, "kv/deleterange"),
             Keys("KV/Txn", ByKeys, MvccRequestCodec.DecodeTxn, keys.TxnAsync, "kv/txn"),

@@ -16,17 +16,39 @@ internal sealed class KeyResponse : V3Response
     private KeyRun? _run; // The first run that is not sent completely.
     private int _nextKey;
 
-    public KeyResponse(ResponseHeaders headers, V3Result result)
+    /// <param name="headers">Builds the header; null for a response without one.</param>
+    /// <param name="result">The result of the request.</param>
+    public KeyResponse(ResponseHeaders? headers, V3Result result)
     {
         var revision = PrependBody(result);
         var header = new FieldWriter(stackalloc byte[ResponseHeaders.BytesMax]);
-        headers.Write(ref header, revision);
+        headers?.Write(ref header, revision);
         Prepend(header.Written);
     }
 
     protected override int NextItemBytes => _run is { } run && run.FramingBytesAfter == _framingBytes
         ? SizeOf(run.Keys[_nextKey], run.KeysOnly)
         : _framingBytes - (_run?.FramingBytesAfter ?? 0);
+
+    /// <summary>Creates a <c>RangeStreamResponse</c>. Only the last of a stream has a header.</summary>
+    public static KeyResponse ForStream(ResponseHeaders? headers, V3Result.Found part)
+    {
+        var response = new KeyResponse(headers, part);
+        response.PrependMessageStart(field: 1, end: 0);
+        return response;
+    }
+
+    /// <summary>Counts the first keys of a range that are encoded in at most <paramref name="bytesMax"/>. One key always fits.</summary>
+    public static int CountFitting(V3Result.Found range, long bytesMax)
+    {
+        var count = 0;
+        while (count < range.Keys.Count && ((bytesMax -= SizeOf(range.Keys[count], range.KeysOnly)) >= 0 || count == 0))
+        {
+            count++;
+        }
+
+        return count;
+    }
 
     protected override void WriteItem(ref FieldWriter writer)
     {

@@ -3,6 +3,7 @@ using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http.Tls;
@@ -82,8 +83,10 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
             Deadline = deadline,
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
             CommonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [],
-            ReadCredentials = () => Encoding.UTF8.GetBytes(headers["token"].LastOrDefault() ?? headers.Authorization.LastOrDefault() ?? ""),
+            ReadCredentials = () => Encoding.UTF8.GetBytes(Last(headers["token"]) ?? Last(headers.Authorization) ?? ""),
         };
+
+        static string? Last(StringValues values) => values is [.., var last] ? last : null;
     }
 
     /// <summary>Returns the status for an unknown method, with the messages of Go's gRPC server.</summary>

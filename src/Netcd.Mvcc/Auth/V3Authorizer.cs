@@ -70,7 +70,7 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
             error ??= CheckRead(compare.Keys);
         }
 
-        foreach (var operation in txn.Success.Concat(txn.Failure))
+        foreach (var operation in txn.Operations)
         {
             error ??= operation switch
             {

@@ -48,22 +48,32 @@ public sealed record DeleteRangeRequest(KeyRange Keys, bool WithPrevious) : Mvcc
 public sealed record TxnRequest(
     ImmutableArray<Compare> Compares, ImmutableArray<MvccRequest> Success, ImmutableArray<MvccRequest> Failure) : MvccRequest
 {
+    /// <summary>The requests of both branches, those of <see cref="Success"/> first.</summary>
+    public ImmutableArray<MvccRequest> Operations { get; } = Success.AddRange(Failure);
+
     /// <summary>The number of operations in both branches, including nested ones.</summary>
     public int OperationCount { get; } = CountOperations(Success) + CountOperations(Failure);
 
     /// <summary>Whether both lists only read.</summary>
-    public bool IsReadOnly =>
-        Success.All(static request => request is RangeRequest) && Failure.All(static request => request is RangeRequest);
+    public bool IsReadOnly => Operations.All(static request => request is RangeRequest);
 
     /// <summary>Whether a range at any level names a revision, which may turn out to be compacted or in the future.</summary>
-    public bool ReadsAtRevision => Success.Any(NamesRevision) || Failure.Any(NamesRevision);
+    public bool ReadsAtRevision => Operations.Any(NamesRevision);
 
     /// <summary>Whether either list has a put.</summary>
     internal bool HasPuts(bool includesNested) =>
-        Success.Concat(Failure).Any(request => request is PutRequest || (includesNested && request is TxnRequest txn && txn.HasPuts(true)));
+        Operations.Any(request => request is PutRequest || (includesNested && request is TxnRequest txn && txn.HasPuts(true)));
 
-    internal static int CountOperations(ImmutableArray<MvccRequest> branch) =>
-        branch.Length + branch.Sum(static request => (request as TxnRequest)?.OperationCount ?? 0);
+    internal static int CountOperations(ImmutableArray<MvccRequest> branch)
+    {
+        var count = branch.Length;
+        foreach (var request in branch)
+        {
+            count += (request as TxnRequest)?.OperationCount ?? 0;
+        }
+
+        return count;
+    }
 
     private static bool NamesRevision(MvccRequest request) =>
         request is RangeRequest { Revision: not 0 } or TxnRequest { ReadsAtRevision: true };

@@ -132,9 +132,10 @@ public static class MvccRequestCodec
             throw new WireFormatException($"transactions are nested more than {TxnDepthMax} deep");
         }
 
-        var compares = ImmutableArray.CreateBuilder<Compare>();
-        var success = ImmutableArray.CreateBuilder<MvccRequest>();
-        var failure = ImmutableArray.CreateBuilder<MvccRequest>();
+        // Most transactions have one item in each list. A full builder hands over its array without a copy.
+        var compares = ImmutableArray.CreateBuilder<Compare>(initialCapacity: 1);
+        var success = ImmutableArray.CreateBuilder<MvccRequest>(initialCapacity: 1);
+        var failure = ImmutableArray.CreateBuilder<MvccRequest>(initialCapacity: 1);
         var reader = new ProtoReader(data.Span);
         while (reader.Next())
         {
@@ -155,7 +156,7 @@ public static class MvccRequestCodec
             }
         }
 
-        return new TxnRequest(compares.ToImmutable(), success.ToImmutable(), failure.ToImmutable());
+        return new TxnRequest(compares.DrainToImmutable(), success.DrainToImmutable(), failure.DrainToImmutable());
     }
 
     /// <summary>Decodes a <c>RequestOp</c>. As in any oneof, the last field wins.</summary>

@@ -23,7 +23,7 @@ internal sealed class TxnBudget(KeyIndex index)
     /// <summary>Charges what every member must scan to apply the transaction: compares and deletes, of both branches.</summary>
     public bool TryChargeWrites(TxnRequest txn) =>
         txn.Compares.All(compare => TryScan(compare.Keys, factor: 1))
-        && txn.Success.Concat(txn.Failure).All(operation => operation switch
+        && txn.Operations.All(operation => operation switch
         {
             DeleteRangeRequest delete => TryScan(delete.Keys, factor: 1),
             TxnRequest nested => TryChargeWrites(nested),

@@ -12,7 +12,8 @@ internal sealed record TxnPlan(bool Succeeded, ImmutableArray<MvccRequest> Reque
     {
         var succeeded = request.Compares.All(evaluate);
         var requests = (succeeded ? request.Success : request.Failure).RemoveAll(static operation => operation is EmptyRequest);
-        return new TxnPlan(succeeded, requests, [.. requests.OfType<TxnRequest>().Select(nested => Create(nested, evaluate))]);
+        var hasNested = requests.Any(static operation => operation is TxnRequest);
+        return new TxnPlan(succeeded, requests, hasNested ? CreateNested(requests, evaluate) : []);
     }
 
     /// <summary>Returns the first error that <paramref name="check"/> finds in the planned requests, including nested ones.</summary>
@@ -42,4 +43,7 @@ internal sealed record TxnPlan(bool Succeeded, ImmutableArray<MvccRequest> Reque
 
         return new V3Result.Txn(currentRevision(), Succeeded, results.MoveToImmutable());
     }
+
+    private static ImmutableArray<TxnPlan> CreateNested(ImmutableArray<MvccRequest> requests, Func<Compare, bool> evaluate) =>
+        [.. requests.OfType<TxnRequest>().Select(nested => Create(nested, evaluate))];
 }

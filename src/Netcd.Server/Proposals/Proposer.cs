@@ -101,21 +101,25 @@ public sealed class Proposer
         EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
         ProposeRequestAsync(field, request, caller: default, bytesMax, completeInline: false, cancellationToken);
 
+    /// <summary>Decodes a v3 request, proposes it and waits until it is applied. Failures are returned, not thrown.</summary>
+    public ValueTask<ProposalResult> ProposeRequestAsync(
+        EntryKind field, ReadOnlyMemory<byte> request, V3Identity caller, int bytesMax, bool completeInline,
+        CancellationToken cancellationToken) =>
+        ProposeRequestAsync(ProposalBody.Decode(field, request), caller, bytesMax, completeInline, cancellationToken);
+
     /// <summary>Proposes a v3 request and waits until it is applied. Failures are returned, not thrown.</summary>
-    /// <param name="field">The kind of request.</param>
-    /// <param name="request">The encoded request.</param>
+    /// <param name="body">The request.</param>
     /// <param name="caller">Whose permissions count when the entry is applied.</param>
     /// <param name="bytesMax">The maximum size of the log entry.</param>
     /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
-        EntryKind field, ReadOnlyMemory<byte> request, V3Identity caller, int bytesMax, bool completeInline,
-        CancellationToken cancellationToken)
+        ProposalBody body, V3Identity caller, int bytesMax, bool completeInline, CancellationToken cancellationToken)
     {
         // Every v3 request passes here, so the log gets none that the applier cannot decode.
-        if (V3CommandCodec.DecodeBody(field, request) is V3Command.Malformed malformed)
+        if (body.Defect is { } defect)
         {
-            return new ProposalResult.Malformed(malformed.Reason);
+            return new ProposalResult.Malformed(defect);
         }
 
         if (_log.IsDiskFull)
@@ -123,6 +127,7 @@ public sealed class Proposer
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
+        var field = body.Kind;
         if (await _capabilities.FindObstacleAsync(field, cancellationToken) is { } rejection)
         {
             return _pending.Reject(rejection);
@@ -130,7 +135,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var rules = field is EntryKind.Txn or EntryKind.LeaseRevoke ? _capabilities.ProposalRules : ApplyRules.None; // Others need none.
-        var data = V3CommandCodec.Encode(requestId, field, request.Span, caller, rules);
+        var data = V3CommandCodec.Encode(requestId, field, body.Bytes.Span, caller, rules);
         if (data.Length > bytesMax)
         {
             return _pending.Reject(ProposalResult.TooLarge);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Instruments;
@@ -119,9 +120,20 @@ public sealed class MvccCounters
     private static long PutBytesOf(MvccRequest request, V3Result result) => (request, result) switch
     {
         (PutRequest put, V3Result.Put) => put.Key.Length + put.Value.Length,
-        (TxnRequest txn, V3Result.Txn done) => (done.Succeeded ? txn.Success : txn.Failure).Zip(done.Results, PutBytesOf).Sum(),
+        (TxnRequest txn, V3Result.Txn done) => PutBytesOf(done.Succeeded ? txn.Success : txn.Failure, done.Results),
         _ => 0,
     };
+
+    private static long PutBytesOf(ImmutableArray<MvccRequest> requests, ImmutableArray<V3Result> results)
+    {
+        var bytes = 0L;
+        for (var i = 0; i < Math.Min(requests.Length, results.Length); i++)
+        {
+            bytes += PutBytesOf(requests[i], results[i]);
+        }
+
+        return bytes;
+    }
 
     private void CountOperations(V3Result.Txn txn)
     {

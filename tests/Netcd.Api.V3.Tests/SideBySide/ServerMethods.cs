@@ -18,12 +18,14 @@ internal static class ServerMethods
 
     public static MethodDescriptor Observe { get; } = All.Single(static method => method.Name == "Observe");
 
+    public static MethodDescriptor RangeStream { get; } = All.Single(static method => method.Name == "RangeStream");
+
     /// <summary>Returns the JSON path of a method. etcd 3.4 has none for HashKV.</summary>
     /// <param name="request">The request.</param>
     /// <param name="method">The method, if several take such a request.</param>
     public static string PathOf(IMessage request, MethodDescriptor? method = null) => request switch
     {
-        RangeRequest => "/v3/kv/range",
+        RangeRequest => method == RangeStream ? "/v3/kv/rangestream" : "/v3/kv/range",
         PutRequest => "/v3/kv/put",
         DeleteRangeRequest => "/v3/kv/deleterange",
         TxnRequest => "/v3/kv/txn",

@@ -48,6 +48,8 @@ internal static class PermissionCases
         new(Readers, new RangeRequest { Key = Text("app/"), RangeEnd = Text("app0"), CountOnly = true }),
         new(Roots, Get("app/", "app1")),
         new(Roots, Get(Key, "\0")),
+        new(Readers, Get("app/", "app0")) { Method = ServerMethods.RangeStream, EtcdDiffers = "It lacks the method." },
+        new(Roots, Get("app/", "app1")) { Method = ServerMethods.RangeStream, EtcdDiffers = "It lacks the method." },
         new(Writers, Put(Key)),
         new(Editors, Put(Key, prevKv: true)),
         new(Writers, Put("shared", Lease)) { Before = Leased },

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs both client packages in a program outside the checkout: trimmed on the .NET 8 runtime, and as native AOT for .NET 8 and 10.
+# Runs the client packages in a program outside the checkout: trimmed on the .NET 8 runtime, and as native AOT for .NET 8 and 10.
 #   eng/client-runtimes.sh SERVER        (the path of netcd)
 # Any trimming or AOT warning is an error. Needs gcc and openssl; NuGet supplies the runtimes. Uses the ports 21581 and 21582.
 set -eu
@@ -14,12 +14,12 @@ trap '[ -z "$member" ] || { kill "$member"; wait "$member"; } || true; rm -rf "$
 trap 'exit 1' INT TERM
 
 # The work folder also holds the package cache for netcd's packages, so no earlier build can stand in for them.
-for library in Netcd.Client Netcd.Client.V3; do
+for library in Netcd.Client Netcd.Client.V3 Netcd.Extensions.Client Netcd.Extensions.Configuration; do
     dotnet pack "src/$library" --configuration Release --output "$work/packages" --verbosity quiet
 done
 version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props)
 mkdir "$work/app"
-cp eng/client-runtimes/Program.cs "$work/app"
+cp eng/client-runtimes/*.cs "$work/app"
 cat >"$work/app/app.csproj" <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
@@ -37,8 +37,11 @@ cat >"$work/app/app.csproj" <<PROJECT
   <ItemGroup>
     <PackageReference Include="Netcd.Client" Version="$version" />
     <PackageReference Include="Netcd.Client.V3" Version="$version" />
-    <!-- Analyze all of both libraries, not only what the program calls. -->
-    <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3" />
+    <PackageReference Include="Netcd.Extensions.Client" Version="$version" />
+    <PackageReference Include="Netcd.Extensions.Configuration" Version="$version" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" />
+    <!-- Analyze all of each library, not only what the program calls. -->
+    <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3;Netcd.Extensions.Client;Netcd.Extensions.Configuration" />
   </ItemGroup>
 </Project>
 PROJECT

@@ -1,4 +1,4 @@
-// Uses both client packages over mutual TLS, as an application would. eng/client-runtimes.sh builds it for each runtime.
+// Uses the client packages over mutual TLS, as an application would. eng/client-runtimes.sh builds it for each runtime.
 // Arguments: the client URL, and the PEM files of the CA, the certificate and its key.
 
 using System.Runtime.CompilerServices;
@@ -36,8 +36,9 @@ Check("v3 resignation", await v3.GetLeaderAsync($"{top}/leader") is null);
 Check("v3 pages", (await v3.ListAsync(V3KeyRange.Prefix(top), new V3RangeOptions { PageSize = 1 })).Entries.Count == 2);
 Check("v3 message", (await v3.Maintenance.StatusAsync()).Leader != 0);
 
-using var v2 = new NetcdClient(
-    new NetcdClientOptions { Endpoints = options.Endpoints, Authorities = options.Authorities, Certificate = options.Certificate });
+var v2Options =
+    new NetcdClientOptions { Endpoints = options.Endpoints, Authorities = options.Authorities, Certificate = options.Certificate };
+using var v2 = new NetcdClient(v2Options);
 var written = await v2.Keys.SetAsync($"{top}/key", "text");
 Check("v2 get", (await v2.Keys.GetAsync($"{top}/key")).Node.Value == "text");
 await using var events = v2.Keys.WatchAsync($"{top}/key", new WatchOptions { AfterIndex = written.Node.ModifiedIndex - 1 })
@@ -48,6 +49,8 @@ await using (var held = await new DistributedLock(v2, $"{top}/lock").AcquireAsyn
 {
     Check("v2 lock", held.FencingToken > written.Node.ModifiedIndex);
 }
+
+Check("integrations", await Integrations.RunAsync(args, top, v2Options, deadline.Token));
 
 Console.WriteLine($"ok: {RuntimeInformation.FrameworkDescription}, {(RuntimeFeature.IsDynamicCodeCompiled ? "JIT" : "native")}");
 

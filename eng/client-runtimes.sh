@@ -10,7 +10,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 work=$(mktemp -d)
 member=
-trap '[ -z "$member" ] || { kill "$member"; wait "$member"; } || true; rm -rf "$work"' EXIT
+trap '[ -z "$member" ] || { kill "$member"; wait "$member" 2>/dev/null; } || true; rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 
 # The work folder also holds the package cache for netcd's packages, so no earlier build can stand in for them.

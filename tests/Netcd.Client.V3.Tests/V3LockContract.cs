@@ -46,11 +46,13 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
     }
 
     [Fact]
-    public async Task A_session_outlives_its_TTL_until_it_is_revoked_or_disposed()
+    public async Task A_session_outlives_its_TTL_and_its_endpoint_until_it_is_revoked_or_disposed()
     {
         var interval = Long.Ttl / 3;
         var pauses = new TimerCounter(Clock, interval);
-        var session = await Open(OptionsOf(Server.Url) with { Time = pauses }).OpenSessionAsync(Long.Ttl);
+        using var relay = new TcpRelay(Server.Port);
+        var session = await Open(OptionsOf(relay.Url, Server.Url) with { Time = pauses }).OpenSessionAsync(Long.Ttl);
+        await relay.CutAsync();
         await using (var disposed = await Client.OpenSessionAsync(Long.Ttl))
         {
             await Client.PutAsync(Name, "x", disposed.Id);

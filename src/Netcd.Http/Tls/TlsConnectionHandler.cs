@@ -86,6 +86,7 @@ public sealed class TlsConnectionHandler(
         catch (Exception failure) when (TlsFailures.IsTlsFailure(failure))
         {
             reason = handshake.Validation().Error ?? TlsFailures.Describe(failure);
+            await output.FlushAsync(CancellationToken.None); // Send a buffered alert.
         }
 
         var validation = handshake.Validation();

@@ -57,7 +57,8 @@ internal sealed class TransportStream(PipeReader input, PipeWriter output) : Str
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    /// <summary>Only buffers. On Windows, SslStream writes the alert about a rejected certificate synchronously.</summary>
+    public override void Write(byte[] buffer, int offset, int count) => output.Write(buffer.AsSpan(offset, count));
 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 

@@ -1,13 +1,27 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Platform.Windows;
 
 namespace Netcd.Platform;
 
-/// <summary>Prepares certificates for the system's TLS library.</summary>
+/// <summary>Prepares certificates for the system's TLS library. That of Windows cannot use a key that is only in memory.</summary>
 public static class SystemTls
 {
-    /// <summary>Creates the context of a certificate with a private key, which may have been loaded from PEM. Uses no network.</summary>
+    /// <summary>Returns a copy of the certificate with an RSA or ECDSA key. It may be shared, so do not dispose it.</summary>
+    /// <exception cref="ArgumentException">The key does not match.</exception>
+    public static X509Certificate2 AttachKey(X509Certificate2 certificate, AsymmetricAlgorithm key) =>
+        OperatingSystem.IsWindows() ? SchannelKeys.Attach(certificate, key)
+        : key is RSA rsa ? certificate.CopyWithPrivateKey(rsa)
+        : certificate.CopyWithPrivateKey((ECDsa)key);
+
+    /// <summary>Loads the first certificate of a PEM text with its key.</summary>
+    /// <exception cref="ArgumentException">The key does not match.</exception>
+    /// <exception cref="CryptographicException">A text is invalid.</exception>
+    public static X509Certificate2 LoadPem(string certificate, string key) =>
+        OperatingSystem.IsWindows() ? SchannelKeys.LoadPem(certificate, key) : X509Certificate2.CreateFromPem(certificate, key);
+
+    /// <summary>Creates the context of a certificate whose key may come from anywhere. Uses no network.</summary>
     public static SslStreamCertificateContext CreateContext(X509Certificate2 certificate, X509Certificate2Collection? intermediates) =>
         SslStreamCertificateContext.Create(
             OperatingSystem.IsWindows() ? SchannelKeys.Persist(certificate) : certificate, intermediates, offline: true);

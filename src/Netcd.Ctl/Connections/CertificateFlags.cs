@@ -73,7 +73,7 @@ internal static class CertificateFlags
     {
         try
         {
-            return X509Certificate2.CreateFromPem(certificate, key);
+            return SystemTls.LoadPem(certificate, key);
         }
         catch (ArgumentException)
         {

@@ -9,28 +9,86 @@ namespace Netcd.Platform.Windows;
 [SupportedOSPlatform("windows")]
 internal static class SchannelKeys
 {
-    /// <summary>The copies. Each removes its key from the user's store when it is collected, or when the process exits.</summary>
+    private const int RecentMax = 8;
+    private const string RsaAlgorithm = "1.2.840.113549.1.1.1";
+
+    /// <summary>The latest copies, so that checking flags, listening and dialing store a key only once.</summary>
+    private static readonly Queue<X509Certificate2> Recent = new();
+
+    /// <summary>All copies. Each removes its key from the user's store when it is collected, or when the process exits.</summary>
     private static readonly ConditionalWeakTable<X509Certificate2, object?> Copies = CreateTable();
+
+    /// <inheritdoc cref="SystemTls.AttachKey"/>
+    public static X509Certificate2 Attach(X509Certificate2 certificate, AsymmetricAlgorithm key)
+    {
+        if (!new PublicKey(key).EncodedKeyValue.RawData.AsSpan().SequenceEqual(certificate.GetPublicKey()))
+        {
+            throw new ArgumentException("The private key does not match the certificate.", nameof(key));
+        }
+
+        lock (Recent)
+        {
+            if (Recent.FirstOrDefault(one => one.Handle != 0 && one.RawDataMemory.Span.SequenceEqual(certificate.RawData)) is { } known)
+            {
+                return known;
+            }
+
+            var pkcs8 = key.ExportPkcs8PrivateKey();
+            var pkcs12 = Pkcs12Writer.Encode(certificate.RawData, pkcs8);
+            CryptographicOperations.ZeroMemory(pkcs8);
+            var copy = Import(pkcs12);
+            Recent.Enqueue(copy);
+            if (Recent.Count > RecentMax)
+            {
+                Recent.Dequeue();
+            }
+
+            return copy;
+        }
+    }
+
+    /// <inheritdoc cref="SystemTls.LoadPem"/>
+    public static X509Certificate2 LoadPem(string certificatePem, string keyPem)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(certificatePem);
+        using AsymmetricAlgorithm key = certificate.GetKeyAlgorithm() == RsaAlgorithm ? RSA.Create() : ECDsa.Create();
+        try
+        {
+            key.ImportFromPem(keyPem);
+        }
+        catch (ArgumentException failure)
+        {
+            throw new CryptographicException("The key file does not hold exactly one unencrypted key in PEM form.", failure);
+        }
+
+        return Attach(certificate, key);
+    }
 
     /// <summary>Returns a copy with a stored key, or the certificate itself if its key is already stored.</summary>
     public static X509Certificate2 Persist(X509Certificate2 certificate)
     {
-        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
-        if (key is not (RSACng { Key.IsEphemeral: true } or ECDsaCng { Key.IsEphemeral: true }))
+        if (Copies.TryGetValue(certificate, out _))
         {
             return certificate;
         }
 
-        var exported = certificate.Export(X509ContentType.Pkcs12);
+        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
+        return key is RSACng { Key.IsEphemeral: true } or ECDsaCng { Key.IsEphemeral: true }
+            ? Import(certificate.Export(X509ContentType.Pkcs12))
+            : certificate;
+    }
+
+    private static X509Certificate2 Import(byte[] pkcs12)
+    {
         try
         {
-            var copy = X509CertificateLoader.LoadPkcs12(exported, password: null);
+            var copy = X509CertificateLoader.LoadPkcs12(pkcs12, password: null);
             Copies.Add(copy, null);
             return copy;
         }
         finally
         {
-            CryptographicOperations.ZeroMemory(exported);
+            CryptographicOperations.ZeroMemory(pkcs12);
         }
     }
 

@@ -20,6 +20,9 @@ internal static class HelpText
           netcd gateway start [flags]
             Forward TCP connections to the members of a cluster.
 
+          netcd service [flags]
+            Start a server as a Windows service.
+
           netcd --version
             Show the version.
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server;
 using Netcd.Server.Compaction;
@@ -78,9 +79,9 @@ internal static class MemberOptionsFactory
             return null;
         }
 
-        var relative = Path.GetRelativePath(RealPath.Of(settings.DataDir), RealPath.Of(settings.WalDir));
+        var relative = Path.GetRelativePath(SystemFiles.Current.RealPath(settings.DataDir), SystemFiles.Current.RealPath(settings.WalDir));
         return relative == Path.Combine("member", "wal") ? null
-            : relative is "." or ".." || relative.StartsWith("../", StringComparison.Ordinal) || Path.IsPathRooted(relative)
+            : relative.Split(Path.DirectorySeparatorChar) is ["."] or ["..", ..] || Path.IsPathRooted(relative)
                 ? settings.WalDir
                 : Path.Combine(settings.DataDir, relative);
     }

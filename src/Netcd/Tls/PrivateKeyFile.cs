@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Platform;
 
 namespace Netcd.Tls;
 
@@ -83,7 +84,7 @@ internal sealed class PrivateKeyFile
     {
         try
         {
-            return key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)key);
+            return SystemTls.AttachKey(certificate, key);
         }
         catch (Exception other) when (other is ArgumentException or CryptographicException or NotSupportedException)
         {

@@ -1,9 +1,11 @@
 #!/bin/sh
-# Builds what is installed, into artifacts/packages: for each target a tarball with netcd and netcdctl, one native file each, their
-# symbols in another, and a Debian package; netcdctl as a tool, and the libraries, for machines with .NET; at the end SHA256SUMS.
-#   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64]      (without a target: all three)
-#   eng/package.sh dotnet                                              (only what is for machines with .NET)
-#   eng/package.sh Netcd.Client                                        (only this library, or another one)
+# Builds what is installed, into artifacts/packages: for each Linux target a tarball with netcd and netcdctl, one native file each,
+# their symbols in another, and a Debian package; for Windows and macOS a tarball with both and the .NET runtime; both as tools, and
+# the libraries, for machines with .NET; at the end SHA256SUMS.
+#   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
+#   eng/package.sh dotnet                      (only what is for machines with .NET)
+#   eng/package.sh Netcd.Client                (only this library, or another one)
+#   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
 # commit, or else that of Directory.Build.props. Needs gcc, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
 # which it installs as root.
@@ -16,12 +18,14 @@ fail() {
     exit 1
 }
 
-[ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64
+publish_only=
+[ "${1:-}" != --publish-only ] || { publish_only=1; shift; }
+[ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64
 for target in "$@"; do
     case "$target" in
-    linux-x64 | linux-x64-baseline | linux-arm64 | dotnet) ;;
+    linux-x64 | linux-x64-baseline | linux-arm64 | win-x64 | osx-arm64 | dotnet) ;;
     Netcd.*) [ -e "src/$target/PACKAGE.md" ] || fail "there is no library $target" ;;
-    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, dotnet, and libraries such as Netcd.Client" ;;
+    *) fail "unknown target '$target'; there are linux-x64, linux-x64-baseline, linux-arm64, win-x64, osx-arm64, dotnet, and the libraries" ;;
     esac
 done
 
@@ -33,8 +37,6 @@ export SOURCE_DATE_EPOCH
 
 work=artifacts/native
 packages=artifacts/packages
-rm -rf "$packages"
-mkdir -p "$packages"
 
 # Publishes one target into $work/<target>: netcd, netcdctl, and the symbols of both.
 compile() {
@@ -88,8 +90,14 @@ gather() {
     cp "$sdk/ThirdPartyNotices.txt" "$folder/licenses/dotnet-third-party.txt"
     cat "${NUGET_PACKAGES:-$HOME/.nuget/packages}"/bouncycastle.cryptography/*/LICENSE.md >"$folder/licenses/bouncycastle.txt"
     cp packaging/licenses/*.txt "$folder/licenses"
-    cp -r "$work/completions" packaging/monitoring "$folder"
-    cp LICENSE CHANGELOG.md packaging/netcd.1 packaging/netcdctl.1 packaging/netcd.service packaging/netcd.default \
+    cp -r "$work/completions" packaging/monitoring LICENSE CHANGELOG.md "$folder"
+    case "$2" in
+    win-* | osx-*)
+        cp -r "$work/$2/." "$folder"
+        return
+        ;;
+    esac
+    cp packaging/netcd.1 packaging/netcdctl.1 packaging/netcd.service packaging/netcd.default \
         packaging/container/Dockerfile packaging/container/healthy "$folder"
     install -m 755 "$work/$2/netcd" "$work/$2/netcdctl" "$folder"
 }
@@ -128,6 +136,13 @@ debian() {
     dpkg-deb --root-owner-group --build "$root" "$packages/netcd_${version}_$2.deb" >/dev/null
 }
 
+if [ -n "$publish_only" ]; then
+    compile "$1"
+    exit
+fi
+
+rm -rf "$packages"
+mkdir -p "$packages"
 case "$1" in
 Netcd.*)
     pack_libraries "$@"
@@ -135,7 +150,7 @@ Netcd.*)
     ;;
 esac
 pack_tool
-pack_libraries Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded Netcd.Extensions.Client \
+pack_libraries Netcd Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded Netcd.Extensions.Client \
     Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
 for target in "$@"; do
     [ "$target" != dotnet ] || continue
@@ -144,7 +159,7 @@ for target in "$@"; do
     name="netcd-$version-$target"
     gather "$work/$name" "$target"
     archive "$work" "$name" "$name"
-    archive "$work/$target" "$name-symbols" netcd.dbg netcdctl.dbg
+    [ ! -e "$work/$target/netcd.dbg" ] || archive "$work/$target" "$name-symbols" netcd.dbg netcdctl.dbg
     case "$target" in
     linux-x64) debian "$work/$name" amd64 amd64 ;;
     linux-x64-baseline) debian "$work/$name" amd64-baseline amd64 ;;

@@ -15,20 +15,12 @@ fail() {
 }
 
 command -v apt-get >/dev/null || fail "apt-get is missing: use a Debian machine"
-release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-# shellcheck disable=SC2016 # apt expands it.
-mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $release" 'Component: main' | sed -n 1p)
-[ -n "$mirror" ] || fail "apt has no source for Debian $release: add one"
 
 work=$target.new
-apt_get() {
-    apt-get -qq -o "Dir::Etc::sourcelist=$work/sources.list" -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$work/lists" \
-        -o Dir::State::status=/dev/null -o "Dir::Cache=$work" -o Acquire::Languages=none -o "APT::Sandbox::User=$(id -un)" "$@"
-}
+apt_get_suite=$PWD/eng/apt-get-suite.sh
 
 unpack() { # suite
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $1 main" >sources.list
-    { apt_get update && apt_get download etcd-server etcd-client; } || return 1
+    { "$apt_get_suite" "$work" "$1" update && "$apt_get_suite" "$work" "$1" download etcd-server etcd-client; } || return 1
     for package in ./*.deb; do
         dpkg-deb --extract "$package" . || return 1
     done
@@ -38,7 +30,7 @@ unpack() { # suite
 
 for suite; do
     rm -rf "$work"
-    mkdir -p "$work/lists/partial"
+    mkdir -p "$work"
     if (cd "$work" && unpack "$suite"); then
         mv "$work/usr/bin" "$target"
         rm -rf "$work"

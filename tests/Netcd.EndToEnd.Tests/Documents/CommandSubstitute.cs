@@ -19,6 +19,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("eng/debian-root.sh", "check_script eng/debian-root.sh", "It fetches a Debian."),
         new("eng/chaos.sh", "check_script eng/chaos.sh", "It takes a quarter of an hour; ChaosTests do the same for a minute."),
         new("eng/kubernetes.sh", "check_script eng/kubernetes.sh", "It downloads Kubernetes and runs for minutes."),
+        new("eng/wine.sh", "check_script eng/wine.sh", "It downloads Wine, and builds and runs for minutes."),
         new("eng/upgrade-check.sh", "check_script eng/upgrade-check.sh", "It builds an older netcd."),
         new("eng/etcd-e2e.sh", "check_script eng/etcd-e2e.sh", "It builds etcd's tests and runs them for minutes."),
         new("dotnet test", "check_tests", "These tests are run without the page, and some of its commands take an hour."),

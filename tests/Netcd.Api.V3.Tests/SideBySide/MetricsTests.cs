@@ -106,6 +106,7 @@ public sealed class MetricsTests : IDisposable
             new PutRequest { Key = key, Value = other },
             new LeaseGrantRequest { ID = 5, TTL = 60 },
             new LeaseGrantRequest { ID = 6, TTL = 1 }, // Raised to the minimum TTL of 2.
+            new LeaseGrantRequest { ID = 7, TTL = 600 },
             new PutRequest { Key = other, Lease = 5 },
             new TxnRequest
             {
@@ -124,7 +125,7 @@ public sealed class MetricsTests : IDisposable
             await server.CallAsync(request);
         }
 
-        await server.PostAsync("/v3/lease/keepalive", """{"ID":"6"}""");
+        await server.PostAsync("/v3/lease/keepalive", """{"ID":"7"}""");
         return await Poll.UntilAsync(
             "the short lease is over",
             async () =>

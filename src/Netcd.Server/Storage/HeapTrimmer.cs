@@ -24,7 +24,10 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
     /// <summary>Background collections return about 160 MB per second, so more than this would take too long.</summary>
     private const long GradualBytesMax = 768 * MemoryBudget.MiB;
 
-    /// <summary>Collections look for released blocks after 1, 2, 4 and up to this many ticks, since readers may still hold them.</summary>
+    /// <summary>
+    /// Objects become garbage unnoticed: released blocks when their last reader leaves, and the replayed log after a start. Collections
+    /// look for them after 1, 2, 4 and up to this many ticks.
+    /// </summary>
     private const int RecheckTicksMax = 1024;
 
     private FullCollection _last;
@@ -32,7 +35,8 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
     private long _otherLiveBytes; // What the last collection found besides the blocks.
     private long _allocatedBytes;
     private long _releasedBytes;
-    private int _ticksSinceRelease = RecheckTicksMax;
+    private int _ticksSinceRelease;
+    private bool _wasReleasedWhileBusy;
     private long _keptFreeBytes; // Free memory that could not be returned, because it lies between live objects.
     private int _fruitlessCollections;
 
@@ -89,16 +93,14 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
     {
         if (releasedBytes - _releasedBytes > slackBytes)
         {
-            (_releasedBytes, _ticksSinceRelease) = (releasedBytes, 0);
+            (_releasedBytes, _ticksSinceRelease, _wasReleasedWhileBusy) = (releasedBytes, 0, isBusy);
         }
-
-        if (_ticksSinceRelease == RecheckTicksMax)
+        else if (_wasReleasedWhileBusy && !isBusy)
         {
-            return false;
+            (_ticksSinceRelease, _wasReleasedWhileBusy) = (0, false);
         }
 
-        _ticksSinceRelease = isBusy ? 0 : _ticksSinceRelease + 1;
-        return int.IsPow2(_ticksSinceRelease);
+        return _ticksSinceRelease < RecheckTicksMax && int.IsPow2(++_ticksSinceRelease);
     }
 
     /// <summary>Whether most of the heap is free, and the time to mark, move and unmap is within the limit.</summary>

@@ -82,6 +82,18 @@ public sealed class HeapTrimmerTests
         Assert.InRange(_heap.CommittedBytes, 0, 60 * MB);
     }
 
+    [Fact]
+    public void The_log_of_a_start_is_returned_even_if_the_first_collection_finds_it_alive()
+    {
+        (_heap.BlockBytes, _heap.HeldBytes) = (2000 * MB, 1000 * MB);
+        Run(ticks: 3, isBusy: true);
+
+        (_heap.HeldBytes, _heap.GarbageBytes) = (0, _heap.HeldBytes);
+        Run(ticks: 97, isBusy: true);
+
+        Assert.InRange(_heap.CommittedBytes, 2000 * MB, 2100 * MB);
+    }
+
     [Theory]
     [InlineData(500, 1)]
     [InlineData(200, 0)]

@@ -9,6 +9,8 @@ namespace Netcd.Disk.Segments;
 /// <param name="start">The snapshot; <see cref="EntryId.Zero"/> if there is none.</param>
 internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId start)
 {
+    private const int LargeObjectBytesMin = 84_000; // A little below the runtime's threshold, which includes the header.
+
     private readonly WalContents _contents = new();
     private ulong? _termAtStart; // The term of the entry at the snapshot's index, if the log has one.
 
@@ -169,7 +171,18 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
         }
 
         entries.RemoveRange((int)position, entries.Count - (int)position); // A new leader overwrote the end of the log (Raft §5.3).
-        entries.Add(entry);
+        entries.Add(entry.Data.Length < LargeObjectBytesMin ? entry : entry with { Data = CopyToPinnedHeap(entry.Data.Span) });
+    }
+
+    /// <summary>
+    /// Keeps large entries apart from the store's blocks. On the large object heap, a block would fill the end of each region of
+    /// entries, and keep that region from being returned after the replay.
+    /// </summary>
+    private static byte[] CopyToPinnedHeap(ReadOnlySpan<byte> data)
+    {
+        var copy = GC.AllocateUninitializedArray<byte>(data.Length, pinned: true);
+        data.CopyTo(copy);
+        return copy;
     }
 
     private void AcceptMarker(EntryId id)

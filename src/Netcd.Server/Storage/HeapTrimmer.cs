@@ -38,6 +38,8 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
     private int _ticksSinceRelease;
     private bool _wasReleasedWhileBusy;
     private long _keptFreeBytes; // Free memory that could not be returned, because it lies between live objects.
+    private bool _collectsSurplus; // Whether the next collection to finish was started to return free memory.
+    private long _lowestCommittedBytes = long.MaxValue; // After those collections. Only a new low counts as progress.
     private int _fruitlessCollections;
 
     /// <summary>Call it on each tick.</summary>
@@ -59,7 +61,8 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
         // With many small objects a collection takes long, so it must free more.
         var slackBytes = SlackBytesMin + (blockBytes / BlockShare) + (_last.SmallObjectBytes / 2);
         var hasGarbage = IsRecheckDue(releasedBytes, slackBytes, isBusy) || heap.UsedBytes - blockBytes - _otherLiveBytes > slackBytes;
-        var hasSurplus = _last.FreeBytes - _keptFreeBytes > slackBytes && (isQuiet || _last.FreeBytes > GradualBytesMax);
+        var hasFreeMemory = _last.FreeBytes - _keptFreeBytes > slackBytes;
+        var hasSurplus = hasFreeMemory && (isQuiet || _last.FreeBytes > GradualBytesMax);
         var isStuck = _fruitlessCollections >= FruitlessCollectionsMax;
         if (hasSurplus && (isStuck || _last.FreeBytes > GradualBytesMax) && !isBusy && IsCompactionCheap())
         {
@@ -72,17 +75,27 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
         }
         else if (hasSurplus || hasGarbage)
         {
+            _collectsSurplus |= hasSurplus;
             heap.CollectInBackground();
         }
 
-        _fruitlessCollections = hasSurplus ? _fruitlessCollections : 0;
+        if (!hasFreeMemory) // Not after a mere burst of allocation, or regular bursts would keep the collections going.
+        {
+            ResetProgress();
+        }
     }
 
     private void Observe(FullCollection collection, long blockBytes)
     {
         if (collection.Number != _last.Number)
         {
-            _fruitlessCollections = collection.CommittedBytes < _last.CommittedBytes - MemoryBudget.MiB ? 0 : _fruitlessCollections + 1;
+            if (_collectsSurplus)
+            {
+                var isNewLow = collection.CommittedBytes < _lowestCommittedBytes - MemoryBudget.MiB;
+                _fruitlessCollections = isNewLow ? 0 : _fruitlessCollections + 1;
+                (_lowestCommittedBytes, _collectsSurplus) = (Math.Min(_lowestCommittedBytes, collection.CommittedBytes), false);
+            }
+
             _keptFreeBytes = Math.Min(_keptFreeBytes, collection.FreeBytes);
             _otherLiveBytes = Math.Max(collection.LiveBytes - blockBytes, 0);
             _last = collection;
@@ -94,10 +107,12 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
         if (releasedBytes - _releasedBytes > slackBytes)
         {
             (_releasedBytes, _ticksSinceRelease, _wasReleasedWhileBusy) = (releasedBytes, 0, isBusy);
+            ResetProgress();
         }
         else if (_wasReleasedWhileBusy && !isBusy)
         {
             (_ticksSinceRelease, _wasReleasedWhileBusy) = (0, false);
+            ResetProgress();
         }
 
         return _ticksSinceRelease < RecheckTicksMax && int.IsPow2(++_ticksSinceRelease);
@@ -107,5 +122,11 @@ internal sealed class HeapTrimmer(IManagedHeap heap, TimeSpan pauseMax)
     private bool IsCompactionCheap() => _last.FreeBytes > 2 * _last.LiveBytes
         && (_last.SmallObjectBytes * 2) + (_last.LiveBytes / 2) + (_last.FreeBytes / 12) <= pauseMax.TotalNanoseconds;
 
-    private void Settle(FullCollection collection) => (_keptFreeBytes, _fruitlessCollections) = (collection.FreeBytes, 0);
+    private void Settle(FullCollection collection)
+    {
+        _keptFreeBytes = collection.FreeBytes;
+        ResetProgress();
+    }
+
+    private void ResetProgress() => (_lowestCommittedBytes, _fruitlessCollections) = (long.MaxValue, 0);
 }

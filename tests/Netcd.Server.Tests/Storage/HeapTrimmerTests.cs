@@ -110,6 +110,24 @@ public sealed class HeapTrimmerTests
         Assert.Equal((collections, compactions), (_heap.Collections, _heap.Compactions));
     }
 
+    [Theory]
+    [InlineData(2, 0)] // A list every two seconds.
+    [InlineData(0, 4)] // The runtime commits one more region, and returns it.
+    public void Gaps_are_left_alone_under_a_light_load_too(long burstMB, long swingMB)
+    {
+        Fill(storeMB: 600);
+        Release(megabytes: 200);
+
+        for (var round = 0; round < 200; round++)
+        {
+            _heap.GapBytes = (200 + (round % 2 * swingMB)) * MB;
+            Run(ticks: 1, garbagePerTick: burstMB * MB);
+            Run(ticks: burstMB > 0 ? 19 : 9);
+        }
+
+        Assert.InRange(_heap.Collections, 25, 100);
+    }
+
     private void Fill(long storeMB)
     {
         _heap.BlockBytes = storeMB * MB;

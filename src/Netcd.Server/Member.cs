@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Raft;
+using Netcd.Raft.Roles;
 using Netcd.Server.Auth;
 using Netcd.Server.Corruption;
 using Netcd.Server.Driver;
@@ -242,9 +243,9 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>
     /// Transfers leadership before a stop, once; in the 2.3 dialect only to a netcd, since etcd 2.3 does not support that. The member
-    /// keeps serving requests.
+    /// keeps serving requests. A follower leaves it to <see cref="StopAsync"/>, since it may be elected until then.
     /// </summary>
-    public Task HandOverAsync() => _handover.Value;
+    public Task HandOverAsync() => Progress.Role == RaftRole.Leader ? _handover.Value : Task.CompletedTask;
 
     /// <summary>
     /// Stops gracefully: hands over leadership, finishes pending proposals where possible, and closes the log so that any etcd can open
@@ -252,7 +253,7 @@ public sealed class Member : IAsyncDisposable
     /// </summary>
     public async Task StopAsync()
     {
-        await HandOverAsync();
+        await _handover.Value;
         _parts.Inbox.Stop();
         await ((Task)Completion).ConfigureAwait(
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);

@@ -134,6 +134,21 @@ public class FailoverTests
     }
 
     [Fact]
+    public async Task A_follower_that_is_elected_while_its_clients_disconnect_transfers_leadership()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
+        var leader = await cluster.LeaderAsync();
+        var stopping = cluster.Members.First(member => member != leader);
+        await stopping.HandOverAsync();
+        Assert.True(await cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(stopping.Id)));
+        await cluster.TickUntilAsync(() => stopping.Progress.Leader == stopping.Id, "the transfer");
+
+        await cluster.TickUntilStoppedAsync(stopping);
+
+        Assert.NotEqual(stopping.Id, stopping.Progress.Leader);
+    }
+
+    [Fact]
     public async Task A_leader_that_stops_together_with_the_others_waits_for_none_of_them()
     {
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");

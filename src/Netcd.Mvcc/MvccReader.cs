@@ -47,7 +47,7 @@ public class MvccReader
     /// <summary>Returns the store's size, in constant time.</summary>
     public MvccSize ReadSize() => Data.Size;
 
-    /// <summary>Returns an upper bound on the number of keys that a range read scans. Much faster than a long read.</summary>
+    /// <summary>Estimates the number of keys that a range read scans. Much faster than a long read.</summary>
     public long CountScannedAtMost(RangeRequest request) => MvccView.Of(Data).CountScannedAtMost(request);
 
     /// <summary>Returns an upper bound on the number of keys in a range, including deleted keys that are not compacted yet.</summary>

@@ -118,6 +118,9 @@ public sealed class NetcdV3ClientSettings
     private static Uri UrlOf(string text, int number, bool usesTls)
     {
         var hasScheme = text.Contains("://", StringComparison.Ordinal) || text.StartsWith("unix:", StringComparison.Ordinal);
+        Require(
+            hasScheme || text.LastIndexOf(':') > text.LastIndexOf(']'),
+            $"Endpoint {number} has no scheme and no port; write host:2379, or a URL like http://host:2379.");
         return Uri.TryCreate(hasScheme ? text : $"{(usesTls ? "https" : "http")}://{text}", UriKind.Absolute, out var url)
             && url is { UserInfo: "", Scheme: "unix" or "unixs" } or { UserInfo: "", Scheme: "http" or "https", PathAndQuery: "/" }
             ? url

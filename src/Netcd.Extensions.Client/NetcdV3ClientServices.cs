@@ -87,6 +87,13 @@ public static class NetcdV3ClientServices
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
+        if (name.Contains('=', StringComparison.Ordinal) || name.Contains("://", StringComparison.Ordinal))
+        {
+            // Do not show it: it may hold a password.
+            throw new ArgumentException(
+                "This method takes the name of a connection string; pass the string itself to builder.Services.AddNetcdV3Client.");
+        }
+
         var section = builder.Configuration.GetSection($"{Section}:{name}");
         try
         {
@@ -94,10 +101,14 @@ public static class NetcdV3ClientServices
             section.Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
 
             // The binder skips a single value for a list, but an environment variable is easier to set that way.
-            var urls = section[nameof(settings.Endpoints)] ?? "";
-            foreach (var url in urls.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            var endpoints = section.GetSection(nameof(settings.Endpoints));
+            if (endpoints.Value is { Length: > 0 } urls && !IsOverriddenByList(builder.Configuration, endpoints.Path))
             {
-                settings.Endpoints.Add(url);
+                settings.Endpoints.Clear();
+                foreach (var url in urls.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+                {
+                    settings.Endpoints.Add(url);
+                }
             }
 
             return settings.ToOptions();
@@ -107,4 +118,10 @@ public static class NetcdV3ClientServices
             throw new InvalidOperationException($"ConnectionStrings:{name} and {section.Path} cannot be used. {failure.Message}", failure);
         }
     }
+
+    /// <summary>Returns whether a later source than that of a setting's single value gives the setting as a list.</summary>
+    private static bool IsOverriddenByList(IConfiguration configuration, string path) => configuration is IConfigurationRoot root
+        && root.Providers.Reverse()
+            .TakeWhile(provider => !provider.TryGet(path, out _))
+            .Any(provider => provider.GetChildKeys([], path).Any());
 }

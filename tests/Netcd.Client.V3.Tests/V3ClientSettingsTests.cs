@@ -35,6 +35,7 @@ public sealed class V3ClientSettingsTests
     [InlineData("Endpoints=;User=al", "names no endpoint")]
     [InlineData("a:1,http://al:secret@b:2", "Endpoint 2")]
     [InlineData("ftp://secret:1", "Endpoint 1")]
+    [InlineData("a:1,[::1]", "Endpoint 2 has no scheme and no port")]
     [InlineData("a:1;Password=secret", "without UserName")]
     [InlineData("a:1;KeyFile=secret", "without CertFile")]
     [InlineData("http://a:1;CaFile=ca.pem", "no endpoint uses it")]

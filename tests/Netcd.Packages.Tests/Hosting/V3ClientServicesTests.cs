@@ -121,6 +121,38 @@ public sealed class V3ClientServicesTests
         Assert.DoesNotContain("hidden", failure.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("""["a:1","b:1"]""", "Netcd:store:Endpoints", "c:1,d:1", "c d")]
+    [InlineData("\"a:1,b:1\"", "Netcd:store:Endpoints:0", "c:1", "c")]
+    public void Endpoints_as_a_list_and_as_one_string_are_not_merged(string json, string laterKey, string laterValue, string expected)
+    {
+        var builder = CreateBuilder("""{"Netcd":{"store":{"Endpoints":""" + json + "}}}");
+        builder.Configuration.AddInMemoryCollection([new(laterKey, laterValue)]);
+        builder.AddNetcdV3Client("store");
+        using var host = builder.Build();
+
+        var endpoints = host.Services.GetRequiredService<NetcdV3Client>().Options.Endpoints;
+
+        Assert.Equal(expected, string.Join(' ', endpoints.Select(url => url.Host)));
+    }
+
+    [Fact]
+    public void A_connection_string_in_place_of_its_name_is_refused_without_the_password()
+    {
+        var failure = Assert.ThrowsAny<Exception>(() => CreateBuilder("{}").AddNetcdV3Client("a:1;User=app;Password=hidden"));
+
+        Assert.DoesNotContain("hidden", failure.ToString(), StringComparison.Ordinal);
+        Assert.Contains("builder.Services", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_name_in_place_of_its_connection_string_is_refused()
+    {
+        var failure = Assert.Throws<FormatException>(() => new ServiceCollection().AddNetcdV3Client("store"));
+
+        Assert.Contains("no port", failure.Message, StringComparison.Ordinal);
+    }
+
     private static Task<HealthReport> CheckAsync(IServiceProvider services) =>
         services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 

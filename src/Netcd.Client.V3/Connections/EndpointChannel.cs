@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Netcd.Client.Connections;
 
 namespace Netcd.Client.V3.Connections;
 
@@ -93,8 +94,9 @@ internal sealed class EndpointChannel : IDisposable
             KeepAlivePingTimeout = options.KeepAliveTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             SslOptions = usesTls ? CreateTlsOptions(options, certificate) : new SslClientAuthenticationOptions(),
-            ConnectCallback = (context, cancellationToken) =>
-                ConnectAsync(path is null ? context.DnsEndPoint : new UnixDomainSocketEndPoint(path), cancellationToken),
+            ConnectCallback = (context, cancellationToken) => path is null
+                ? ConnectAsync(context.DnsEndPoint, cancellationToken)
+                : ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken),
 
             // The tunnel to a proxy is HTTP/1.1.
             PlaintextStreamFilter = static (context, _) => ValueTask.FromResult(
@@ -113,17 +115,18 @@ internal sealed class EndpointChannel : IDisposable
         return endpoint.Scheme is not ("unix" or "unixs") ? null : rest.StartsWith("//", StringComparison.Ordinal) ? rest[2..] : rest;
     }
 
-    private static async ValueTask<Stream> ConnectAsync(System.Net.EndPoint address, CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectAsync(System.Net.DnsEndPoint host, CancellationToken cancellationToken) =>
+        new NetworkStream(await TcpConnector.ConnectAsync(host, cancellationToken).ConfigureAwait(false), ownsSocket: true);
+
+    private static async ValueTask<Stream> ConnectAsync(UnixDomainSocketEndPoint address, CancellationToken cancellationToken)
     {
-        var socket = address is UnixDomainSocketEndPoint
-            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
-            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
             await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
-        catch (SocketException) when (address is UnixDomainSocketEndPoint && !File.Exists(address.ToString()))
+        catch (SocketException) when (!File.Exists(address.ToString()))
         {
             socket.Dispose();
             throw new SocketException((int)SocketError.AddressNotAvailable, $"there is no socket file {address}");

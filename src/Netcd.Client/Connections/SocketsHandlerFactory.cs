@@ -39,11 +39,9 @@ internal static class SocketsHandlerFactory
 
     private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await TcpConnector.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
         try
         {
-            // Connect first: on Unix, .NET 8 refuses to connect a socket with these options to a DnsEndPoint.
-            await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveIdleSeconds);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, ProbeSeconds);

@@ -1,8 +1,10 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
+using Netcd.Client.Connections;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -21,9 +23,8 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyEr
         using var timeout = new CancellationTokenSource(options.ConnectTimeout);
         try
         {
-            using var socket = new TcpClient();
-            await socket.ConnectAsync(url.Host, url.Port, timeout.Token).ConfigureAwait(false);
-            await using var tls = new SslStream(socket.GetStream());
+            using var socket = await TcpConnector.ConnectAsync(new DnsEndPoint(url.Host, url.Port), timeout.Token).ConfigureAwait(false);
+            await using var tls = new SslStream(new NetworkStream(socket));
             var settings = new SslClientAuthenticationOptions
             {
                 TargetHost = url.Host,

@@ -164,7 +164,7 @@ internal sealed class PeerCapabilities(
     {
         lock (_gate)
         {
-            return _peers.GetValueOrDefault(id) is { Support: Support.KeepsV3AndUsers, Program: not null };
+            return _peers.GetValueOrDefault(id) is { Support: Support.KeepsV3AndUsers, IsConfirmed: true };
         }
     }
 
@@ -228,6 +228,7 @@ internal sealed class PeerCapabilities(
 
     private async Task ProbeAsync(Peer peer)
     {
+        peer.IsConfirmed = false;
         (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
         if (await QueryAsync(peer.Record, isConnected: peer.ProbedConnection is not null) is not { } program)
         {
@@ -241,7 +242,7 @@ internal sealed class PeerCapabilities(
                 MemberLog.PeerLacksV2(logger, program.Id, program.Release);
             }
 
-            peer.Program = program;
+            (peer.Program, peer.IsConfirmed) = (program, true);
             peer.Support = program.Status switch
             {
                 null => Support.Etcd,
@@ -313,6 +314,9 @@ internal sealed class PeerCapabilities(
 
         /// <summary>What it said in this run; null until then.</summary>
         public PeerProgram? Program { get; set; }
+
+        /// <summary>Whether the last probe succeeded. Otherwise the peer may be another program by now.</summary>
+        public bool IsConfirmed { get; set; }
 
         public bool HadPublished { get; set; }
 

@@ -148,7 +148,7 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.ClickLinkAsync("Leases");
         await session.ExpectTextAsync("Listing leases needs permission");
         await session.ClickLinkAsync("Storage");
-        await Expect(session.Main.GetByRole(AriaRole.Rowheader)).ToHaveTextAsync(["shared/", "app/", "Total"]);
+        await Expect(session.Main.GetByRole(AriaRole.Rowheader)).ToHaveTextAsync(["app/", "shared/", "Total"]);
         await session.ClickLinkAsync("Users");
         await Expect(session.Main.Locator(".cards strong")).ToHaveTextAsync(["alice", "app"]);
 

@@ -38,7 +38,7 @@ internal sealed class MemoryWorkload(string name, int megabytes, int valueBytes)
         var restartedMB = server.RssMB;
 
         using var client = new StoreClient(server.Endpoint);
-        var deletedAt = client.Call("KV/DeleteRange", StoreClient.Range(Prefix));
+        var deletedAt = client.DeleteAll(Prefix, keyCount);
         using var puts = FixedRateWriter.ForV3(server.Endpoint);
         client.Call("KV/Compact", ProtoField.Number(field: 1, deletedAt));
         Thread.Sleep(SettleTime);

@@ -11,6 +11,7 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     private const int MessageHeaderBytes = 5;
     private const int TxnOpsMax = 100;
     private const int TxnBytesMax = 1_000_000;
+    private const int DeletedKeysMax = 20_000; // etcd times out on a million.
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(5) };
 
@@ -44,6 +45,11 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     public long Put(byte[] key, int valueBytes) => Call("KV/Put", PutRequest(key, new byte[valueBytes], lease: 0));
 
     public long Delete(byte[] key) => Call("KV/DeleteRange", ProtoField.Bytes(field: 1, key));
+
+    /// <summary>Deletes numbered keys, range by range, and returns the last revision.</summary>
+    public long DeleteAll(string prefix, int keyCount) => Enumerable.Range(start: 0, keyCount).Chunk(DeletedKeysMax).Max(batch => Call(
+        "KV/DeleteRange",
+        [.. ProtoField.Bytes(field: 1, Key(prefix, batch[0])), .. ProtoField.Bytes(field: 2, Key(prefix, batch[^1] + 1))]));
 
     /// <summary>Calls a method of <c>etcdserverpb</c>, and returns the revision in the header of its response.</summary>
     /// <exception cref="InvalidOperationException">The call failed.</exception>

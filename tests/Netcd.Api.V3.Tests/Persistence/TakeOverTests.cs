@@ -27,7 +27,8 @@ public sealed class TakeOverTests : IDisposable
         var requests = new RandomGrpcRequests(Seed);
         using (var first = await V3Server.StartNetcdAsync(data, snapshotCount))
         {
-            await first.CallAsync(new LeaseGrantRequest { ID = Lease, TTL = 3600 });
+            // Leases are listed by expiry. This one outlasts the random ones, however long each server has been up.
+            await first.CallAsync(new LeaseGrantRequest { ID = Lease, TTL = 7200 });
             await first.CallAsync(new PutRequest { Key = ByteString.CopyFromUtf8("LEASED"), Lease = Lease });
             for (var i = 0; i < RequestsBefore; i++)
             {

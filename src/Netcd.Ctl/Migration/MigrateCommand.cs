@@ -32,6 +32,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "overwrite", "replace and delete v3 keys under the prefix that other clients wrote"),
             new(FlagKind.Switch, "with-users", "also carry users and roles over; needs root on both sides"),
+            new(FlagKind.Switch, "merge-users", "with --with-users: take a v3 user or role for the v2 one of the same name"),
             new(FlagKind.List, "hidden", "a hidden key or directory to migrate, too"),
             new(FlagKind.Text, "data-dir", "the data directory of a v2 member, in which to find all hidden keys and the passwords"),
             new(FlagKind.Text, "wal-dir", "its WAL directory, if separate"),
@@ -113,7 +114,8 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
 
         if (call.Flags.Switch("with-users"))
         {
-            await new UserMigration(v2, v3, plan, _report, isDryRun).RunAsync(stored, target).ConfigureAwait(false);
+            await new UserMigration(v2, v3, plan, _report, isDryRun)
+                .RunAsync(stored, target, state.Members, mayMerge: call.Flags.Switch("merge-users")).ConfigureAwait(false);
         }
         else if (await v2.Auth.IsEnabledAsync(stop).ConfigureAwait(false))
         {

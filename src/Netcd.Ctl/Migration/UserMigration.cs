@@ -5,6 +5,7 @@ using Netcd.Client.Auth;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 
@@ -21,33 +22,61 @@ internal sealed class UserMigration(NetcdClient v2, NetcdV3Client v3, MigrationP
     private const string Root = "root";
     private const string Guest = "guest";
 
+    private readonly Dictionary<string, IList<Permission>> _v3Roles = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IList<string>> _v3Users = new(StringComparer.Ordinal);
+
     /// <param name="stored">The source of password hashes; null if there is none.</param>
     /// <param name="target">The options that reach the target over HTTP.</param>
-    public async Task RunAsync(StoredV2Data? stored, NetcdClientOptions target)
+    /// <param name="v2Members">The member IDs of the source.</param>
+    /// <param name="mayMerge">Whether a v3 user or role is the same as the v2 one of its name.</param>
+    /// <exception cref="CommandException">A name is taken in v3. Nothing was changed.</exception>
+    public async Task RunAsync(StoredV2Data? stored, NetcdClientOptions target, IReadOnlyList<string> v2Members, bool mayMerge)
     {
-        var (roles, users) =
-            (await v2.Auth.ListRolesAsync().ConfigureAwait(false), await v2.Auth.ListUsersAsync().ConfigureAwait(false));
-        var oldRoles = (await v3.Auth.RoleListAsync().ConfigureAwait(false)).Roles;
-        var oldUsers = (await v3.Auth.UserListAsync().ConfigureAwait(false)).Users;
-        foreach (var role in roles.Where(role => role.Name != Root || users.Count > 0))
+        var users = await v2.Auth.ListUsersAsync().ConfigureAwait(false);
+        Role[] roles = [.. (await v2.Auth.ListRolesAsync().ConfigureAwait(false)).Where(role => role.Name != Root || users.Count > 0)];
+        var carried = await MigratedNames.ReadAsync(v3, v2Members).ConfigureAwait(false);
+        await ReadTargetAsync().ConfigureAwait(false);
+
+        var hasOwnRoot = _v3Users.Any(user => user.Value.Contains(Root) && !carried.Users.Contains(user.Key));
+        var newPermissions = roles.ToDictionary(role => role.Name, FindNewPermissions);
+        var newRoles = users.ToDictionary(user => user.Name, user => FindNewRoles(user, newPermissions.Keys, hasOwnRoot, carried));
+
+        // A merge gives each side the rights of the other, so names that would change must be free, or ours from an earlier run.
+        string[] changedRoles =
+        [
+            .. newPermissions.Where(role => role.Value.Length > 0 || !_v3Roles.ContainsKey(role.Key)).Select(role => role.Key)
+                .Union(newRoles.Values.SelectMany(names => names)).Where(name => name != Root),
+        ];
+        string[] changedUsers =
+            [.. newRoles.Where(user => user.Value.Length > 0 || !_v3Users.ContainsKey(user.Key)).Select(user => user.Key)];
+        CheckTakenNames(
+            [
+                .. changedRoles.Where(_v3Roles.ContainsKey).Except(carried.Roles).Select(name => $"the role {name}"),
+                .. changedUsers.Where(_v3Users.ContainsKey).Except(carried.Users).Select(name => $"the user {name}"),
+            ],
+            mayMerge);
+
+        if (!isDryRun && changedRoles.Length + changedUsers.Length > 0)
         {
-            await CarryRoleAsync(role, exists: oldRoles.Contains(role.Name)).ConfigureAwait(false);
+            // First, so that an interrupted run can be repeated. A merged root stays v3's own.
+            carried.Roles.UnionWith(changedRoles);
+            carried.Users.UnionWith(changedUsers.Where(name => _v3Users.GetValueOrDefault(name)?.Contains(Root) != true));
+            await carried.WriteAsync(v3).ConfigureAwait(false);
+        }
+
+        foreach (var (role, permissions) in isDryRun ? [] : newPermissions)
+        {
+            await CarryRoleAsync(role, permissions).ConfigureAwait(false);
         }
 
         using var hashTarget = stored is null ? null : await OpenHashTargetAsync(target).ConfigureAwait(false);
-        foreach (var user in users)
+        foreach (var (user, names) in newRoles)
         {
-            var exists = oldUsers.Contains(user.Name);
-            if (exists)
+            await AddUserAsync(user, stored, hashTarget).ConfigureAwait(false);
+            foreach (var role in isDryRun ? [] : names)
             {
-                report.Omit($"the password of user {user.Name}", "v3 has that user already, with its own password");
+                await v3.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = user, Role = role }).ConfigureAwait(false);
             }
-            else
-            {
-                await AddUserAsync(user.Name, stored, hashTarget).ConfigureAwait(false);
-            }
-
-            await GrantRolesAsync(user, exists, [.. roles.Select(role => role.Name)]).ConfigureAwait(false);
         }
 
         report.Say(
@@ -80,7 +109,21 @@ internal sealed class UserMigration(NetcdClient v2, NetcdV3Client v3, MigrationP
         return null;
     }
 
-    private async Task CarryRoleAsync(Role role, bool exists)
+    private async Task ReadTargetAsync()
+    {
+        foreach (var name in (await v3.Auth.RoleListAsync().ConfigureAwait(false)).Roles)
+        {
+            _v3Roles[name] = (await v3.Auth.RoleGetAsync(new AuthRoleGetRequest { Role = name }).ConfigureAwait(false)).Perm;
+        }
+
+        foreach (var name in (await v3.Auth.UserListAsync().ConfigureAwait(false)).Users)
+        {
+            _v3Users[name] = (await v3.Auth.UserGetAsync(new AuthUserGetRequest { Name = name }).ConfigureAwait(false)).Roles;
+        }
+    }
+
+    /// <summary>Returns the grants that the v3 role of this name lacks.</summary>
+    private Permission[] FindNewPermissions(Role role)
     {
         if (role.Name == Guest)
         {
@@ -104,35 +147,86 @@ internal sealed class UserMigration(NetcdClient v2, NetcdV3Client v3, MigrationP
             }
         }
 
-        if (isDryRun)
-        {
-            return;
-        }
-
-        if (!exists)
-        {
-            await v3.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = role.Name }).ConfigureAwait(false);
-        }
-
-        var granted = (await v3.Auth.RoleGetAsync(new AuthRoleGetRequest { Role = role.Name }).ConfigureAwait(false)).Perm;
+        var grants = new List<Permission>();
         foreach (var (range, type) in wanted)
         {
             // A grant replaces the role's permission on the same range.
-            var old = granted.FirstOrDefault(permission => new V3KeyRange(permission.Key, permission.RangeEnd) == range)?.PermType;
-            var permission = new Permission { Key = range.Key, RangeEnd = range.End, PermType = Union(old ?? type, type) };
-            if (permission.PermType != old)
+            var old = _v3Roles.GetValueOrDefault(role.Name)
+                ?.FirstOrDefault(permission => new V3KeyRange(permission.Key, permission.RangeEnd) == range)?.PermType;
+            if (Union(old ?? type, type) is var merged && merged != old)
             {
-                await v3.Auth.RoleGrantPermissionAsync(new AuthRoleGrantPermissionRequest { Name = role.Name, Perm = permission })
-                    .ConfigureAwait(false);
+                grants.Add(new Permission { Key = range.Key, RangeEnd = range.End, PermType = merged });
             }
         }
+
+        return [.. grants];
 
         static Permission.Types.Type Union(Permission.Types.Type one, Permission.Types.Type other) =>
             one == other ? one : Permission.Types.Type.Readwrite;
     }
 
+    /// <summary>Returns the roles that the v3 user of this name lacks and may get.</summary>
+    private string[] FindNewRoles(User user, IEnumerable<string> v2Roles, bool hasOwnRoot, MigratedNames carried)
+    {
+        var (granted, grants) = (_v3Users.GetValueOrDefault(user.Name), new List<string>());
+        foreach (var role in user.Roles.Except(granted ?? []))
+        {
+            var obstacle = !v2Roles.Contains(role) ? "v2 has no such role"
+                : role != Root ? null
+                : granted is not null && !carried.Users.Contains(user.Name) ? "the v3 user of that name may be another person"
+                : hasOwnRoot ? $"v3 has a root of its own, who may grant it: ETCDCTL_API=3 netcdctl user grant-role {user.Name} root"
+                : null;
+            if (obstacle is null)
+            {
+                grants.Add(role);
+            }
+            else
+            {
+                report.Omit($"the role {role} of user {user.Name}", obstacle);
+            }
+        }
+
+        return [.. grants];
+    }
+
+    private void CheckTakenNames(string[] taken, bool mayMerge)
+    {
+        if (taken.Length == 0)
+        {
+            return;
+        }
+
+        const string Advice = "Rename them on one side. If they are the same on both, add --merge-users.";
+        var names = SingleLine.Escape(string.Join(", ", taken));
+        var problem = $"v3 has its own of these names, and a merge would give each side the rights of the other: {names}.";
+        report.Say(
+            mayMerge ? $"Merging with those of v3: {names}."
+            : isDryRun ? $"{problem}\n{Advice}"
+            : throw new CommandException(ExitCode.ServerError, $"{problem} Nothing was changed.\n{Advice}"));
+    }
+
+    private async Task CarryRoleAsync(string name, Permission[] permissions)
+    {
+        if (!_v3Roles.ContainsKey(name))
+        {
+            await v3.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = name }).ConfigureAwait(false);
+        }
+
+        foreach (var permission in permissions)
+        {
+            await v3.Auth.RoleGrantPermissionAsync(new AuthRoleGrantPermissionRequest { Name = name, Perm = permission })
+                .ConfigureAwait(false);
+        }
+    }
+
     private async Task AddUserAsync(string name, StoredV2Data? stored, NetcdV3Client? hashTarget)
     {
+        if (_v3Users.ContainsKey(name))
+        {
+            report.Omit($"the password of user {name}", "v3 has that user already, with its own password");
+            return;
+        }
+
         var hash = stored?.FindPasswordHash(name);
         if (hash is null || hashTarget is null)
         {
@@ -155,26 +249,6 @@ internal sealed class UserMigration(NetcdClient v2, NetcdV3Client v3, MigrationP
             await hashTarget.Auth.UserChangePasswordAsync(
                 new AuthUserChangePasswordRequest { Name = name, HashedPassword = Convert.ToBase64String(Encoding.ASCII.GetBytes(hash)) })
                 .ConfigureAwait(false);
-        }
-    }
-
-    private async Task GrantRolesAsync(User user, bool existed, HashSet<string> v2Roles)
-    {
-        IEnumerable<string> granted = existed
-            ? (await v3.Auth.UserGetAsync(new AuthUserGetRequest { Name = user.Name }).ConfigureAwait(false)).Roles
-            : [];
-        foreach (var role in user.Roles.Except(granted))
-        {
-            if (!v2Roles.Contains(role) || (role == Root && existed))
-            {
-                report.Omit(
-                    $"the role {role} of user {user.Name}",
-                    role == Root ? "the v3 user of that name may be another person" : "v2 has no such role");
-            }
-            else if (!isDryRun)
-            {
-                await v3.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = user.Name, Role = role }).ConfigureAwait(false);
-            }
         }
     }
 }

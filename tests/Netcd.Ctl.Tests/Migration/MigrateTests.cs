@@ -319,6 +319,40 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         }
     }
 
+    [Fact]
+    public async Task Users_and_roles_that_v3_has_of_its_own_are_merged_only_on_request()
+    {
+        using var directory = new TemporaryDirectory();
+        using var member = await TestMember.StartNetcdAsync(directory.Child("data"), "--bcrypt-cost", "4");
+        var (v2, v3) = (member.V2.Auth, member.V3.Auth);
+        await member.V2.Keys.SetAsync("/shop/k", "1");
+        await member.V2.Keys.SetAsync("/stock/k", "1");
+        await v2.CreateRoleAsync(new Role("reader", Read: ["/shop/*", "/stock/*"], Write: []));
+        await v2.CreateUserAsync("clerk", "pw", ["reader"]);
+        await v2.CreateUserAsync("boss", "pw", ["root"]);
+        await v3.RoleAddAsync(new AuthRoleAddRequest { Name = "reader" });
+        await v3.UserAddAsync(new AuthUserAddRequest { Name = "clerk", Password = "other" });
+        await v3.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "other" });
+        await v3.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+
+        var refused = await member.RunAsync("migrate", "/shop", "--once", "--with-users");
+
+        Assert.Contains(": the role reader, the user clerk. Nothing was changed.", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal((4, 0, ""), (refused.ExitCode, await CountPermissionsAsync(), await RolesOfAsync("clerk")));
+        Assert.Empty(await member.RangeAsync("/shop"));
+
+        var merged = Succeeded(await member.RunAsync("migrate", "/shop", "--once", "--with-users", "--merge-users"));
+        Succeeded(await member.RunAsync("migrate", "/stock", "--once", "--with-users"));
+
+        Assert.Contains("Not carried: the role root of user boss: v3 has a root", merged.Errors, StringComparison.Ordinal);
+        Assert.Equal((2, "reader", ""), (await CountPermissionsAsync(), await RolesOfAsync("clerk"), await RolesOfAsync("boss")));
+
+        async Task<int> CountPermissionsAsync() => (await v3.RoleGetAsync(new AuthRoleGetRequest { Role = "reader" })).Perm.Count;
+
+        async Task<string> RolesOfAsync(string user) =>
+            string.Join(' ', (await v3.UserGetAsync(new AuthUserGetRequest { Name = user })).Roles);
+    }
+
     private static CtlResult Succeeded(CtlResult result)
     {
         Assert.True(result.ExitCode == 0, result.ToString());

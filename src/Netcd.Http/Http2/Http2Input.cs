@@ -2,10 +2,14 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace Netcd.Http.Http2;
 
-/// <summary>Counts the bytes that Kestrel reads, and reports pings to the policy. Ends the input once the policy is violated.</summary>
+/// <summary>
+/// Counts the bytes that Kestrel reads, reports pings to the policy, and hides stray frames of canceled calls. Ends the input once the
+/// policy is violated.
+/// </summary>
 /// <param name="inner">The connection's bytes, from the preface on.</param>
 /// <param name="pings">Null if the client may ping at will.</param>
 /// <param name="countBytes">Counts received bytes.</param>
@@ -13,16 +17,20 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 {
     private const int PrefaceBytes = 24;
     private const int FrameHeaderBytes = 9;
+    private const int TypeOffset = 3;
     private const byte HeadersFrame = 1;
+    private const byte ResetFrame = 3;
     private const byte PingFrame = 6;
+    private const byte WindowUpdateFrame = 8;
+    private const byte UnknownFrame = 0xff;
     private const int AckFlag = 0x1;
+    private const int ResetStreamsMax = 256;
 
-    private readonly byte[] _header = new byte[FrameHeaderBytes];
-    private int _headerBytes;
-    private int _bytesToSkip = PrefaceBytes;
+    private int[] _resetStreams = []; // The streams that the client has reset last, as a ring.
+    private uint _resetCount;
     private int _lastStreamId;
     private ReadOnlySequence<byte> _buffer;
-    private long _scannedBytes; // From the start of the unconsumed bytes.
+    private long _nextFrame = PrefaceBytes; // From the start of the unconsumed bytes.
     private bool _isEnded;
 
     /// <summary>The highest stream that the client has opened; 0 if none.</summary>
@@ -31,7 +39,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
-        if (pings is { IsViolated: true } && _scannedBytes <= 0) // Kestrel has the last ping; the GOAWAY follows its ack.
+        if (pings is { IsViolated: true } && _nextFrame <= 0) // Kestrel has the last ping; the GOAWAY follows its ack.
         {
             _isEnded = true;
             return new ReadResult(ReadOnlySequence<byte>.Empty, isCanceled: false, isCompleted: true);
@@ -64,7 +72,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
         var bytes = _buffer.Slice(0, consumed).Length;
         countBytes(bytes);
-        _scannedBytes -= bytes;
+        _nextFrame -= bytes;
         _buffer = default;
         inner.AdvanceTo(consumed, examined);
     }
@@ -75,47 +83,54 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
 
+    /// <summary>Visits each frame header once. Kestrel consumes only whole frames, so a header is never split by a consumed part.</summary>
     private void Scan(in ReadOnlySequence<byte> buffer)
     {
         _buffer = buffer;
-        if (pings is { IsViolated: false })
+        Span<byte> header = stackalloc byte[FrameHeaderBytes];
+        var (rest, skipped) = (buffer, 0L);
+        while (pings is not { IsViolated: true } && buffer.Length - _nextFrame >= FrameHeaderBytes)
         {
-            foreach (var segment in buffer.Slice(_scannedBytes))
+            (rest, skipped) = (rest.Slice(_nextFrame - skipped), _nextFrame);
+            rest.Slice(0, FrameHeaderBytes).CopyTo(header);
+            _nextFrame += FrameHeaderBytes + (BinaryPrimitives.ReadInt32BigEndian(header) >>> 8);
+            if (!Accept(type: header[TypeOffset], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue))
             {
-                ScanFrames(segment.Span, pings);
+                Disguise(rest);
             }
-
-            _scannedBytes = buffer.Length;
         }
     }
 
-    private void ScanFrames(ReadOnlySpan<byte> bytes, PingPolicy policy)
+    /// <summary>Returns false for a frame that grpc-go ignores, and for which Kestrel would close the connection.</summary>
+    private bool Accept(byte type, byte flags, int streamId)
     {
-        while (bytes.Length > _bytesToSkip)
+        switch (type)
         {
-            var taken = Math.Min(FrameHeaderBytes - _headerBytes, bytes.Length - _bytesToSkip);
-            bytes.Slice(_bytesToSkip, taken).CopyTo(_header.AsSpan(_headerBytes));
-            bytes = bytes[(_bytesToSkip + taken)..];
-            (_bytesToSkip, _headerBytes) = (0, _headerBytes + taken);
-            if (_headerBytes == FrameHeaderBytes)
-            {
-                (_bytesToSkip, _headerBytes) = (BinaryPrimitives.ReadInt32BigEndian(_header) >>> 8, 0);
-                OnFrame(type: _header[3], flags: _header[4], BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5)) & int.MaxValue, policy);
-            }
-        }
+            case PingFrame when (flags & AckFlag) == 0:
+                pings?.OnPing();
+                return true;
+            case HeadersFrame when int.IsOddInteger(streamId) && streamId > _lastStreamId:
+                Volatile.Write(ref _lastStreamId, streamId);
+                return true;
 
-        _bytesToSkip -= bytes.Length;
+            // gRPC's C library resets a canceled call whose headers it has not sent, and may update the window of one that it has reset.
+            case ResetFrame or WindowUpdateFrame when streamId > _lastStreamId || (streamId != 0 && _resetStreams.Contains(streamId)):
+                return false;
+            case ResetFrame:
+                _resetStreams = _resetStreams is [] ? new int[ResetStreamsMax] : _resetStreams;
+                _resetStreams[_resetCount++ % ResetStreamsMax] = streamId;
+                return true;
+            default:
+                return true;
+        }
     }
 
-    private void OnFrame(byte type, byte flags, int streamId, PingPolicy policy)
+    /// <summary>Gives a frame an unknown type, which a receiver must ignore (RFC 9113 §5.5).</summary>
+    private static void Disguise(in ReadOnlySequence<byte> frame)
     {
-        if (type == PingFrame && (flags & AckFlag) == 0)
+        foreach (var segment in frame.Slice(TypeOffset, 1))
         {
-            policy.OnPing();
-        }
-        else if (type == HeadersFrame && int.IsOddInteger(streamId) && streamId > _lastStreamId)
-        {
-            Volatile.Write(ref _lastStreamId, streamId);
+            MemoryMarshal.AsMemory(segment).Span.Fill(UnknownFrame);
         }
     }
 }

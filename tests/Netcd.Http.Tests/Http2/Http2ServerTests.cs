@@ -30,6 +30,26 @@ public sealed class Http2ServerTests
             [0x82, 0x86, 0x84, 0, .. RawHttp2Client.Literal("host"), .. RawHttp2Client.Literal(authority)]));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Stray_frames_of_a_canceled_call_leave_the_connection_open(bool hasSentHeaders)
+    {
+        await using var host = await BridgeHost.StartAsync();
+        using var client = await RawHttp2Client.ConnectAsync(host.PlainHttp2Url);
+        if (hasSentHeaders)
+        {
+            await client.SendAsync(RawHttp2Client.Headers, RawHttp2Client.EndHeaders, streamId: 1, RawHttp2Client.Get("a", "/a"));
+        }
+
+        foreach (var type in (byte[])[RawHttp2Client.Reset, RawHttp2Client.WindowUpdate, RawHttp2Client.Reset])
+        {
+            await client.SendAsync(type, flags: 0, streamId: 1, [0, 0, 0, 8]);
+        }
+
+        Assert.Null(await client.PingAsync());
+    }
+
     [Fact]
     public async Task No_random_authority_is_refused()
     {
@@ -117,9 +137,7 @@ public sealed class Http2ServerTests
         await FeedAsync([.. new byte[24], .. ping, .. headers, .. pingInData, .. ping, .. ping]);
         Assert.Equal((false, 5), (policy.IsViolated, input.LastStreamId));
         await FeedAsync(ping);
-        Assert.Equal((true, 24 + 9 + 26 + (4 * 17)), (policy.IsViolated, counted + Unread()));
-
-        long Unread() => pipe.Reader.TryRead(out var rest) ? rest.Buffer.Length : 0;
+        Assert.Equal((true, 24 + 9 + 26 + (4 * 17)), (policy.IsViolated, counted));
 
         async Task FeedAsync(byte[] bytes)
         {
@@ -127,7 +145,8 @@ public sealed class Http2ServerTests
             {
                 pipe.Writer.Write(chunk);
                 await pipe.Writer.FlushAsync();
-                input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+                var buffer = (await input.ReadAsync()).Buffer;
+                input.AdvanceTo(buffer.Length == bytes.Length ? buffer.End : buffer.Start, buffer.End); // Kestrel consumes whole frames.
             }
         }
     }

@@ -13,6 +13,7 @@ internal sealed class RawHttp2Client : IDisposable
     public const byte Settings = 4;
     public const byte Ping = 6;
     public const byte GoAway = 7;
+    public const byte WindowUpdate = 8;
     public const byte Continuation = 9;
     public const byte EndStream = 1;
     public const byte EndHeaders = 4;
@@ -81,7 +82,7 @@ internal sealed class RawHttp2Client : IDisposable
         _timeout.Dispose();
     }
 
-    private async Task SendAsync(byte type, byte flags, int streamId, byte[] payload)
+    public async Task SendAsync(byte type, byte flags, int streamId, byte[] payload)
     {
         byte[] frame = [0, (byte)(payload.Length >> 8), (byte)payload.Length, type, flags, 0, 0, 0, (byte)streamId, .. payload];
         await _client.GetStream().WriteAsync(frame, _timeout.Token);

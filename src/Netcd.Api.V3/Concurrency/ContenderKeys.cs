@@ -4,6 +4,7 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
+using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
 using Member = Netcd.Server.Member;
 
@@ -13,6 +14,9 @@ namespace Netcd.Api.V3.Concurrency;
 internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leases, CallAuthorizer authorizer, ContenderQueues queues)
 {
     private const long DefaultTtlSeconds = 60;
+
+    /// <summary>etcd looks for expired leases every 500 ms. A lease of one second that outlives this has been renewed.</summary>
+    private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the lease of a request. For 0, grants one that nobody renews, as etcd does.</summary>
     public async ValueTask<long> EnsureLeaseAsync(long lease, V3Call call)
@@ -126,13 +130,22 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         }
     }
 
-    /// <summary>Waits until a lease with less than a second left is renewed or revoked. It may have run out already.</summary>
+    /// <summary>Waits until a lease that is about to expire is renewed or revoked. It may have run out already.</summary>
     private async Task WaitWhileExpiringAsync(long lease, V3Call call)
     {
-        while (await member.V3.LeaseTimes.ReadAsync(lease, withKeys: false, call.CancellationToken) is { SecondsLeft: 0 })
+        var startedAt = member.Clock.GetTimestamp();
+        while (await member.V3.LeaseTimes.ReadAsync(lease, withKeys: false, call.CancellationToken) is { } time && IsExpiring(time))
         {
             await Task.Delay(member.ElectionTimeout / 10, member.Clock, call.CancellationToken);
         }
+
+        // A lease of one second never has a whole second left.
+        bool IsExpiring(LeaseTtl time) => time switch
+        {
+            { GrantedSeconds: 1, MillisecondsLeft: { } ms } => ms < 500,
+            { GrantedSeconds: 1 } => member.Clock.GetElapsedTime(startedAt) < EtcdRevokesWithin,
+            _ => time.SecondsLeft == 0,
+        };
     }
 
     /// <summary>Whether no older key existed at a revision. The queue may have seen only later ones.</summary>

@@ -117,11 +117,14 @@ public sealed class LeaseClocks
     }
 
     /// <summary>Returns a lease's remaining TTL in whole seconds, or null if there is no such lease.</summary>
-    public long? SecondsLeft(long id)
+    public long? SecondsLeft(long id) => MillisecondsLeft(id) / 1000;
+
+    /// <summary>Returns a lease's remaining TTL in milliseconds, or null if there is no such lease.</summary>
+    public long? MillisecondsLeft(long id)
     {
         lock (_gate)
         {
-            return _expiries.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / NsPerSecond : null;
+            return _expiries.TryGetValue(id, out var endNs) ? Math.Max(endNs - NowNs(), 0) / (NsPerSecond / 1000) : null;
         }
     }
 

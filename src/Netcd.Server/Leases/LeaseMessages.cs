@@ -6,6 +6,8 @@ namespace Netcd.Server.Leases;
 /// <summary>The lease messages between etcd 3.4 members and their leader. The response for an unknown lease is empty.</summary>
 public static class LeaseMessages
 {
+    private const int MillisecondsLeftField = 100; // netcd's addition, which etcd skips.
+
     /// <summary>Encodes a LeaseKeepAliveRequest.</summary>
     public static ReadOnlyMemory<byte> WriteRenewRequest(long lease)
     {
@@ -116,6 +118,11 @@ public static class LeaseMessages
             writer.Bytes(field: 5, key.Span);
         }
 
+        if (time.MillisecondsLeft is { } ms)
+        {
+            writer.Varint(MillisecondsLeftField, (ulong)ms);
+        }
+
         return Wrap(response);
     }
 
@@ -123,7 +130,7 @@ public static class LeaseMessages
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static LeaseTtl ReadTtlResponse(ReadOnlySpan<byte> message)
     {
-        var (left, granted) = (0L, 0L);
+        var (left, granted, leftMs) = (0L, 0L, default(long?));
         var keys = new List<ReadOnlyMemory<byte>>();
         var fields = new ProtoReader(Unwrap(message));
         while (fields.Next())
@@ -139,13 +146,16 @@ public static class LeaseMessages
                 case 5:
                     keys.Add(fields.Bytes().ToArray());
                     break;
+                case MillisecondsLeftField:
+                    leftMs = (long)fields.Varint();
+                    break;
                 default:
                     fields.Skip();
                     break;
             }
         }
 
-        return new LeaseTtl(left, granted, keys);
+        return new LeaseTtl(left, granted, keys) { MillisecondsLeft = leftMs };
     }
 
     private static ReadOnlyMemory<byte> Wrap(ArrayBufferWriter<byte> message)

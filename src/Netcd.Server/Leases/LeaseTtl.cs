@@ -9,5 +9,8 @@ public sealed record LeaseTtl(long SecondsLeft, long GrantedSeconds, IReadOnlyLi
     /// <summary>The result for a lease that does not exist.</summary>
     public static readonly LeaseTtl NotFound = new(SecondsLeft: -1, GrantedSeconds: 0, Keys: []);
 
+    /// <summary>The remaining TTL in milliseconds. Null if the leader reports only seconds, as etcd does.</summary>
+    public long? MillisecondsLeft { get; init; }
+
     public bool IsNotFound => SecondsLeft < 0;
 }

@@ -135,7 +135,7 @@ public sealed class LeaseTtlService
         {
             var keys = withKeys ? _revisions.Leases.KeysOf(lease) : [];
             return !_revisions.Leases.TryFind(lease, out var found) ? LeaseTtl.NotFound
-                : _clocks.SecondsLeft(lease) is { } left ? new LeaseTtl(left, found.TtlSeconds, keys)
+                : _clocks.MillisecondsLeft(lease) is { } ms ? new LeaseTtl(ms / 1000, found.TtlSeconds, keys) { MillisecondsLeft = ms }
                 : null; // The lease exists but has no clock, so this member has just lost leadership.
         }
     }

@@ -25,7 +25,7 @@ public abstract class ContenderTestBase : IAsyncLifetime
     public async Task InitializeAsync()
     {
         Cluster = await RunningCluster.BootstrapAsync(
-            static options => options with { ServesV3 = true, SnapshotCount = 100, SnapshotCatchUpEntries = 50, PreVote = true },
+            options => Adapt(options with { ServesV3 = true, SnapshotCount = 100, SnapshotCatchUpEntries = 50, PreVote = true }),
             "a",
             "b",
             "c");
@@ -37,6 +37,8 @@ public abstract class ContenderTestBase : IAsyncLifetime
     }
 
     public async Task DisposeAsync() => await Cluster.DisposeAsync();
+
+    private protected virtual Server.MemberOptions Adapt(Server.MemberOptions options) => options;
 
     private protected static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 

@@ -37,6 +37,13 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5028, Level = LogLevel.Information, Message = "listening for the console on {Url}")]
     public static partial void ListeningForConsole(ILogger logger, HostUrl url);
 
+    [LoggerMessage(EventId = 5170, Level = LogLevel.Warning, Message = "{Remedy}")]
+    public static partial void ConsoleLocked(ILogger logger, string remedy);
+
+    [LoggerMessage(EventId = 5171, Level = LogLevel.Warning,
+        Message = "the console at {Url} serves the whole API without a client certificate, as {Flag} asks")]
+    public static partial void ConsoleSkipsCertificates(ILogger logger, HostUrl url, string flag);
+
     [LoggerMessage(EventId = 5027, Level = LogLevel.Warning,
         Message = "{Urls} resolve to the same address, which is bound only once (one of them is enough)")]
     public static partial void OnePlace(ILogger logger, string urls);

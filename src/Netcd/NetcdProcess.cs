@@ -182,6 +182,7 @@ internal sealed class NetcdProcess : IDisposable
         ports.Open(PortKind.ClientHttp, _settings.ListenClientHttpUrls, _settings.NameOf(EtcdFlags.ListenClientHttpUrls), clientTls);
         ports.Open(PortKind.Metrics, _settings.ListenMetricsUrls, _settings.NameOf(EtcdFlags.ListenMetricsUrls), clientTls);
         ports.Open(PortKind.Console, _settings.ConsoleUrls, _settings.NameOf(EtcdFlags.ConsoleUrls), clientTls);
+        ConsoleHandlers.WarnOfBypass(_settings, _logger);
     }
 
     private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining)

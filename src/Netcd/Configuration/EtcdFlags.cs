@@ -56,6 +56,10 @@ internal static class EtcdFlags
         "console-urls", "", HostUrlList.ReadOptional,
         "URLs that serve the web console and reject cross-origin requests; https uses the client TLS settings.");
 
+    public static readonly Flag<bool> ConsoleWithoutClientCert = new(
+        "console-without-client-cert", "false", FlagReaders.Boolean,
+        "Serve the whole API on the console's http URLs, although the client URLs require a certificate.");
+
     public static readonly Flag<bool> EnableConsole = new(
         "enable-console", "false", FlagReaders.Boolean, "Also serve the web console on the client URLs, under /console/.");
 
@@ -175,7 +179,7 @@ internal static class EtcdFlags
         new("Member", [
             Name, DataDir, WalDir, SnapshotCount, SnapshotCatchUpEntries, MaxSnapshots, MaxWals, HeartbeatInterval, ElectionTimeout,
             InitialElectionTickAdvance, ListenClientUrls, ListenClientHttpUrls, ListenPeerUrls, ListenMetricsUrls, ConsoleUrls,
-            EnableConsole, Cors, HostWhitelist, EnableV2, V2Deprecation.Stage, FeatureGates.List]),
+            ConsoleWithoutClientCert, EnableConsole, Cors, HostWhitelist, EnableV2, V2Deprecation.Stage, FeatureGates.List]),
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,

@@ -34,6 +34,9 @@ internal sealed record NetcdSettings
     /// <summary>The web console's dedicated URLs; empty for none.</summary>
     public required IReadOnlyList<HostUrl> ConsoleUrls { get; init; }
 
+    /// <summary>Whether the console's plain URLs serve the API even where that bypasses the client certificate check.</summary>
+    public required bool ConsoleWithoutClientCert { get; init; }
+
     /// <summary>Whether the client ports serve the web console, too.</summary>
     public required bool EnableConsole { get; init; }
 
@@ -173,6 +176,7 @@ internal sealed record NetcdSettings
             ListenPeerUrls = flags.Get(EtcdFlags.ListenPeerUrls).Urls,
             ListenMetricsUrls = flags.Get(EtcdFlags.ListenMetricsUrls).Urls,
             ConsoleUrls = flags.Get(EtcdFlags.ConsoleUrls).Urls,
+            ConsoleWithoutClientCert = flags.Get(EtcdFlags.ConsoleWithoutClientCert),
             EnableConsole = flags.Get(EtcdFlags.EnableConsole),
             AdvertiseClientUrls = flags.Get(EtcdFlags.AdvertiseClientUrls).Texts,
             InitialAdvertisePeerUrls = peerUrls,

@@ -34,8 +34,8 @@ internal static class ProxyFlags
     private static readonly Flag[] SharedWithMembers =
     [
         EtcdFlags.Name, EtcdFlags.DataDir, EtcdFlags.ListenClientUrls, EtcdFlags.ListenClientHttpUrls,
-        EtcdFlags.ListenMetricsUrls, EtcdFlags.ConsoleUrls, EtcdFlags.EnableConsole, EtcdFlags.Cors, EtcdFlags.HostWhitelist,
-        EtcdFlags.InitialCluster,
+        EtcdFlags.ListenMetricsUrls, EtcdFlags.ConsoleUrls, EtcdFlags.ConsoleWithoutClientCert, EtcdFlags.EnableConsole, EtcdFlags.Cors,
+        EtcdFlags.HostWhitelist, EtcdFlags.InitialCluster,
         DiscoveryFlags.Url, DiscoveryFlags.Proxy, DiscoveryFlags.Domain, DiscoveryFlags.ServiceName, .. V3DiscoveryFlags.All,
     ];
 

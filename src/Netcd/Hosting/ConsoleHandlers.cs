@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Api.Metrics;
 using Netcd.Configuration;
 using Netcd.Console;
@@ -24,7 +25,39 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
             ? WithConsole(settings, api, meters, time, memberUrls)
             : new(new ClientHandlers(api), history: null);
 
+    /// <summary>Warns if a URL of the console is locked, or is open although the client URLs require a certificate.</summary>
+    public static void WarnOfBypass(NetcdSettings settings, ILogger logger)
+    {
+        if (FindCertificateBypass(settings) is not { } url)
+        {
+            return;
+        }
+
+        if (settings.ConsoleWithoutClientCert)
+        {
+            HostLog.ConsoleSkipsCertificates(logger, url, settings.NameOf(EtcdFlags.ConsoleWithoutClientCert));
+        }
+        else
+        {
+            HostLog.ConsoleLocked(logger, DescribeLock(settings, url));
+        }
+    }
+
     public void Dispose() => history?.Dispose();
+
+    /// <summary>Finds a plain URL of the console at an address where the client URLs serve nobody without a certificate.</summary>
+    private static HostUrl? FindCertificateBypass(NetcdSettings settings) =>
+        settings.ClientTls.RequiresClientCertificate && settings.ClientUrls.Any(static url => url.IsSecure)
+            ? settings.ConsoleUrls.FirstOrDefault(url => !url.IsSecure && !settings.ClientUrls.Any(client => IsOpenAt(client, url)))
+            : null;
+
+    private static bool IsOpenAt(HostUrl client, HostUrl console) =>
+        client is { IsSecure: false, IsUnixSocket: false } && (client.Host == console.Host || client.Host is "0.0.0.0" or "::");
+
+    private static string DescribeLock(NetcdSettings settings, HostUrl url) =>
+        $"The console at {url} is locked: the client URLs require a certificate, and this URL would serve every key without one. "
+        + $"Give {settings.NameOf(EtcdFlags.ConsoleUrls)} an https URL and install a client certificate in the browser. Or start netcd "
+        + $"with --{EtcdFlags.ConsoleWithoutClientCert.Name}, if everybody who can reach this URL may read and write all keys.";
 
     private static ConsoleHandlers WithConsole(
         NetcdSettings settings, IHttpHandler api, MeterReader? meters, TimeProvider time, Func<IEnumerable<string>> memberUrls)
@@ -33,6 +66,12 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, IDisposable? hist
         var console = new ConsoleApi(api, history, memberUrls);
         string[] hosts =
             [.. settings.ConsoleUrls.Select(url => url.Host), .. settings.HostWhitelist.Where(host => host != HostWhitelist.Wildcard)];
-        return new(new ClientHandlers(settings.EnableConsole ? console : api, new SameOriginGuard(console, hosts)), history);
+        IHttpHandler guarded = new SameOriginGuard(console, hosts);
+        if (!settings.ConsoleWithoutClientCert && FindCertificateBypass(settings) is { } url)
+        {
+            guarded = new TlsOnlyGuard(guarded, DescribeLock(settings, url));
+        }
+
+        return new(new ClientHandlers(settings.EnableConsole ? console : api, guarded), history);
     }
 }

@@ -15,6 +15,15 @@ public sealed class EtcdReleaseMarkers
 
     internal EtcdReleaseMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
+    /// <summary>Whether every member has been seen as a netcd since an etcd was last seen. Setting it is durable on return.</summary>
+    public bool HaveLeft
+    {
+        get => LeftMarker.IsSet;
+        set => LeftMarker.Set(value);
+    }
+
+    private MarkerFile LeftMarker => new(_fileSystem, _directory, "etcds-left");
+
     /// <summary>Reads all markers, ordered by index.</summary>
     public IReadOnlyList<(ulong From, Version Release)> Read()
     {

@@ -3,6 +3,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Transport;
 
@@ -26,7 +27,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     /// disk that this member lacks. etcd accepts such messages and panics.
     /// </summary>
     public bool TryReceive(Message message) =>
-        (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(message);
+        (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(Canonical(message));
 
     public Task ReceiveSnapshotAsync(
         Stream data,
@@ -47,6 +48,12 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     public bool IsRemoved(MemberId member) => membership.Current.Removed.Contains(member);
 
     public void ReportOwnRemoval() => inbox.Post(() => _driver?.StopAsRemoved());
+
+    private static Message Canonical(Message message) =>
+        message.Type is MessageType.Append or MessageType.Propose
+        && CanonicalEntries.Of(message.Entries, out _) is var entries && entries != message.Entries
+            ? message with { Entries = entries }
+            : message;
 
     /// <summary>Finds a snapshot message without its data, and an empty configuration change, which the log cannot store.</summary>
     private static bool IsMalformed(Message message) => message.Type == MessageType.Snapshot

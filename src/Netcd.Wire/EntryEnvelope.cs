@@ -55,21 +55,36 @@ public readonly record struct EntryEnvelope(EntryKind Kind, ReadOnlyMemory<byte>
     /// <summary>Encodes a v3 request, with its fields in etcd's order. v2 requests are proposed bare.</summary>
     public static ReadOnlyMemory<byte> Encode(EntryKind kind, ReadOnlySpan<byte> body, EntryHeader header)
     {
-        var data = new ArrayBufferWriter<byte>(body.Length + header.EncodedBytes + FramingBytesMax);
-        var writer = new ProtoWriter(data);
-        if ((int)kind < HeaderField)
-        {
-            writer.Bytes((int)kind, body);
-        }
+        var data = Allocate(kind, body.Length, header, out var gap);
+        body.CopyTo(gap);
+        return data;
+    }
 
-        writer.BytesHeader(HeaderField, header.EncodedBytes);
-        header.Encode(writer);
+    /// <summary>Encodes the envelope of a v3 request. The caller writes the request into <paramref name="body"/>.</summary>
+    public static ReadOnlyMemory<byte> Allocate(EntryKind kind, int bodyBytes, EntryHeader header, out Span<byte> body)
+    {
+        var data = new ArrayBufferWriter<byte>(bodyBytes + header.EncodedBytes + FramingBytesMax);
+        var writer = new ProtoWriter(data);
         if ((int)kind > HeaderField)
         {
-            writer.Bytes((int)kind, body);
+            WriteHeader(writer, header);
+        }
+
+        writer.BytesHeader((int)kind, bodyBytes);
+        body = data.GetSpan(bodyBytes)[..bodyBytes];
+        data.Advance(bodyBytes);
+        if ((int)kind < HeaderField)
+        {
+            WriteHeader(writer, header);
         }
 
         return data.WrittenMemory;
+    }
+
+    private static void WriteHeader(ProtoWriter writer, EntryHeader header)
+    {
+        writer.BytesHeader(HeaderField, header.EncodedBytes);
+        header.Encode(writer);
     }
 
     /// <summary>Field 2 is the method name of a bare request, or a wrapped request. No method name starts like a request.</summary>

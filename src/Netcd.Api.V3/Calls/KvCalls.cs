@@ -24,25 +24,21 @@ internal sealed class KvCalls(
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
-        return await raft.ProposeKeysAsync(request, call.RequestBytes, completeInline: true, call);
+        return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
 
     public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
-        return await raft.ProposeKeysAsync(request, call.RequestBytes, completeInline: true, call);
+        return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
 
-    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) =>
-        TxnAsync(request, call.RequestBytes, completeInline: true, call);
+    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) => TxnAsync(request, completeInline: true, call);
 
     /// <summary>Executes a transaction that another service has composed, as if the caller had sent it.</summary>
-    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call)
-    {
-        var bytes = composed.ToByteArray();
-        return (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(bytes), bytes, completeInline: false, call);
-    }
+    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call) =>
+        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), completeInline: false, call);
 
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
@@ -50,7 +46,7 @@ internal sealed class KvCalls(
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 
-    private async ValueTask<V3Result> TxnAsync(TxnRequest request, ReadOnlyMemory<byte> bytes, bool completeInline, V3Call call)
+    private async ValueTask<V3Result> TxnAsync(TxnRequest request, bool completeInline, V3Call call)
     {
         await KvWorkEstimate.ToCheck(request);
         KvRequestValidator.Check(request, options.TxnOpsMax);
@@ -61,14 +57,21 @@ internal sealed class KvCalls(
         }
         else
         {
-            await AuthorizeAsync(request, isCurrent: false, call);
+            // Where the applier may skip a permission, this is its only check. So it must not be made on a lagging state.
+            var isOnlyCheck = member.V3.Revisions.Auth.IsEnabled && member.Proposals.MaySkipPermissions && request.HasUncheckedOperations;
+            if (isOnlyCheck)
+            {
+                await raft.WaitForReadIndexAsync(call);
+            }
+
+            await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
             using var space = await quota.ReserveAsync(request, call.CancellationToken);
             if (request.ReadsAtRevision)
             {
                 await CheckRevisionsAsync(request, call);
             }
 
-            result = await raft.ProposeKeysAsync(request, bytes, completeInline, call);
+            result = await raft.ProposeKeysAsync(request, completeInline, call);
         }
 
         return result switch

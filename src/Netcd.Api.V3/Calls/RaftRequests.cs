@@ -24,9 +24,8 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         where TResult : V3Result =>
         Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request.ToByteArray()), completeInline: false, call));
 
-    /// <summary>Proposes a key request in the bytes that it was decoded from.</summary>
-    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, ReadOnlyMemory<byte> bytes, bool completeInline, V3Call call) =>
-        ProposeAsync(ProposalBody.OfDecoded(request, bytes), completeInline, call);
+    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, bool completeInline, V3Call call) =>
+        ProposeAsync(ProposalBody.Of(request), completeInline, call);
 
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
     public async ValueTask WaitForReadIndexAsync(V3Call call)

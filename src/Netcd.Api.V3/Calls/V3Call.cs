@@ -28,9 +28,6 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <summary>The last request that was received, decoded.</summary>
     public object? Request { get; private set; }
 
-    /// <summary>The encoded bytes of that request. Key writes go into the log in this form.</summary>
-    public ReadOnlyMemory<byte> RequestBytes { get; private set; }
-
     /// <summary>The user whose password, token or certificate was verified, root or not.</summary>
     public string? User { get; set; }
 
@@ -60,7 +57,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
         {
             var items = WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
             Memory?.Resize((3L * bytes.Length) + (ItemBytes * items)); // The bytes are copied into the log entry and the log's buffer.
-            (Request, RequestBytes) = (method.Decode(bytes), bytes);
+            Request = method.Decode(bytes);
             return true;
         }
         catch (Exception malformed) when (malformed is WireFormatException or InvalidProtocolBufferException)

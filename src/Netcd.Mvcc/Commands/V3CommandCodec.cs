@@ -19,10 +19,27 @@ public static class V3CommandCodec
     /// <param name="rules">The rules by which every netcd applies the entry.</param>
     public static ReadOnlyMemory<byte> Encode(
         ulong requestId, EntryKind field, ReadOnlySpan<byte> request, V3Identity caller = default, ApplyRules rules = default) =>
-        EntryEnvelope.Encode(
-            field,
-            V3AuthCodec.MarkAsFromNetcd(field, request),
-            new EntryHeader(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision, (uint)rules));
+        EntryEnvelope.Encode(field, V3AuthCodec.MarkAsFromNetcd(field, request), HeaderOf(requestId, caller, rules));
+
+    /// <summary>Encodes the data of a log entry for a KV request, in the canonical encoding.</summary>
+    public static ReadOnlyMemory<byte> Encode(MvccRequest request, EntryHeader header)
+    {
+        var data = EntryEnvelope.Allocate(KindOf(request), MvccRequestEncoder.Measure(request), header, out var body);
+        MvccRequestEncoder.Encode(request, body);
+        return data;
+    }
+
+    public static EntryHeader HeaderOf(ulong requestId, V3Identity caller, ApplyRules rules) =>
+        new(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision, (uint)rules);
+
+    public static EntryKind KindOf(MvccRequest request) => request switch
+    {
+        RangeRequest => EntryKind.Range,
+        PutRequest => EntryKind.Put,
+        DeleteRangeRequest => EntryKind.DeleteRange,
+        TxnRequest => EntryKind.Txn,
+        _ => throw new ArgumentException("An empty operation is no entry.", nameof(request)),
+    };
 
     /// <summary>Encodes an entry that revokes a lease.</summary>
     public static ReadOnlyMemory<byte> EncodeRevocation(ulong requestId, long lease, V3Identity caller = default) =>

@@ -60,6 +60,10 @@ public sealed record TxnRequest(
     /// <summary>Whether a range at any level names a revision, which may turn out to be compacted or in the future.</summary>
     public bool ReadsAtRevision => Operations.Any(NamesRevision);
 
+    /// <summary>Whether older etcds skip a permission of it: for a nested transaction, or for a put's previous value or lease.</summary>
+    public bool HasUncheckedOperations =>
+        Operations.Any(static request => request is TxnRequest or PutRequest { WithPrevious: true } or PutRequest { Lease: not 0 });
+
     /// <summary>Whether either list has a put.</summary>
     internal bool HasPuts(bool includesNested) =>
         Operations.Any(request => request is PutRequest || (includesNested && request is TxnRequest txn && txn.HasPuts(true)));

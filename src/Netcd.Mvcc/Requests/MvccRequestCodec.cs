@@ -232,7 +232,8 @@ public static class MvccRequestCodec
         };
     }
 
-    private static int NumberFieldOf(CompareTarget target) => target switch
+    /// <summary>Returns the field of a compare's numeric operand, or 0 if the target has none.</summary>
+    internal static int NumberFieldOf(CompareTarget target) => target switch
     {
         CompareTarget.Version => 4,
         CompareTarget.CreateRevision => 5,

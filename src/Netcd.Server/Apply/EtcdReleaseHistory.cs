@@ -10,9 +10,13 @@ namespace Netcd.Server.Apply;
 internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
 {
     private volatile IReadOnlyList<(ulong From, Version Release)> _history = markers.Read();
+    private volatile bool _haveLeft = markers.HaveLeft;
 
     /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? Latest => _history is [.., var last] ? last.Release : null;
+
+    /// <summary>The release of the etcds that may still be members; null if there is none.</summary>
+    public Version? Present => _haveLeft ? null : Latest;
 
     /// <summary>Returns the release whose rules most of these etcds share, the newest in a tie. Null if there is no etcd.</summary>
     public static Version? Prevailing(IEnumerable<Version> releases) => releases
@@ -38,10 +42,14 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     /// <summary>Follows a release from an entry on that has not been applied yet. Durable on return, so a replay does the same.</summary>
     public void Follow(ulong from, Version release)
     {
+        _haveLeft = markers.HaveLeft = false;
         if (release != Latest)
         {
             markers.Add(from, release);
             _history = markers.Read();
         }
     }
+
+    /// <summary>Records that every member is a netcd. The entries that the etcds proposed keep their rules. Durable on return.</summary>
+    public void RecordDeparture() => _haveLeft = markers.HaveLeft = true;
 }

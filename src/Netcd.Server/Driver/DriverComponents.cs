@@ -27,7 +27,10 @@ internal sealed class DriverComponents
 
         var transfers = new SnapshotTransfers(node, state, peers, shared.Receiver, shared.PeerCapabilities, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
-        Snapshots = new Snapshotter(directory, state, node, log, shared.Inbox, options, logger);
+        Snapshots = new Snapshotter(directory, state, node, log, shared.Inbox, options, logger)
+        {
+            RequiredIndex = start.LastAmbiguousIndex,
+        };
         Snapshots.StartFrom(start.State.Snapshot);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);

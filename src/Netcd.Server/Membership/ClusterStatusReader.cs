@@ -44,7 +44,7 @@ internal sealed class ClusterStatusReader(
         {
             if (await inquiry.GetStatusAsync(url, PeerTimeout, cancellationToken) is { } response)
             {
-                return response;
+                return response is [] ? null : response;
             }
         }
 

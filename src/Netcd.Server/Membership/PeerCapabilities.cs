@@ -72,7 +72,8 @@ internal sealed class PeerCapabilities(
     /// <summary>Probes the peers that have connected or published themselves. Driver thread, at each tick.</summary>
     public void ProbeInBackground()
     {
-        if (!_isStarted || IsAlone)
+        // A joining member seems alone until it has applied the membership. A member that is alone records that the etcds have left.
+        if (!_isStarted || (IsAlone && !(etcdReleases.Present is not null && membership.Current.Members.ContainsKey(membership.Id))))
         {
             return;
         }
@@ -83,7 +84,7 @@ internal sealed class PeerCapabilities(
             Summarize(peers);
             foreach (var peer in peers)
             {
-                // A netcd that is too busy to report its status looks like an etcd.
+                // A proxy in front of a netcd may hide its status, so that it looks like an etcd.
                 var isInDoubt = peer.Support is Support.Unknown or Support.Etcd || (!HasKeys && !KeepsV3(peer.Support));
                 var isRetryDue = isInDoubt && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
                 if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
@@ -259,7 +260,7 @@ internal sealed class PeerCapabilities(
     {
         try
         {
-            // An etcd has a version but no status. A netcd that has not connected yet may have missed the second request.
+            // An etcd has a version but no status. So may a netcd that is still starting, and has not connected yet.
             return await PeerProgram.QueryAsync(member, inquiry, ProbeTimeout, stopping) is { } program
                 && (program.Status is not null || isConnected)
                 ? program
@@ -276,12 +277,17 @@ internal sealed class PeerCapabilities(
     {
         var etcds = peers.Select(static peer => peer.Program).OfType<PeerProgram>().Where(static program => program.IsEtcd3).ToList();
         var release = EtcdReleaseHistory.Prevailing(etcds.Select(static etcd => etcd.Release));
-        if (release is not null && release != etcdReleases.Latest)
+        var hasUnseenPeer = peers.Exists(static peer => peer.Program is null);
+        if (release is not null && release != etcdReleases.Present)
         {
             PostWrite(() => etcdReleases.Follow(node.AppliedIndex + 1, release));
         }
+        else if (release is null && !hasUnseenPeer && etcdReleases.Present is not null)
+        {
+            PostWrite(etcdReleases.RecordDeparture);
+        }
 
-        release ??= peers.Exists(static peer => peer.Program is null) ? etcdReleases.Latest : null;
+        release ??= hasUnseenPeer ? etcdReleases.Present : null;
         _proposalRules = release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
         _v2Rejection = etcds.Find(static etcd => etcd.LacksV2) is { } newer
             ? new ProposalResult.Failed($"etcdserver: not capable: member {newer.Id} is etcd {newer.Release}, which has no v2 API")

@@ -27,8 +27,11 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
             if (await inquiry.GetVersionAsync(url, timeout, cancellationToken) is { } version
                 && EtcdVersion.TryParse(version.Server, out var release))
             {
-                var status = release.Major >= 3 ? await inquiry.GetStatusAsync(url, timeout, cancellationToken) : null;
-                return new PeerProgram(member.Id, release, version.Cluster, status is null ? null : NetcdPeerStatus.Parse(status));
+                // Only a response tells an etcd from a netcd. A timeout tells nothing.
+                if ((release.Major >= 3 ? await inquiry.GetStatusAsync(url, timeout, cancellationToken) : []) is { } status)
+                {
+                    return new PeerProgram(member.Id, release, version.Cluster, status is [] ? null : NetcdPeerStatus.Parse(status));
+                }
             }
         }
 

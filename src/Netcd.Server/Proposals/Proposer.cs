@@ -46,6 +46,10 @@ public sealed class Proposer
         (_progress, _clock, _clockSynchronized, _log, _capabilities) = (progress, clock, clockSynchronized, log, capabilities);
     }
 
+    /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
+    public bool MaySkipPermissions =>
+        (_capabilities.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;
+
     /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <remarks>
     /// Cancellation only ends the wait: the command may still be committed. So may one that reports a failure, since it may be late
@@ -135,7 +139,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var rules = field is EntryKind.Txn or EntryKind.LeaseRevoke ? _capabilities.ProposalRules : ApplyRules.None; // Others need none.
-        var data = V3CommandCodec.Encode(requestId, field, body.Bytes.Span, caller, rules);
+        var data = body.Encode(requestId, caller, rules);
         if (data.Length > bytesMax)
         {
             return _pending.Reject(ProposalResult.TooLarge);

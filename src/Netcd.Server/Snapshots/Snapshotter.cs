@@ -30,6 +30,9 @@ internal sealed class Snapshotter(
     private int _skipped; // Snapshots that were due but skipped since the last one.
     private Task _saving = Task.CompletedTask;
 
+    /// <summary>An entry that no etcd may replay. A snapshot is taken as soon as it is applied. 0 for none.</summary>
+    public ulong RequiredIndex { get; init; }
+
     /// <summary>Restarts the counters at the snapshot that this member started from or installed.</summary>
     public void StartFrom(EntryId snapshot) => (_lastSnapshot, _lastDueIndex, _appliedBytes, _skipped) = (snapshot, snapshot.Index, 0, 0);
 
@@ -41,7 +44,8 @@ internal sealed class Snapshotter(
     /// last snapshot, so a large store is written less often.
     /// </summary>
     public bool IsDue => _saving.IsCompleted
-        && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes));
+        && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
+            || IsRequired);
 
     /// <summary>The file size of the last snapshot; 0 if unknown.</summary>
     public long LastBytes => _lastBytes;
@@ -56,7 +60,7 @@ internal sealed class Snapshotter(
     public bool TrySkip()
     {
         var storeBytes = Math.Min(_lastV3Bytes, state.Revisions.ReadSize().Bytes) - Mvcc.MvccSize.EmptyBytes;
-        if (_skipped >= Math.Min(storeBytes, options.Memory.ReplayBytesMax) / options.LogBytesMax)
+        if (IsRequired || _skipped >= Math.Min(storeBytes, options.Memory.ReplayBytesMax) / options.LogBytesMax)
         {
             return false;
         }
@@ -115,6 +119,8 @@ internal sealed class Snapshotter(
 
     /// <summary>Completes when no snapshot is being written.</summary>
     public Task Saving => _saving;
+
+    private bool IsRequired => _lastSnapshot.Index < RequiredIndex && RequiredIndex <= node.AppliedIndex;
 
     private EntryId Applied => new(node.TermAt(node.AppliedIndex), node.AppliedIndex);
 

@@ -19,6 +19,9 @@ internal sealed record StartupState
     /// <summary>The last entry whose changes an earlier run has already logged; 0 for a new member.</summary>
     public ulong LastLoggedIndex { get; init; }
 
+    /// <summary>The last entry in the WAL that an etcd would apply differently; 0 for none. A snapshot must cover it.</summary>
+    public ulong LastAmbiguousIndex { get; init; }
+
     /// <summary>Whether a peer has reported a cluster version of 3.5 or later.</summary>
     public bool IsReportedEtcd35 { get; init; }
 

@@ -4,6 +4,7 @@ using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Corruption;
 using Netcd.Server.Membership;
+using Netcd.Server.Proposals;
 using Netcd.Server.State;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
@@ -59,6 +60,7 @@ internal sealed class StartupStateLoader(
     private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
     {
         var (identity, state, applied) = MemberRecovery.Recover(directory);
+        state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
         var entries = options.ForceNewCluster
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
             : state.Entries;
@@ -99,6 +101,7 @@ internal sealed class StartupStateLoader(
             State = state,
             Applied = applied,
             LastLoggedIndex = state.HardState.Commit,
+            LastAmbiguousIndex = lastAmbiguous,
             IsReportedEtcd35 = survey.IsEtcd35,
         };
         if (state.Snapshot.Index > 0)

@@ -58,7 +58,12 @@ public sealed class ClusterInquiry(TimeProvider time, ILoggerFactory loggers, IP
             HttpMethod.Get,
             "/netcd/members",
             content: null,
-            static (response, body) => response.StatusCode == HttpStatusCode.OK ? body : null,
+            static (response, body) => (int)response.StatusCode switch
+            {
+                200 => body,
+                403 or 404 => [],
+                _ => null,
+            },
             timeout,
             cancellationToken);
 

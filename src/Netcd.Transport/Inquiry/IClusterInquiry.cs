@@ -22,9 +22,9 @@ public interface IClusterInquiry
     Task<RemoteHash?> GetHashAsync(string peerUrl, ClusterId cluster, long revision, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gets the members' status as JSON from the netcd at <paramref name="peerUrl"/> (<c>GET /netcd/members</c>). etcd does not serve
-    /// this.
+    /// Gets the members' status as JSON from the netcd at <paramref name="peerUrl"/> (<c>GET /netcd/members</c>).
     /// </summary>
+    /// <returns>The response body; empty if the member does not serve it, as an etcd; null on a timeout or any other failure.</returns>
     Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>Forwards a v3 lease request to the leader at <paramref name="peerUrl"/>, as etcd 3.4 does.</summary>

@@ -132,7 +132,7 @@ public sealed class CorruptionCheckTests
         await cluster.StopAsync("a");
         using var meter = new Meter("test");
         var log = new RecordingLog();
-        (cluster.Loggers, cluster.Network.Status) = (log, null); // A peer with a version but no status is an etcd.
+        (cluster.Loggers, cluster.Network.Status) = (log, []); // A peer with a version but no status is an etcd.
         var netcd = await cluster.StartAsync("a", options => options with { Meter = meter });
         await cluster.TickUntilAsync(() => log.Count("has the same v3 keys as this member at revision 2") == 2, "the first round");
         Assert.Empty(Mismatches(meter));

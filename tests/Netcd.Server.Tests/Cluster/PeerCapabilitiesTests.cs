@@ -71,13 +71,64 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
         await _cluster.StopAsync(name);
         await _cluster.TickAsync(count: 2);
         var other = await _cluster.RestartAsync(name);
-        _cluster.Network.Status = null;
+        _cluster.Network.Status = [];
         _cluster.Network.SetResponses(RunningCluster.UrlOf(name), () => InquiryResponses.MembersOf(other), () => new("3.6.4", "3.4.0"));
 
         Assert.IsType<ProposalResult.V3Applied>(await _cluster.TickUntilDoneAsync(PutAsync(leader)));
         var rejected = Assert.IsType<ProposalResult.Failed>(await leader.Proposals.ProposeAsync(RunningMember.Put("/k", "v"), default));
 
         Assert.Equal($"etcdserver: not capable: member {other.Id} is etcd 3.6.4, which has no v2 API", rejected.Cause);
+    }
+
+    [Fact]
+    public async Task A_netcd_whose_status_times_out_is_not_taken_for_an_etcd()
+    {
+        var leader = await _cluster.LeaderAsync();
+
+        await ReturnAsync(_cluster["a"] == leader ? "b" : "a", "3.4.20", status: null);
+
+        Assert.NotEqual(new Version(3, 4, 20), leader.V3.EtcdRelease);
+        Assert.False(leader.Proposals.MaySkipPermissions);
+    }
+
+    [Fact]
+    public async Task The_rules_of_an_etcd_hold_until_it_has_left_also_when_no_peer_responds_after_a_restart()
+    {
+        var netcd = _cluster.Network.Status;
+        await ReturnAsync("c", "3.4.23", status: []);
+        Assert.True(await SkipsPermissionsAfterRestartAloneAsync());
+
+        await ReturnAsync("c", "3.4.23", netcd);
+        Assert.False(await SkipsPermissionsAfterRestartAloneAsync());
+        Assert.Equal(new Version(3, 4, 23), _cluster["a"].V3.EtcdRelease); // For the entries that it has proposed.
+
+        await ReturnAsync("c", "3.4.23", status: []);
+        Assert.True(await SkipsPermissionsAfterRestartAloneAsync());
+    }
+
+    private async Task ReturnAsync(string name, string release, byte[]? status)
+    {
+        await _cluster.StopAsync(name);
+        await _cluster.TickAsync(count: 2);
+        var other = await _cluster.RestartAsync(name);
+        _cluster.Network.Status = status;
+        _cluster.Network.SetResponses(RunningCluster.UrlOf(name), () => InquiryResponses.MembersOf(other), () => new(release, "3.4.0"));
+        await _cluster.TickAsync(TicksUntilProbed);
+    }
+
+    private async Task<bool> SkipsPermissionsAfterRestartAloneAsync()
+    {
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await _cluster.StopAsync(name);
+        }
+
+        var alone = await _cluster.RestartAsync("a");
+        await _cluster.TickAsync(count: 2);
+        var skips = alone.Proposals.MaySkipPermissions;
+        await _cluster.RestartAsync("b");
+        await _cluster.RestartAsync("c");
+        return skips;
     }
 
     private static Task<ProposalResult> PutAsync(Member member) =>

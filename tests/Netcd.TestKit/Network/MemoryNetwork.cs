@@ -53,8 +53,8 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         set => Volatile.Write(ref _transform, value);
     }
 
-    /// <summary>The cluster status that every peer reports, as JSON. Default: none.</summary>
-    public byte[]? Status { get; set; }
+    /// <summary>The cluster status that every peer reports, as JSON. Empty, the default, as from an etcd; null for a timeout.</summary>
+    public byte[]? Status { get; set; } = [];
 
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);

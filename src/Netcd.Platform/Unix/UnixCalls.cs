@@ -68,6 +68,9 @@ internal static partial class UnixCalls
     [LibraryImport("libc", EntryPoint = "signal")]
     public static partial nint SetSignalAction(int signal, nint action);
 
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    public static partial int GetSignalAction(int signal, nint newAction, Span<nint> action);
+
     [LibraryImport("libc", EntryPoint = "kill")]
     public static partial int Kill(int processId, int signal);
 

@@ -11,6 +11,8 @@ namespace Netcd.Platform.Unix;
 internal abstract class UnixProcess(int openFilesResource, string descriptorDirectory) : SystemProcess
 {
     private const nint DefaultAction = 0;
+    private const nint IgnoreAction = 1;
+    private const int SignalActionWords = 32; // More than struct sigaction has on any system.
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     public sealed override int OpenFilesMax =>
@@ -30,7 +32,13 @@ internal abstract class UnixProcess(int openFilesResource, string descriptorDire
     /// </remarks>
     public sealed override IDisposable Handle(ProcessSignal signal, Action handler)
     {
-        UnixCalls.SetSignalAction((int)signal, DefaultAction);
+        // At the first registration, the runtime decides for good whether it handles SIGINT. So no signal may be ignored by then, and
+        // none that has its handler may be reset later.
+        foreach (var ignored in Enum.GetValues<ProcessSignal>().Where(IsIgnored))
+        {
+            UnixCalls.SetSignalAction((int)ignored, DefaultAction);
+        }
+
         return PosixSignalRegistration.Create((PosixSignal)signal, context =>
         {
             context.Cancel = true; // Otherwise the runtime terminates the process after this handler.
@@ -61,4 +69,10 @@ internal abstract class UnixProcess(int openFilesResource, string descriptorDire
         new("/bin/sh", ["-c", $"{command} \"$1\"", "sh", file]);
 
     private protected sealed override bool IsExecutable(string file) => File.Exists(file) && (File.GetUnixFileMode(file) & Executable) != 0;
+
+    private static bool IsIgnored(ProcessSignal signal)
+    {
+        Span<nint> action = stackalloc nint[SignalActionWords];
+        return UnixCalls.GetSignalAction((int)signal, newAction: 0, action) == 0 && action[0] == IgnoreAction; // The handler comes first.
+    }
 }

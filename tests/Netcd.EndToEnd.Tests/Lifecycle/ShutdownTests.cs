@@ -8,7 +8,7 @@ public sealed class ShutdownTests
     [Theory]
     [InlineData(UnixSignal.Terminate, 143)]
     [InlineData(UnixSignal.Interrupt, 130)]
-    public async Task A_signal_stops_the_server_with_the_matching_exit_status(UnixSignal signal, int status)
+    public async Task A_signal_stops_the_server_cleanly_with_the_matching_exit_status(UnixSignal signal, int status)
     {
         using var directory = new TemporaryDirectory();
         using var server = await TestServers.StartNetcdAsync(directory);
@@ -16,6 +16,7 @@ public sealed class ShutdownTests
         server.Signal(signal);
 
         Assert.Equal(status, await server.WaitForExitAsync());
+        AssertStoppedCleanly(server);
     }
 
     /// <summary>A shell without job control starts background ("&amp;") commands this way.</summary>
@@ -32,6 +33,25 @@ public sealed class ShutdownTests
         server.Signal(signal);
 
         Assert.Equal(status, await server.WaitForExitAsync());
+        AssertStoppedCleanly(server);
+    }
+
+    /// <summary>The kernel drops a signal to process 1 that it has no handler for.</summary>
+    [Theory]
+    [InlineData(UnixSignal.Terminate)]
+    [InlineData(UnixSignal.Interrupt)]
+    public async Task A_signal_stops_process_1_of_a_container(UnixSignal signal)
+    {
+        using var directory = new TemporaryDirectory();
+        var container = new ServerProgram(
+            "netcd", "/usr/bin/unshare", ["--pid", "--fork", "--kill-child", "--mount-proc", TestServers.Netcd.Path]);
+        using var server = await ServerProcess.StartAsync(container, new ServerOptions { DataDir = directory.Child("data") });
+        var child = await File.ReadAllTextAsync($"/proc/{server.Id}/task/{server.Id}/children");
+
+        await ChildProcess.RunAsync("/bin/sh", ["-c", $"kill -{(int)signal} {child}"], new Dictionary<string, string>());
+
+        Assert.Equal(0, await server.WaitForExitAsync());
+        AssertStoppedCleanly(server);
     }
 
     [Fact]
@@ -68,4 +88,8 @@ public sealed class ShutdownTests
             """{"action":"get","node":{"key":"/foo","value":"bar","modifiedIndex":4,"createdIndex":4}}""" + "\n",
             response.Body);
     }
+
+    /// <summary>The exit status does not tell: a process that the signal kills has the same.</summary>
+    private static void AssertStoppedCleanly(ServerProcess server) =>
+        Assert.Contains(" signal, shutting down...", server.Log, StringComparison.Ordinal);
 }

@@ -7,7 +7,7 @@
 #   eng/package.sh Netcd.Client                (only this library, or another one)
 #   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
-# commit, or else that of Directory.Build.props. Needs gcc, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
+# commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
 # which it installs as root.
 set -eu
 cd "$(dirname "$0")/.."

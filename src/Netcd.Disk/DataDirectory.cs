@@ -388,6 +388,7 @@ public sealed class DataDirectory : IDisposable
 
     private void Inspect()
     {
+        StorageVersion.RequireKnown(_fileSystem, _backend.FilePath);
         _segments.OpenAll(_logger);
         IsInitialized = _inspection.HasMember();
         if (!IsInitialized)

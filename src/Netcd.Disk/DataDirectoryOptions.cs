@@ -31,6 +31,9 @@ public sealed record DataDirectoryOptions
     /// <summary>The number of WAL segments to keep; 0 keeps all. Default 5 (<c>--max-wals</c>).</summary>
     public int WalsMax { get; init; } = 5;
 
+    /// <summary>Called with the bytes of the records in each append to the WAL.</summary>
+    public Action<int>? LogWritten { get; init; }
+
     /// <summary>Called with the duration of each WAL fsync.</summary>
     public Action<TimeSpan>? LogSynced { get; init; }
 

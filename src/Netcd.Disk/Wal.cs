@@ -183,6 +183,7 @@ public sealed class Wal : IDisposable
             throw;
         }
 
+        _options.LogWritten?.Invoke(bytes);
         _offset += bytes;
         _preallocatedEnd = Math.Max(_preallocatedEnd, _offset + zeros);
         _crc = _records.Crc;

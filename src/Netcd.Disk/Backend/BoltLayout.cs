@@ -30,6 +30,7 @@ internal static class BoltLayout
     public const string KeyBucket = "key";
     public const string ConsistentIndexKey = "consistent_index";
     public const string CompactionKey = "scheduledCompactRev";
+    public const string StorageVersionKey = "storageVersion";
 
     /// <summary>
     /// The checkpoint marker: a copy of the consistent index in a file with v3 keys that netcd wrote. Other programs advance only the

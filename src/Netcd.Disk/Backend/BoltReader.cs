@@ -10,7 +10,6 @@ internal sealed class BoltReader
     public const int DepthMax = 64;
 
     private const int PageBytesMin = 512;
-    private const int PageBytesDefault = 4096;
     private const int PageBytesMax = 64 * 1024;
 
     private readonly IFile _file;
@@ -22,8 +21,8 @@ internal sealed class BoltReader
     public BoltReader(IFile file)
     {
         _file = file;
-        var first = ReadMeta(page: 0, PageBytesDefault);
-        var second = ReadMeta(page: 1, first?.PageBytes ?? PageBytesDefault);
+        var first = ReadMeta(offset: 0);
+        var second = first is null ? FindSecondMeta() : ReadMeta(first.PageBytes);
         var current = (first, second) switch
         {
             ({ } left, { } right) => left.Transaction > right.Transaction ? left : right,
@@ -195,16 +194,34 @@ internal sealed class BoltReader
             isLeaf ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
     }
 
-    private Meta? ReadMeta(int page, int pageBytes)
+    /// <summary>Tries each page size, as bbolt does. It is that of the machine that created the file, and only a meta page tells.</summary>
+    private Meta? FindSecondMeta()
+    {
+        for (var pageBytes = PageBytesMin; pageBytes <= PageBytesMax; pageBytes *= 2)
+        {
+            if (ReadMeta(pageBytes) is { } meta && meta.PageBytes == pageBytes)
+            {
+                return meta;
+            }
+        }
+
+        return null;
+    }
+
+    private Meta? ReadMeta(long offset)
     {
         var bytes = new byte[BoltLayout.MetaBytes];
-        var count = _file.Read(((long)page * pageBytes) + BoltLayout.PageHeaderBytes, bytes);
+        var count = _file.Read(offset + BoltLayout.PageHeaderBytes, bytes);
         var isValid = count == bytes.Length &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes) == BoltLayout.Magic &&
-            BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(4)) == BoltLayout.Version &&
             BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) is >= PageBytesMin and <= PageBytesMax &&
             BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(BoltLayout.MetaChecksummedBytes)) ==
                 BoltLayout.Checksum(bytes.AsSpan(0, BoltLayout.MetaChecksummedBytes));
+        if (isValid && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(4)) is not BoltLayout.Version and var version)
+        {
+            throw new UnknownFormatException(_file.Path, $"it is a bbolt file of version {version}");
+        }
+
         return !isValid
             ? null
             : new Meta(

@@ -38,8 +38,10 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <summary>Reads the state that a member would recover, which includes everything acknowledged before the call.</summary>
     /// <exception cref="WalCorruptException">Records that may have been acknowledged are corrupt or missing.</exception>
     /// <exception cref="DataDirectoryException">There is no WAL.</exception>
+    /// <exception cref="UnknownFormatException">A newer program wrote the directory.</exception>
     public StoredMember Read()
     {
+        StorageVersion.RequireKnown(fileSystem, Backend);
         long? tornAt = null;
         for (var attempt = 1; ; attempt++)
         {
@@ -114,6 +116,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <exception cref="SnapshotCorruptException">The file is corrupt.</exception>
     public StoredSnapshot ReadSnapshot(string file)
     {
+        StorageVersion.RequireKnown(fileSystem, Backend);
         var snapshot = SnapshotFile.Open(fileSystem, file);
         return new StoredSnapshot(file, snapshot.Metadata, () => snapshot.ReadData(fileSystem));
     }
@@ -121,6 +124,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <summary>Reads every WAL record, including superseded ones. An unreadable record ends its segment.</summary>
     public IEnumerable<StoredRecord> ReadRecords()
     {
+        StorageVersion.RequireKnown(fileSystem, Backend);
         foreach (var path in SegmentFiles)
         {
             using var file = new FrozenSegmentView(fileSystem.Open(path, FileOpenMode.Observe));

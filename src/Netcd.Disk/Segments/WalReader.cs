@@ -1,6 +1,6 @@
+using System.Diagnostics;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
-using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 
@@ -106,36 +106,32 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
 
     private void Accept(LockedSegment segment, SegmentReader reader, int position)
     {
-        try
+        if (RecordValidator.FindProblem(reader.Type, reader.Data, position) is { } problem)
         {
-            if (RecordValidator.FindProblem(reader.Type, reader.Data, position) is { } problem)
-            {
-                throw Corrupt(segment, reader.FrameOffset, problem);
-            }
-
-            switch (reader.Type)
-            {
-                case RecordType.Crc:
-                    break;
-                case RecordType.Metadata:
-                    AcceptMetadata(segment, reader);
-                    break;
-                case RecordType.Entry:
-                    AcceptEntry(segment, reader);
-                    break;
-                case RecordType.State:
-                    _contents.State = HardStateCodec.Decode(reader.Data);
-                    break;
-                case RecordType.SnapshotMarker:
-                    AcceptMarker(SnapshotMarkerCodec.Decode(reader.Data));
-                    break;
-                default:
-                    throw Corrupt(segment, reader.FrameOffset, $"record type {(int)reader.Type} is unknown");
-            }
+            // The data has passed its checksum, so it is what its writer meant.
+            throw RecordValidator.IsKnown(reader.Data)
+                ? Corrupt(segment, reader.FrameOffset, problem)
+                : new UnknownFormatException(segment.File.Path, $"the record at byte {reader.FrameOffset} is whole, but {problem}");
         }
-        catch (WireFormatException malformed)
+
+        switch (reader.Type)
         {
-            throw Corrupt(segment, reader.FrameOffset, $"the {reader.Type} record is malformed: {malformed.Message}");
+            case RecordType.Crc:
+                break;
+            case RecordType.Metadata:
+                AcceptMetadata(segment, reader);
+                break;
+            case RecordType.Entry:
+                AcceptEntry(segment, reader);
+                break;
+            case RecordType.State:
+                _contents.State = HardStateCodec.Decode(reader.Data);
+                break;
+            case RecordType.SnapshotMarker:
+                AcceptMarker(SnapshotMarkerCodec.Decode(reader.Data));
+                break;
+            default:
+                throw new UnreachableException($"A record of type {reader.Type} passed the validation.");
         }
     }
 

@@ -29,8 +29,8 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
 
         var advice = announced.Dialect == Dialect.Etcd23
             ? "Start a version that the cluster speaks with this data directory."
-            : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from, and "
-                + "copy the keys to a new cluster.";
+            : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from. Then "
+                + $"downgrade the cluster to {highest.ToString(2)}, or save a snapshot and restore it with 'netcdctl snapshot restore'.";
         throw new MemberStartException(
             $"cluster cannot be downgraded (current version: {announced.ForClients} is lower than determined cluster "
             + $"version: {cluster.ToString(2)}). {advice}");

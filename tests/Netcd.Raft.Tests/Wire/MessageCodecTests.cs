@@ -86,6 +86,16 @@ public class MessageCodecTests
     public void An_unknown_type_is_preserved_for_Raft_to_ignore() =>
         Assert.Equal((MessageType)99, MessageCodec.Decode(Convert.FromHexString("0863")).Type);
 
+    [Fact]
+    public void Fields_that_etcd_3_7_leaves_out_have_their_defaults()
+    {
+        var message = MessageCodec.Decode(Convert.FromHexString("0803100218012005" + "3a0410051807"));
+
+        Assert.Equal((MessageType.Append, 5UL, 0UL, false), (message.Type, message.Term, message.Commit, message.Reject));
+        var entry = Assert.Single(message.Entries);
+        Assert.Equal((EntryType.Normal, new EntryId(5, 7)), (entry.Type, entry.Id));
+    }
+
     [Theory]
     [InlineData("08ffffffffffffffff7f")] // A type of 63 bits.
     [InlineData("3a020863")] // An entry of an unknown type.

@@ -86,7 +86,7 @@ public sealed class BackendFuzzTests
             {
                 await using var started = await ScriptedMember.StartAsync(disk);
             }
-            catch (Exception refusal) when (refusal is DataDirectoryException or MemberStartException)
+            catch (Exception refusal) when (refusal is DataDirectoryException or UnknownFormatException or MemberStartException)
             {
                 Assert.Contains("/data", refusal.Message, StringComparison.Ordinal);
             }
@@ -138,7 +138,7 @@ public sealed class BackendFuzzTests
             var input = mutate();
             var before = GC.GetAllocatedBytesForCurrentThread();
             var failure = Record.Exception(() => load(input));
-            if (failure is not (null or DataDirectoryException or MvccFormatException))
+            if (failure is not (null or DataDirectoryException or UnknownFormatException or MvccFormatException))
             {
                 throw FuzzSeed.Failure(i, input, failure);
             }

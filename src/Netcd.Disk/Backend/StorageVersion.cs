@@ -1,0 +1,45 @@
+using System.Text;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend;
+
+/// <summary>The version of a directory's formats. etcd 3.6 and later record it in <c>db</c> before they write anything newer.</summary>
+public static class StorageVersion
+{
+    private static readonly Version NewestKnown = new(3, 7);
+
+    /// <summary>Call it before judging a <c>db</c> or any file of its directory. Passes a file that is missing or unreadable.</summary>
+    /// <exception cref="UnknownFormatException">The version is newer than those that netcd can read.</exception>
+    public static void RequireKnown(IFileSystem fileSystem, string backend)
+    {
+        if (Read(fileSystem, backend) is { } version && version > NewestKnown)
+        {
+            throw new UnknownFormatException(backend, $"it is of etcd {version}, and netcd reads the files of {NewestKnown} at most");
+        }
+    }
+
+    private static Version? Read(IFileSystem fileSystem, string backend)
+    {
+        if (!fileSystem.FileExists(backend))
+        {
+            return null;
+        }
+
+        try
+        {
+            using var file = fileSystem.Open(backend, FileOpenMode.Observe);
+            if (new BoltReader(file).Find(BoltLayout.MetaBucket, BoltLayout.StorageVersionKey) is not { Bytes: <= byte.MaxValue } value)
+            {
+                return null;
+            }
+
+            var text = new byte[value.Bytes];
+            file.Read(value.Offset, text);
+            return Version.TryParse(Encoding.ASCII.GetString(text), out var version) ? new Version(version.Major, version.Minor) : null;
+        }
+        catch (Exception failure) when (failure is DataDirectoryException or DiskFailedException)
+        {
+            return null; // Whoever needs the file reports that.
+        }
+    }
+}

@@ -46,10 +46,11 @@ public sealed class Member : IAsyncDisposable
         _status = new ClusterStatusReader(
             Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3 : null, parts.Inbox,
             parts.Inquiry, Completion);
+        var etcds = new EtcdLearnerCheck(parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
         var changes = new MembershipChanges(
             Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
-            new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry)), parts.Inbox,
-            parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
+            new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry), etcds), etcds,
+            parts.Inbox, parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
             parts.Logger);
         Changes = changes;
         Learners = new LearnerPromotion(parts, changes);
@@ -177,7 +178,7 @@ public sealed class Member : IAsyncDisposable
                     member.V3.Revisions, new PeerHashes(parts.Membership, inquiry), options.RequestTimeout, logger, cancellationToken);
             }
 
-            instruments?.Observe(member);
+            instruments?.Observe(member, parts.Delays);
             member.Run();
             return member;
         }

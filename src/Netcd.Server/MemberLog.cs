@@ -106,6 +106,9 @@ internal static partial class MemberLog
     public static partial void MoveRefused(
         ILogger logger, MemberId member, string peerUrls, MembershipFailure reason, string? explanation);
 
+    [LoggerMessage(EventId = 3016, Level = LogLevel.Warning, Message = "rejecting request to promote member {Member}: {Explanation}")]
+    public static partial void PromotionRefused(ILogger logger, MemberId member, string? explanation);
+
     [LoggerMessage(EventId = 3020, Level = LogLevel.Information,
         Message = "start to snapshot (applied: {Applied}, lastsnap: {Last})")]
     public static partial void SnapshotStarts(ILogger logger, ulong applied, ulong last);

@@ -117,6 +117,8 @@ internal sealed class SharedComponents
     /// <summary>Raft's leader, term and indexes, published for any thread.</summary>
     public RaftProgress Progress { get; } = new();
 
+    public DelayCounters Delays { get; } = new();
+
     public LeaderObserver Leaders { get; }
 
     /// <summary>Tracks when the current leader was elected.</summary>

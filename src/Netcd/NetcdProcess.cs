@@ -112,6 +112,7 @@ internal sealed class NetcdProcess : IDisposable
             _telemetry = TelemetryExport.Start(_settings, _loggers.CreateLogger("embed"));
             var clientTls = OpenTls(_settings.ClientTls, _settings.UrlsWithClientTls);
             var peerTls = OpenTls(_settings.PeerTls, _settings.ListenPeerUrls);
+            CertificateMetrics.Add(_meters.Meter, clientTls, peerTls);
             _audit = _settings.AuditLog is { } file
                 ? AuditFile.Open(file, _settings.NameOf(EtcdFlags.AuditLog), _logger)
                 : null;

@@ -80,7 +80,7 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
     private static MemberRecord MemberOrThrow(MembershipResult result) => result switch
     {
         MembershipResult.Done done => done.Member,
-        MembershipResult.Failed failed => throw RpcErrors.Of(failed),
+        MembershipResult.Failed failed => throw RefusalReason.ErrorOf(failed),
         _ => throw new System.Diagnostics.UnreachableException($"A change of the membership ended as {result}."),
     };
 

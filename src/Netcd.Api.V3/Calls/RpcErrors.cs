@@ -62,7 +62,8 @@ internal static class RpcErrors
             // As in etcd, although it intends another code.
             New(StatusCode.Unknown, "re-configuration failed due to not enough started members"),
         MembershipFailure.Unhealthy => New(StatusCode.Unavailable, "unhealthy cluster"),
-        MembershipFailure.BadPeerUrl => New(StatusCode.InvalidArgument, $"given member URLs are invalid: {failed.Explanation}"),
+        MembershipFailure.BadPeerUrl => InvalidMemberUrls(),
+        MembershipFailure.UnsafeMove => New(StatusCode.FailedPrecondition, "the move could cost the quorum"),
         MembershipFailure.TimedOut => Of(ProposalResult.TimedOut),
         MembershipFailure.Stopped => Of(ProposalResult.Stopped),
         MembershipFailure.NoSpace => Of(ProposalResult.NoSpace),

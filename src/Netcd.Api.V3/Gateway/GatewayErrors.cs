@@ -31,21 +31,21 @@ internal static class GatewayErrors
     /// <summary>
     /// Responds with the error of a failed call. As in etcd, it includes the trailer of the gRPC server behind the gateway.
     /// </summary>
-    public static void PassOnRefusal(HttpExchange exchange, Status status, bool isEtcd35)
+    public static void PassOnRefusal(HttpExchange exchange, RpcException failure, bool isEtcd35)
     {
         exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
-        Refuse(exchange, status, isEtcd35);
+        Refuse(exchange, failure.Status, isEtcd35, RefusalReason.Of(failure));
     }
 
     /// <summary>Responds with an error of the gateway itself, such as a malformed request or an expired deadline.</summary>
-    public static void Refuse(HttpExchange exchange, Status status, bool isEtcd35 = false)
+    public static void Refuse(HttpExchange exchange, Status status, bool isEtcd35 = false, string? reason = null)
     {
         exchange.StatusCode = HttpStatus.Of(status.StatusCode, isEtcd35);
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        WriteRefusal(exchange.Body, status);
+        WriteRefusal(exchange.Body, status, reason);
     }
 
-    public static void WriteRefusal(IBufferWriter<byte> output, Status status)
+    public static void WriteRefusal(IBufferWriter<byte> output, Status status, string? reason = null)
     {
         var text = Encoding.UTF8.GetBytes(status.Detail);
         var json = new GoJsonWriter(output);
@@ -55,6 +55,12 @@ internal static class GatewayErrors
         json.Text(text);
         json.Raw(",\"code\":"u8);
         json.Number((long)status.StatusCode);
+        if (reason is not null)
+        {
+            json.Raw(",\"reason\":"u8);
+            json.Text(Encoding.UTF8.GetBytes(reason));
+        }
+
         json.Raw("}"u8);
         json.Flush();
     }

@@ -38,7 +38,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (RpcException failure)
         {
-            GatewayErrors.PassOnRefusal(exchange, failure.Status, isEtcd35);
+            GatewayErrors.PassOnRefusal(exchange, failure, isEtcd35);
         }
     }
 

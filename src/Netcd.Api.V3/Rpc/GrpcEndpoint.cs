@@ -60,6 +60,10 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
         catch (RpcException failure)
         {
             status = failure.Status;
+            if (RefusalReason.Of(failure) is { } reason && !context.Response.HasStarted)
+            {
+                context.Response.Headers[RefusalReason.Trailer] = Escape(reason);
+            }
         }
         catch (OperationCanceledException)
         {

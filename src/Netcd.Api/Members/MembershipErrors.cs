@@ -16,6 +16,7 @@ internal static class MembershipErrors
         MembershipFailure.LearnerNotReady => "etcdserver: can only promote a learner member which is in sync with leader",
         MembershipFailure.TooManyLearners => "membership: too many learner members in cluster",
         MembershipFailure.BadPeerUrl => "the peer URL cannot be that of this member",
+        MembershipFailure.UnsafeMove => "the move could cost the quorum",
         MembershipFailure.NotEnoughStarted =>
             "etcdserver: re-configuration failed due to not enough started members",
         MembershipFailure.Unhealthy => "etcdserver: unhealthy cluster",

@@ -48,7 +48,10 @@ internal abstract class MetricSeries(ReadOnlySpan<KeyValuePair<string, object?>>
         var texts = new string[labels.Length];
         for (var i = 0; i < labels.Length; i++)
         {
-            texts[i] = string.Create(CultureInfo.InvariantCulture, $"{labels[i].Key}=\"{labels[i].Value}\"");
+            var value = string.Create(CultureInfo.InvariantCulture, $"{labels[i].Value}") // It may be a path.
+                .Replace("\\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
+                .Replace("\n", @"\n", StringComparison.Ordinal);
+            texts[i] = $"{labels[i].Key}=\"{value}\"";
         }
 
         return string.Join(',', texts);

@@ -2,12 +2,14 @@ using System.Diagnostics.Metrics;
 
 namespace Netcd.Api.Metrics;
 
-/// <summary>The standard Prometheus process metrics.</summary>
+/// <summary>The standard Prometheus process metrics, and etcd's own names for two of them.</summary>
 public static class ProcessMetrics
 {
     public static void Add(Meter meter)
     {
         ArgumentNullException.ThrowIfNull(meter);
+        meter.CreateObservableGauge("os_fd_limit", ProcessStatistics.OpenFilesMax, unit: null, "The file descriptor limit.");
+        meter.CreateObservableGauge("os_fd_used", ProcessStatistics.OpenFiles, unit: null, "The number of used file descriptors.");
         meter.CreateObservableCounter(
             "process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds,
             unit: "s", "Total user and system CPU time spent in seconds.");

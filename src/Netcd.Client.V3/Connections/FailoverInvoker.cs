@@ -178,6 +178,7 @@ internal sealed class FailoverInvoker : IDisposable
             {
                 Endpoint = channel.Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
+                Reason = failure.Trailers.GetValue(UnaryGrpcCall.ReasonTrailer),
             };
             if (isTransient)
             {

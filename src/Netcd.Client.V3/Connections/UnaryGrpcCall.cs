@@ -11,6 +11,9 @@ namespace Netcd.Client.V3.Connections;
 /// <summary>Makes a unary gRPC call directly over HTTP/2, which costs less than through Grpc.Net.Client.</summary>
 internal static class UnaryGrpcCall
 {
+    /// <summary>The trailer in which netcd explains a refusal whose message must be etcd's.</summary>
+    public const string ReasonTrailer = "netcd-reason";
+
     private const int FrameHeaderBytes = 5;
     private const string ContentType = "application/grpc";
 
@@ -42,7 +45,7 @@ internal static class UnaryGrpcCall
                 status = StatusIn(response.TrailingHeaders);
             }
 
-            return status is { StatusCode: not StatusCode.OK } ? throw new RpcException(status.Value)
+            return status is { StatusCode: not StatusCode.OK } ? throw new RpcException(status.Value, ReasonIn(response.Headers))
                 : status is not null && result is not null ? result
                 : throw new RpcException(new Status(StatusCode.Unavailable, "the member ended the call without a whole response"));
         }
@@ -91,6 +94,10 @@ internal static class UnaryGrpcCall
             (StatusCode)int.Parse(code.ToString(), CultureInfo.InvariantCulture),
             headers.NonValidated.TryGetValues("grpc-message", out var text) ? Uri.UnescapeDataString(text.ToString()) : "")
         : null;
+
+    private static Metadata ReasonIn(HttpHeaders headers) => headers.NonValidated.TryGetValues(ReasonTrailer, out var reason)
+        ? new Metadata { { ReasonTrailer, Uri.UnescapeDataString(reason.ToString()) } }
+        : Metadata.Empty;
 
     /// <summary>Maps the response of a plain HTTP server or proxy to a status, as gRPC specifies.</summary>
     private static void RequireGrpc(HttpResponseMessage response)

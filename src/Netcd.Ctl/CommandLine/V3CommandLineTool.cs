@@ -50,6 +50,11 @@ internal sealed class V3CommandLineTool(Command root)
         }
         catch (NetcdV3Exception failure)
         {
+            if (failure.Reason is { } reason)
+            {
+                console.Errors.WriteLine($"Reason: {reason}"); // Before the error, since scripts read the last line.
+            }
+
             throw V3Exit.Error(V3Exit.Failure, V3Session.Describe(failure));
         }
     }

@@ -14,6 +14,9 @@ public sealed record TlsMaterial(SslStreamCertificateContext? Own, X509Certifica
     /// <summary>Whether the system's CAs are trusted instead. Default: if <see cref="Authorities"/> is empty.</summary>
     public bool TrustsSystem { get; init; } = Authorities.Count == 0;
 
+    /// <summary>The files that the certificates came from, and when each stops being usable.</summary>
+    public IReadOnlyList<(string File, DateTimeOffset Expiry)> Expiries { get; init; } = [];
+
     /// <summary>The certificate to present when dialing. Default: <see cref="Own"/>.</summary>
     public SslStreamCertificateContext? ForDialing { get => field ?? Own; init; }
 }

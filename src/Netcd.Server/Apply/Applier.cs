@@ -15,6 +15,7 @@ namespace Netcd.Server.Apply;
 /// <param name="v2Applier">Applies v2 requests.</param>
 /// <param name="v3Applier">Applies v3 requests; null if the data directory keeps no v3 data.</param>
 /// <param name="membership">The cluster membership, which some entries change.</param>
+/// <param name="etcdReleaseAt">Returns the etcd release whose rules hold for the membership change at an index, or null.</param>
 /// <param name="roster">The peers that this member communicates with.</param>
 /// <param name="pending">The proposals that wait for a result.</param>
 /// <param name="tracer">Traces the apply step of a write.</param>
@@ -25,6 +26,7 @@ internal sealed class Applier(
     V2Applier v2Applier,
     V3Applier? v3Applier,
     ClusterMembership membership,
+    Func<ulong, Version?> etcdReleaseAt,
     PeerRoster roster,
     PendingProposals pending,
     WriteTracer tracer,
@@ -86,7 +88,7 @@ internal sealed class Applier(
     {
         membershipLog.BeginEntry(entry.Index);
         var change = DecodeOrThrow(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
-        var result = DecodeOrThrow(entry, _ => membership.Apply(change, nowNs));
+        var result = DecodeOrThrow(entry, _ => membership.Apply(change, etcdReleaseAt(entry.Index), nowNs));
         pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
         if (result is MembershipResult.Done done)
         {

@@ -24,6 +24,9 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
         .OrderBy(static alike => (alike.Key.IsKnown, alike.Count(), alike.Max()))
         .LastOrDefault()?.Max();
 
+    /// <summary>Returns the release that holds for a membership change. Those from before a take-over are replayed too.</summary>
+    public Version? ReleaseOfChangeAt(ulong index) => ReleaseAt(index) ?? (_history is [var first, ..] ? first.Release : null);
+
     /// <summary>Returns the release that holds for an entry, or null if no etcd has shared the log up to there.</summary>
     public Version? ReleaseAt(ulong index)
     {

@@ -30,7 +30,7 @@ public static class V2LogReplay
             {
                 if (entry.Type == EntryType.ConfChange)
                 {
-                    membership.Apply(ConfChangeCodec.Decode(entry.Data.Span), nowNs);
+                    membership.Apply(ConfChangeCodec.Decode(entry.Data.Span), etcd: null, nowNs);
                 }
                 else if (V2CommandCodec.Decode(entry.Data) is { } command)
                 {

@@ -41,10 +41,11 @@ internal sealed class DriverComponents
             new Applier(
                 new V2Applier(state.Keys, membership, versions),
                 directory.KeepsV3Data ? v3.Applier : null,
-                membership, _roster, pending, shared.WriteSteps, options.AllowV3Keys, _membershipLog, logger),
+                membership, shared.EtcdReleases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
+                _membershipLog, logger),
             new ReadIndexBatcher(
                 node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex,
-                mayUseLog: () => !membership.Current.IsEtcd35),
+                mayUseLog: () => !membership.Current.IsEtcd35, shared.Delays),
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
@@ -54,8 +55,9 @@ internal sealed class DriverComponents
             pending,
             inFlight,
             shared.Leaders,
-            new TickMonitor(options, directory.Dialect, peers, shared.Time, logger),
+            new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger),
             new LeaderFailureDetector(node, peers, shared.PeerCapabilities, inFlight, logger),
+            shared.Delays,
             shared.Clock);
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.Keys, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger));

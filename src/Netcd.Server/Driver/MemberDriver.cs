@@ -2,6 +2,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Server.Apply;
+using Netcd.Server.Instruments;
 using Netcd.Server.Proposals;
 using Netcd.Server.Reads;
 using Netcd.Server.Snapshots;
@@ -31,6 +32,7 @@ internal sealed class MemberDriver(
     LeaderObserver leaders,
     TickMonitor ticks,
     LeaderFailureDetector failures,
+    DelayCounters delays,
     TimeProvider time)
 {
     private MemberStopReason? _end;
@@ -268,7 +270,7 @@ internal sealed class MemberDriver(
             return;
         }
 
-        var nowNs = time.NowNs();
+        var (nowNs, startedAt) = (time.NowNs(), time.GetTimestamp());
         foreach (var entry in committed)
         {
             inFlight.OnApplying(entry.Term);
@@ -281,6 +283,10 @@ internal sealed class MemberDriver(
             {
                 ApplyConfChange(entry, nowNs);
             }
+
+            var endedAt = time.GetTimestamp();
+            delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
+            startedAt = endedAt;
         }
     }
 

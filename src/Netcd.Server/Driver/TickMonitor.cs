@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Instruments;
 using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
 
 /// <summary>Monitors ticks: speeds up the first election, and warns when heartbeats are late. Driver thread only.</summary>
-internal sealed class TickMonitor(MemberOptions options, Dialect dialect, IPeerTransport peers, TimeProvider time, ILogger logger)
+internal sealed class TickMonitor(
+    MemberOptions options, Dialect dialect, IPeerTransport peers, DelayCounters delays, TimeProvider time, ILogger logger)
 {
     private const int LateIntervals = 2;
     private static readonly TimeSpan FastForwardWindow = TimeSpan.FromSeconds(5);
@@ -38,6 +40,7 @@ internal sealed class TickMonitor(MemberOptions options, Dialect dialect, IPeerT
         var limit = LateIntervals * options.HeartbeatInterval;
         if (elapsed > limit && node.Configuration.Voters.Count > 1)
         {
+            delays.CountLateHeartbeats(followers: node.Configuration.Voters.Count + node.Configuration.Learners.Count - 1);
             MemberLog.HeartbeatLate(logger, options.HeartbeatInterval.TotalMilliseconds, (elapsed - limit).TotalMilliseconds);
             MemberLog.LikelyOverloaded(logger);
         }

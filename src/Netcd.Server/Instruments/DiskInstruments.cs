@@ -14,6 +14,7 @@ public sealed class DiskInstruments
 
     private readonly Histogram<double> _syncs;
     private readonly Histogram<double> _batches;
+    private long _writtenBytes;
 
     /// <param name="meter">The meter that owns the instruments.</param>
     internal DiskInstruments(Meter meter)
@@ -22,7 +23,11 @@ public sealed class DiskInstruments
             meter, Syncs, "The latency distributions of fsync called by WAL.", FirstBound, BucketCount);
         _batches = DurationHistogram.Create(
             meter, Batches, "The latency distributions of commit called by backend.", FirstBound, BucketCount);
+        meter.CreateObservableGauge( // A gauge in etcd too.
+            "etcd_disk_wal_write_bytes_total", () => Volatile.Read(ref _writtenBytes), unit: "By", "Total number of bytes written in WAL.");
     }
+
+    internal void LogWritten(int bytes) => Interlocked.Add(ref _writtenBytes, bytes);
 
     internal void LogSynced(TimeSpan duration) => _syncs.Record(duration.TotalSeconds);
 

@@ -12,10 +12,10 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
     public PeerInstruments Peers { get; } = new(meter);
 
     /// <summary>Adds the observable instruments, which read the member on each scrape.</summary>
-    public void Observe(Member member)
+    public void Observe(Member member, DelayCounters delays)
     {
         PeerInstruments.Add(meter, member);
-        ServerInstruments.Add(meter, member);
+        ServerInstruments.Add(meter, member, delays);
         SpaceInstruments.Add(meter, dataPath, member);
         V2StoreInstruments.Add(meter, member.Store);
         AuthInstruments.Add(meter, member);

@@ -7,10 +7,11 @@ namespace Netcd.Server.Instruments;
 /// <summary>Metrics for a member's identity, Raft status and pending proposals, under etcd's names.</summary>
 internal static class ServerInstruments
 {
-    public static void Add(Meter meter, Member member)
+    public static void Add(Meter meter, Member member, DelayCounters delays)
     {
         AddIdentity(meter, member);
         AddRaft(meter, member);
+        AddDelays(meter, delays);
         meter.CreateObservableCounter(
             "etcd_server_proposals_failed_total", () => member.Statistics.FailedProposals,
             unit: null, "The total number of failed proposals seen.");
@@ -60,6 +61,20 @@ internal static class ServerInstruments
             "The total number of consensus proposals committed.");
 
         void AddGauge(string name, Func<long> read, string help) => meter.CreateObservableGauge(name, read, unit: null, help);
+    }
+
+    private static void AddDelays(Meter meter, DelayCounters delays)
+    {
+        AddCounter("etcd_server_slow_apply_total", () => delays.SlowApplies,
+            "The total number of slow apply requests (likely overloaded from slow disk).");
+        AddCounter("etcd_server_heartbeat_send_failures_total", () => delays.LateHeartbeats,
+            "The total number of leader heartbeat send failures (likely overloaded from slow disk).");
+        AddCounter("etcd_server_slow_read_indexes_total", () => delays.SlowReadIndexes,
+            "The total number of pending read indexes not in sync with leader's or timed out read index requests.");
+        AddCounter("etcd_server_read_indexes_failed_total", () => delays.FailedReadIndexes,
+            "The total number of failed read indexes seen.");
+
+        void AddCounter(string name, Func<long> read, string help) => meter.CreateObservableCounter(name, read, unit: null, help);
     }
 
     private static long OneIf(bool condition) => condition ? 1 : 0;

@@ -59,10 +59,13 @@ internal sealed class ClusterMembership(WalMetadata self, V2Store store)
     /// Applies a configuration change. If it is invalid for the current membership, it fails identically on every member and has no
     /// effect. etcd also validates on apply, not on proposal.
     /// </summary>
-    public MembershipResult Apply(ConfChange change, long nowNs)
+    /// <param name="change">The change.</param>
+    /// <param name="etcd">The release of the etcds that apply the change too; null if there is none.</param>
+    /// <param name="nowNs">The current time.</param>
+    public MembershipResult Apply(ConfChange change, Version? etcd, long nowNs)
     {
         CountValidationReads(store);
-        var result = MembershipRules.Validate(_applied, change);
+        var result = MembershipRules.Validate(_applied, change, etcd);
         if (result is MembershipResult.Done done)
         {
             Write(change.Type, done.Member, nowNs);

@@ -3,7 +3,7 @@ using Netcd.Server.Corruption;
 namespace Netcd.Server.Membership;
 
 /// <summary>Decides whether the cluster has room for another learner (<c>--max-learners</c>). Thread-safe.</summary>
-internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers)
+internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers, EtcdLearnerCheck etcds)
 {
     /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and an older netcd does not.</summary>
     private const long ProbeRevision = -1;
@@ -30,6 +30,11 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
         if (learners.Length == 0)
         {
             return null;
+        }
+
+        if (await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is { } etcd)
+        {
+            return TooMany($"member {etcd.Id} is etcd {etcd.Release}, which allows only one learner; promote or remove {learners[0].Id}");
         }
 
         var responses = await peers.FetchAllAsync(ProbeRevision, ProbeTimeout, cancellationToken);

@@ -18,6 +18,7 @@ internal sealed class MembershipChanges(
     IPeerTransport peers,
     PeerUrlCheck urls,
     LearnerLimit learners,
+    EtcdLearnerCheck etcds,
     DriverInbox inbox,
     PendingProposals pending,
     RequestIdSequence requestIds,
@@ -37,9 +38,10 @@ internal sealed class MembershipChanges(
     private static readonly MembershipResult.Failed NoLearnersYet = new(MembershipFailure.Unhealthy)
     {
         Explanation = "a learner needs a cluster of version 3.4; start or upgrade all members first",
+        IsStricterThanEtcd = true,
     };
 
-    private static readonly MembershipResult.Failed TooManyUrls = new(MembershipFailure.Unhealthy)
+    private static readonly MembershipResult.Failed TooManyUrls = new(MembershipFailure.BadPeerUrl)
     {
         Explanation = $"a member has at most {PeerUrlsMax} peer URLs",
     };
@@ -49,11 +51,11 @@ internal sealed class MembershipChanges(
     public async ValueTask<MembershipResult> AddAsync(IReadOnlyList<string> peerUrls, bool isForced, CancellationToken cancellationToken)
     {
         var view = membership.Current;
-        var mayBeLearner = !isForced && SupportsLearners(view);
+        var mayBeLearner = !isForced && SupportsLearners(view) && !await HasStandbyInOnlyPlaceAsync(view, cancellationToken);
         var noRoom = mayBeLearner ? await learners.ValidateAsync(view, countsStandbys: false, cancellationToken) : null;
         if (noRoom is not null && isStrict)
         {
-            return Refuse(peerUrls, noRoom);
+            return Refuse(view, peerUrls, noRoom with { IsStricterThanEtcd = true });
         }
 
         var isLearner = mayBeLearner && noRoom is null;
@@ -65,7 +67,7 @@ internal sealed class MembershipChanges(
         var view = membership.Current;
         return (SupportsLearners(view) ? await learners.ValidateAsync(view, countsStandbys: true, cancellationToken) : NoLearnersYet)
             is { } rejection
-            ? Refuse(peerUrls, rejection)
+            ? Refuse(view, peerUrls, rejection)
             : await AddAsync(view, peerUrls, isLearner: true, isStandby: addsStandbys, isChecked: isStrict, cancellationToken);
     }
 
@@ -80,7 +82,7 @@ internal sealed class MembershipChanges(
 
         if (isChecked && await ValidateAddAsync(view, peerUrls, isLearner, cancellationToken) is { } rejection)
         {
-            return Refuse(peerUrls, rejection);
+            return Refuse(view, peerUrls, rejection);
         }
 
         // etcd rejects a second member with the learner flag. So a further learner is added without it, and gets it from the promoter.
@@ -106,8 +108,19 @@ internal sealed class MembershipChanges(
         return new MembershipResult.Done(member with { IsLearner = true });
     }
 
-    private MembershipResult.Failed Refuse(IReadOnlyList<string> peerUrls, MembershipResult.Failed rejection)
+    /// <summary>Whether a standby is the one learner that an etcd allows. A new member then votes at once, as with etcd.</summary>
+    private async Task<bool> HasStandbyInOnlyPlaceAsync(ClusterView view, CancellationToken cancellationToken) =>
+        !view.Members.Values.Any(static member => member.IsLearner && AutoPromotionMark.IsOn(member.Id))
+        && await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is not null;
+
+    private MembershipResult.Failed Refuse(ClusterView view, IReadOnlyList<string> peerUrls, MembershipResult.Failed rejection)
     {
+        // The obstacle may be this very member. Installers repeat an addition, and take etcd's error for success.
+        if (view.Members.Values.Any(member => member.PeerUrls.Any(peerUrls.Contains)))
+        {
+            return new MembershipResult.Failed(MembershipFailure.PeerUrlExists);
+        }
+
         MemberLog.AddRefused(logger, string.Join(',', peerUrls), rejection.Failure, rejection.Explanation);
         return rejection;
     }
@@ -150,8 +163,16 @@ internal sealed class MembershipChanges(
     }
 
     /// <summary>Promotes a learner to a voter.</summary>
-    public ValueTask<MembershipResult> PromoteAsync(MemberId learner, CancellationToken cancellationToken) =>
-        ProposeAsync(ConfChangeType.AddMember, learner, MemberJson.WritePromotion(learner), cancellationToken);
+    public async ValueTask<MembershipResult> PromoteAsync(MemberId learner, CancellationToken cancellationToken)
+    {
+        if (await etcds.ValidatePromotionAsync(learner, cancellationToken) is { } rejection)
+        {
+            MemberLog.PromotionRefused(logger, learner, rejection.Explanation);
+            return rejection;
+        }
+
+        return await ProposeAsync(ConfChangeType.AddMember, learner, MemberJson.WritePromotion(learner), cancellationToken);
+    }
 
     /// <summary>
     /// Marks a Raft learner as a learner in the membership again. etcd drops that flag when it updates a learner's URL, and the learner
@@ -213,7 +234,8 @@ internal sealed class MembershipChanges(
             return new MembershipResult.Failed(MembershipFailure.BadPeerUrl) { Explanation = problem };
         }
 
-        if (isListening || known.IsLearner)
+        // A change of the scheme alone cannot be a wrong address. The way to TLS is to change all URLs first, and then to restart.
+        if (isListening || known.IsLearner || peerUrls.Select(WithoutScheme).ToHashSet().SetEquals(known.PeerUrls.Select(WithoutScheme)))
         {
             return null;
         }
@@ -247,6 +269,8 @@ internal sealed class MembershipChanges(
         _ when result == ProposalResult.NoSpace => new MembershipResult.Failed(MembershipFailure.NoSpace),
         _ => new MembershipResult.Failed(MembershipFailure.TimedOut),
     };
+
+    private static string WithoutScheme(string url) => url[(url.IndexOf(':', StringComparison.Ordinal) + 1)..];
 
     private static ImmutableArray<string> Sorted(IReadOnlyList<string> urls) =>
         [.. urls.Order(StringComparer.Ordinal)];

@@ -35,6 +35,9 @@ public enum MembershipFailure
     /// <summary>URL check: one of the URLs is unreachable, or cannot be a peer URL of this member.</summary>
     BadPeerUrl,
 
+    /// <summary>Strict check: nothing listens at the new URL, and another voter is not at its URL either.</summary>
+    UnsafeMove,
+
     /// <summary>This member is stopping.</summary>
     Stopped,
 

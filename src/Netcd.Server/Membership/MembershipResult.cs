@@ -15,5 +15,8 @@ public abstract record MembershipResult
     {
         /// <summary>For the operator: why the change was rejected and what to do. Null if etcd's message is enough.</summary>
         public string? Explanation { get; init; }
+
+        /// <summary>Whether etcd would have made the change, so that no client expects its message here.</summary>
+        public bool IsStricterThanEtcd { get; init; }
     }
 }

@@ -10,13 +10,16 @@ namespace Netcd.Server.Membership;
 internal static class MembershipRules
 {
     /// <summary>Returns Done with the resulting or removed member, or Failed if the change is invalid for this membership.</summary>
-    public static MembershipResult Validate(ClusterView view, ConfChange change) =>
+    /// <param name="view">The membership before the change.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="etcd">The release of the etcds that apply the change too; null if there is none.</param>
+    public static MembershipResult Validate(ClusterView view, ConfChange change, Version? etcd) =>
         view.Removed.Contains(change.Member)
             ? new MembershipResult.Failed(MembershipFailure.IdRemoved)
             : change.Type switch
             {
                 ConfChangeType.AddMember or ConfChangeType.AddLearner => Add(view, change),
-                ConfChangeType.UpdateMember => Update(view, change),
+                ConfChangeType.UpdateMember => Update(view, change, etcd),
                 ConfChangeType.RemoveMember => view.Members.TryGetValue(change.Member, out var known)
                     ? new MembershipResult.Done(known)
                     : new MembershipResult.Failed(MembershipFailure.IdNotFound),
@@ -28,6 +31,9 @@ internal static class MembershipRules
         change == ConfChangeType.RemoveMember
             ? view with { Members = view.Members.Remove(member.Id), Removed = view.Removed.Add(member.Id) }
             : view with { Members = view.Members.SetItem(member.Id, member) };
+
+    /// <summary>Whether an etcd leaves the learner flag alone when it applies an update. Earlier releases overwrite it.</summary>
+    public static bool UpdatesOnlyUrls(Version? etcd) => etcd is { Major: 3, Minor: 5, Build: >= 31 } || etcd >= new Version(3, 6, 12);
 
     public static bool IsPeerUrlTaken(ClusterView view, MemberRecord member) => view.Members.Values.Any(
         other => other.Id != member.Id && other.PeerUrls.Any(url => member.PeerUrls.Contains(url)));
@@ -60,7 +66,7 @@ internal static class MembershipRules
             : new MembershipResult.Done(member);
     }
 
-    private static MembershipResult Update(ClusterView view, ConfChange change)
+    private static MembershipResult Update(ClusterView view, ConfChange change, Version? etcd)
     {
         if (!view.Members.TryGetValue(change.Member, out var known))
         {
@@ -68,10 +74,12 @@ internal static class MembershipRules
         }
 
         var member = MemberJson.Read(change.Context, new MemberRecord { Id = change.Member });
+
+        // etcd's own updates omit the flag, and whether that clears it decides the next promotion. An update that has the flag is a
+        // netcd's, and every netcd has always taken it.
+        var isLearner = member.IsLearner || (known.IsLearner && UpdatesOnlyUrls(etcd));
         return IsPeerUrlTaken(view, member)
             ? new MembershipResult.Failed(MembershipFailure.PeerUrlExists)
-
-            // Overwrite the learner flag as etcd does, although its own updates omit it: the store must be identical on all members.
-            : new MembershipResult.Done(known with { PeerUrls = member.PeerUrls, IsLearner = member.IsLearner });
+            : new MembershipResult.Done(known with { PeerUrls = member.PeerUrls, IsLearner = isLearner });
     }
 }

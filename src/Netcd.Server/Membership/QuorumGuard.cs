@@ -110,7 +110,7 @@ internal static class QuorumGuard
         return missing.Length == 0
             ? null
             : Rejected(
-                MembershipFailure.Unhealthy,
+                MembershipFailure.UnsafeMove,
                 $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not respond at "
                 + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
     }

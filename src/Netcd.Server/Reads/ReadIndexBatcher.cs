@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Raft;
 using Netcd.Raft.ReadIndex;
+using Netcd.Server.Instruments;
 using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Reads;
@@ -22,9 +23,10 @@ namespace Netcd.Server.Reads;
 /// <param name="fallbackTicks">How long to wait for the leader before falling back to the log.</param>
 /// <param name="startsWithLogFallback">Whether to assume that a new leader lacks read index until it responds.</param>
 /// <param name="mayUseLog">Whether no member can be an etcd 3.6, which panics at the fallback entry.</param>
+/// <param name="delays">Counts slow and failed requests.</param>
 internal sealed class ReadIndexBatcher(
     RaftNode node, PendingProposals pending, RequestIdSequence requestIds, int fallbackTicks, bool startsWithLogFallback,
-    Func<bool> mayUseLog)
+    Func<bool> mayUseLog, DelayCounters delays)
 {
     private List<ulong> _waiting = [];
     private List<ulong> _batch = []; // The readers of the round in flight.
@@ -79,6 +81,7 @@ internal sealed class ReadIndexBatcher(
         }
         else if (IsAwaitingIndex && _requestedFrom != (node.Term, node.Leader))
         {
+            delays.CountFailedReadIndex();
             SendRequest();
         }
     }
@@ -99,6 +102,7 @@ internal sealed class ReadIndexBatcher(
         }
         else if (node.Leader != MemberId.None && ++_ticksWaited >= fallbackTicks)
         {
+            delays.CountSlowReadIndex();
             (_usesLogFallback, _ticksWaited) = (mayUseLog(), 0);
             SendRequest();
         }

@@ -51,34 +51,32 @@ internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inqui
     private ImmutableArray<MemberRecord> AssignIds(RemoteCluster remote)
     {
         var known = remote.Members.OrderBy(FirstUrl, StringComparer.Ordinal).ToArray();
-        var listed = options.InitialCluster.OrderBy(
-            founder => founder.PeerUrls.Order(StringComparer.Ordinal).FirstOrDefault(), StringComparer.Ordinal).ToArray();
-        if (known.Length != listed.Length)
+        var listed = options.InitialCluster.ToList();
+        if (known.Length != listed.Count)
         {
             throw ValidationError(
                 remote,
-                $"member count is unequal: --initial-cluster lists {listed.Length} members, the cluster has {known.Length}");
+                $"member count is unequal: --initial-cluster lists {listed.Count} members, the cluster has {known.Length}");
         }
 
         var members = ImmutableArray.CreateBuilder<MemberRecord>(known.Length);
-        for (var i = 0; i < known.Length; i++)
+        foreach (var member in known)
         {
-            if (!PeerUrlSets.AreSame(known[i].PeerUrls, listed[i].PeerUrls))
-            {
-                throw ValidationError(
+            // Names and their addresses sort differently, so the position tells nothing.
+            var match = listed.Find(founder => founder.PeerUrls.ToHashSet().SetEquals(member.PeerUrls))
+                ?? listed.Find(founder => PeerUrlSets.AreSame(member.PeerUrls, founder.PeerUrls))
+                ?? throw ValidationError(
                     remote,
-                    $"unmatched member while checking PeerURLs: member {known[i].Id} has "
-                    + $"{string.Join(',', known[i].PeerUrls)}, but --initial-cluster gives {listed[i].Name} "
-                    + string.Join(',', listed[i].PeerUrls));
-            }
-
+                    $"unmatched member while checking PeerURLs: member {member.Id} has {string.Join(',', member.PeerUrls)}, but "
+                    + $"--initial-cluster gives {InitialClusterCheck.Format(options)}");
+            listed.Remove(match);
             members.Add(new MemberRecord
             {
-                Id = known[i].Id,
-                Name = listed[i].Name,
-                PeerUrls = known[i].PeerUrls,
-                ClientUrls = known[i].ClientUrls,
-                IsLearner = known[i].IsLearner,
+                Id = member.Id,
+                Name = match.Name,
+                PeerUrls = member.PeerUrls,
+                ClientUrls = member.ClientUrls,
+                IsLearner = member.IsLearner,
             });
         }
 

@@ -12,6 +12,7 @@ internal static class MemberOptionsExtensions
     /// <param name="instruments">Records disk metrics; null to record none.</param>
     public static DataDirectoryOptions ForDirectory(this MemberOptions options, DiskInstruments? instruments) => new()
     {
+        LogWritten = instruments is null ? null : instruments.LogWritten,
         LogSynced = instruments is null ? null : instruments.LogSynced,
         BatchSaved = instruments is null ? null : instruments.BatchSaved,
         Path = options.DataDirectory,

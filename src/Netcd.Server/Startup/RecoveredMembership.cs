@@ -17,7 +17,7 @@ internal sealed record RecoveredMembership(ClusterView View, Configuration Confi
 {
     /// <summary>Replays the committed configuration changes with the same validation as apply: an invalid change has no effect.</summary>
     /// <exception cref="EntryNotApplicableException">A change is malformed.</exception>
-    public static RecoveredMembership Of(PersistedRaftState state, V2StoreReader store)
+    public static RecoveredMembership Of(PersistedRaftState state, V2StoreReader store, Func<ulong, Version?> etcdReleaseAt)
     {
         var (view, configuration) = (ClusterViewReader.Read(store), state.Configuration);
         foreach (var entry in state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit)
@@ -26,7 +26,7 @@ internal sealed record RecoveredMembership(ClusterView View, Configuration Confi
             try
             {
                 var change = ConfChangeCodec.Decode(entry.Data.Span);
-                if (MembershipRules.Validate(view, change) is MembershipResult.Done done)
+                if (MembershipRules.Validate(view, change, etcdReleaseAt(entry.Index)) is MembershipResult.Done done)
                 {
                     view = MembershipRules.Apply(view, change.Type, done.Member);
                     configuration = configuration.With(change);

@@ -65,7 +65,7 @@ internal sealed class StartupStateLoader(
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
             : state.Entries;
         V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
-        var recovered = RecoveredMembership.Of(state, applied.Keys);
+        var recovered = RecoveredMembership.Of(state, applied.Keys, new EtcdReleaseHistory(directory.EtcdReleases).ReleaseOfChangeAt);
         foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
         {
             VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));

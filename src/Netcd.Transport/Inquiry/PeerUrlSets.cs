@@ -28,7 +28,7 @@ public static class PeerUrlSets
         try
         {
             var address = Dns.GetHostAddresses(parsed.Host).OrderBy(found => found.AddressFamily).FirstOrDefault();
-            return address is null ? url : $"{parsed.Scheme}://{address}:{parsed.Port}";
+            return address is null ? url : $"{parsed.Scheme}://{new IPEndPoint(address, parsed.Port)}";
         }
         catch (SocketException)
         {

@@ -1,6 +1,7 @@
 using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Rejoining;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Configuration;
 
@@ -83,7 +84,7 @@ internal static class SettingsValidator
             yield return $"{flag} gives the name {settings.Name} to {string.Join(" and to ", cluster.UrlsOf(settings.Name))} "
                 + $"(give each member a name of its own; if all of them are URLs of this member, list them in {peerUrls} too)";
         }
-        else if (!cluster.UrlsOf(settings.Name).SequenceEqual(settings.InitialAdvertisePeerUrls))
+        else if (!PeerUrlSets.AreSame(cluster.UrlsOf(settings.Name), settings.InitialAdvertisePeerUrls))
         {
             yield return $"{flag} must include {advertised} given {peerUrls}=" +
                 $"{string.Join(',', settings.InitialAdvertisePeerUrls)}, but it is {cluster} " +

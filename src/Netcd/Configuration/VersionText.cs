@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server;
@@ -27,6 +28,22 @@ internal static class VersionText
         $".NET OS/Arch: {SystemProcess.Current.SystemName}/{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
     ];
 
-    /// <summary>The output of --version.</summary>
-    public static string All => string.Concat(Lines.Select(line => line + "\n"));
+    /// <summary>The output of --version. Under the name etcd it begins as etcd's does, since scripts read the first line.</summary>
+    public static string All
+    {
+        get
+        {
+            IEnumerable<string> lines = IsInvokedAsEtcd() ? [Lines[1], Lines[0], .. Lines.Skip(2)] : Lines;
+            return string.Concat(lines.Select(line => line + "\n"));
+        }
+    }
+
+    private static bool IsInvokedAsEtcd()
+    {
+        // The runtime resolves a link, and the kernel's command line does not.
+        var program = SystemProcess.Current.ReadCommandLine() is { } line
+            ? Encoding.UTF8.GetString(line).Split('\0')[0]
+            : Environment.ProcessPath;
+        return Path.GetFileName(program)?.StartsWith("etcd", StringComparison.Ordinal) == true;
+    }
 }

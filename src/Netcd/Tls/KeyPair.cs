@@ -9,6 +9,11 @@ internal sealed record KeyPair(X509Certificate2 Certificate, X509Certificate2Col
 {
     private const int RsaBitsMin = 2048;
 
+    /// <summary>When the certificate expires, or its issuer in the same file if that is earlier.</summary>
+    public DateTimeOffset Expiry => Intermediates
+        .Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(Certificate.IssuerName.RawData))
+        .Max(static issuer => (DateTime?)issuer.NotAfter) is { } end && end < Certificate.NotAfter ? end : Certificate.NotAfter;
+
     /// <remarks>
     /// The order in the files does not matter: the leaf is the certificate that matches a key, preferably a currently valid one.
     /// </remarks>

@@ -13,6 +13,7 @@ internal static class TlsLoader
     public static TlsMaterial Load(TlsSettings settings, DateTimeOffset now)
     {
         var flags = settings.Flags;
+        var expiries = new List<(string, DateTimeOffset)>();
         SslStreamCertificateContext? own = null;
         if (settings.UsesAutoTls || settings.HasCertificate)
         {
@@ -20,6 +21,7 @@ internal static class TlsLoader
                 ? AutoCertificate.Load(settings, now)
                 : KeyPair.Load(
                     settings.NameOf(flags.CertFile), settings.CertFile, settings.NameOf(flags.KeyFile), settings.KeyFile, now);
+            expiries.Add((settings.UsesAutoTls ? AutoCertificate.FilesOf(settings).CertFile : settings.CertFile, pair.Expiry));
             own = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
         }
 
@@ -29,10 +31,12 @@ internal static class TlsLoader
             var pair = KeyPair.Load(
                 settings.NameOf(flags.ClientCertFile), settings.ClientCertFile,
                 settings.NameOf(flags.ClientKeyFile), settings.ClientKeyFile, now);
+            expiries.Add((settings.ClientCertFile, pair.Expiry));
             dialing = SystemTls.CreateContext(pair.Certificate, pair.Intermediates);
         }
 
-        return LoadForOthers(settings, now) with { Own = own, ForDialing = dialing };
+        var others = LoadForOthers(settings, now);
+        return others with { Own = own, ForDialing = dialing, Expiries = [.. expiries, .. others.Expiries] };
     }
 
     /// <summary>Loads only the CAs and revocation lists.</summary>
@@ -41,6 +45,7 @@ internal static class TlsLoader
     {
         var flags = settings.Flags;
         var authorities = new X509Certificate2Collection();
+        var expiries = new List<(string, DateTimeOffset)>();
         foreach (var (flag, file) in new[]
         {
             (flags.TrustedCaFile, settings.TrustedCaFile), (flags.CaFile, settings.CaFile),
@@ -52,11 +57,11 @@ internal static class TlsLoader
                 var read = CertificateFile.Read(name, file);
                 CertificateFile.RequireOneValid(read, name, file, "it has no usable CA certificate", now);
                 authorities.AddRange(read);
+                expiries.Add((file, read.Max(static authority => authority.NotAfter))); // A bundle keeps an old CA beside its successor.
             }
         }
 
-        return new TlsMaterial(Own: null, authorities, settings.CrlFile.Length == 0
-            ? null
-            : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile));
+        var revoked = settings.CrlFile.Length == 0 ? null : RevokedSerials.Read(settings.NameOf(flags.CrlFile), settings.CrlFile);
+        return new TlsMaterial(Own: null, authorities, revoked) { Expiries = expiries };
     }
 }

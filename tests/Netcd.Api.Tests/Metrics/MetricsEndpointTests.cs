@@ -16,6 +16,10 @@ public sealed class MetricsEndpointTests
         "etcd_server_proposals_applied_total", "etcd_server_proposals_committed_total", "etcd_server_proposals_failed_total",
         "etcd_server_proposals_pending", "etcd_server_quota_backend_bytes", "grpc_server_handled_total",
         "grpc_server_started_total", "process_resident_memory_bytes",
+
+        // What the checks of Datadog and Zabbix read besides.
+        "etcd_disk_wal_write_bytes_total", "etcd_server_heartbeat_send_failures_total", "etcd_server_read_indexes_failed_total",
+        "etcd_server_slow_apply_total", "etcd_server_slow_read_indexes_total", "os_fd_limit", "os_fd_used",
     ];
 
     [Fact]

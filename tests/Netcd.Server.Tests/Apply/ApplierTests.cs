@@ -155,8 +155,8 @@ public sealed class ApplierTests : IDisposable
         var member = new MemberRecord { Id = new MemberId(1), PeerUrls = ["http://one:2380"] };
         membership.Apply(
             new ConfChange { Type = ConfChangeType.AddMember, Member = member.Id, Context = MemberJson.WriteContext(member) },
-            nowNs: 0);
-        membership.Apply(new ConfChange { Type = ConfChangeType.RemoveMember, Member = member.Id }, nowNs: 0);
+            etcd: null, nowNs: 0);
+        membership.Apply(new ConfChange { Type = ConfChangeType.RemoveMember, Member = member.Id }, etcd: null, nowNs: 0);
         var index = _store.CurrentIndex;
         var wait = _pending.Add(5);
 
@@ -201,6 +201,7 @@ public sealed class ApplierTests : IDisposable
             new V2Applier(_store, membership, new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger)),
             v3Applier: null,
             membership,
+            etcdReleaseAt: static _ => null,
             new PeerRoster(new MemberId(1), peers),
             _pending,
             new WriteTracer(_pending),

@@ -286,6 +286,57 @@ public class LearnerTests
         Assert.StartsWith($"member {older} is down, or is an older netcd", refused.Explanation, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_repeated_addition_reports_the_URL_and_not_the_limit()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync("a");
+        AssertDone(await AddAsync(cluster, cluster["a"], RunningCluster.UrlOf("b")));
+
+        Assert.Equal(MembershipFailure.PeerUrlExists, FailureOf(await AddAsync(cluster, cluster["a"], RunningCluster.UrlOf("b"))));
+        Assert.Equal(MembershipFailure.PeerUrlExists, FailureOf(await AddLearnerAsync(cluster, cluster["a"], "b")));
+    }
+
+    [Theory]
+    [InlineData("3.5.30", true)]
+    [InlineData("3.5.31", false)]
+    public async Task A_second_learner_is_added_only_beside_an_etcd_that_would_list_it_as_one(string release, bool hasRoom)
+    {
+        await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 2, InitialMembers);
+        var (netcd, etcd) = (cluster["a"], cluster["c"]);
+        await cluster.TickAsync(60);
+        AssertDone(await AddLearnerAsync(cluster, netcd, "d"));
+        cluster.Network.Status = [];
+        cluster.Network.SetResponses(RunningCluster.UrlOf("c"), () => InquiryResponses.MembersOf(etcd), () => new(release, "3.4.0"));
+
+        var second = await AddLearnerAsync(cluster, netcd, "e");
+        var voter = AssertDone(await AddAsync(cluster, netcd, RunningCluster.UrlOf("f")));
+
+        Assert.Equal((hasRoom, hasRoom), (second is MembershipResult.Done, voter.IsLearner));
+        Assert.True(hasRoom || ((MembershipResult.Failed)second).Explanation!.StartsWith(
+            $"member {etcd.Id} is etcd 3.5.31, which allows only one learner", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_learner_that_an_etcd_lists_as_a_voter_is_not_promoted()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(
+            static options => options with { AddsStandbyLearners = true }, "a", "b"); // Without a status they look like etcds.
+        var leader = await cluster.LeaderAsync();
+        var etcd = cluster.Members.Single(member => member != leader);
+        var standby = AssertDone(await AddLearnerAsync(cluster, leader, "c"));
+        await JoinAsync(cluster, "c", "a", "b", "c");
+        var view = InquiryResponses.MembersOf(leader);
+        cluster.Network.SetResponses(
+            RunningCluster.UrlOf(etcd.Statistics.Self.Name),
+            () => view with { Members = [.. view.Members.Select(static member => member with { IsLearner = false })] },
+            () => InquiryResponses.VersionOf(etcd));
+
+        var refused = Assert.IsType<MembershipResult.Failed>(await PromoteAsync(cluster, leader, standby));
+
+        Assert.StartsWith($"member {etcd.Id} is an etcd that lists {standby.Id} as a voter", refused.Explanation, StringComparison.Ordinal);
+        Assert.True(leader.Cluster.Members[standby.Id].IsLearner);
+    }
+
     private static async Task<RunningCluster> BootstrapWithStandbysAsync(int learnersMax, params string[] names)
     {
         var cluster = await RunningCluster.BootstrapAsync(

@@ -46,7 +46,7 @@ public sealed class PeerUrlUpdateTests
 
         var refused = Assert.IsType<MembershipResult.Failed>(await MoveAsync(cluster, leader, second, "http://new-second:2380"));
 
-        Assert.Equal(MembershipFailure.Unhealthy, refused.Failure);
+        Assert.Equal(MembershipFailure.UnsafeMove, refused.Failure);
         Assert.Contains(
             $"1 of the {cluster.Members.Count() - 1} other voters do not respond at theirs; first start {first} ({moved}) at its",
             refused.Explanation,
@@ -68,6 +68,19 @@ public sealed class PeerUrlUpdateTests
         var refused = Assert.IsType<MembershipResult.Failed>(await MoveAsync(cluster, cluster["a"], "b", "http://new-b:2380"));
 
         Assert.Contains($"first start a ({cluster["a"].Id})", refused.Explanation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_move_to_TLS_at_the_same_address_does_not_wait_for_the_previous_one()
+    {
+        await using var cluster = await RunningCluster.BootstrapAsync(InitialMembers);
+        var leader = await cluster.LeaderAsync();
+        var followers = InitialMembers.Where(name => cluster[name] != leader).ToArray();
+        Assert.IsType<MembershipResult.Done>(await MoveAsync(cluster, leader, followers[0], $"https://{followers[0]}:2380"));
+
+        Assert.IsType<MembershipResult.Failed>(await MoveAsync(cluster, leader, followers[1], $"https://{followers[1]}:2381"));
+        Assert.IsType<MembershipResult.Done>(await cluster.TickUntilDoneAsync(leader.Changes.UpdateAsync(
+            leader.Id, [$"https://{leader.Statistics.Self.Name}:2380"], isForced: false, CancellationToken.None).AsTask()));
     }
 
     [Fact]

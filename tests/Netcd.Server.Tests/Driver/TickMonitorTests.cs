@@ -3,6 +3,7 @@ using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Driver;
+using Netcd.Server.Instruments;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 
@@ -24,10 +25,12 @@ public class TickMonitorTests
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         var log = new LineLogger();
         var node = NodeIn(role);
+        var delays = new DelayCounters();
         var monitor = new TickMonitor(
             new MemberOptions { Name = "a", DataDirectory = "/data", AdvancesElectionTicks = false },
             Dialect.Etcd34,
             peers: null!, // Only used to fast-forward the first election.
+            delays,
             clock,
             log);
 
@@ -35,6 +38,7 @@ public class TickMonitorTests
         clock.Advance(TimeSpan.FromMilliseconds(elapsedMs));
         monitor.Observe(node);
 
+        Assert.Equal(isWarned ? 1 : 0, delays.LateHeartbeats);
         Assert.Equal(
             isWarned,
             log.Lines.Any(line => line.StartsWith("failed to send out heartbeat on time", StringComparison.Ordinal)));

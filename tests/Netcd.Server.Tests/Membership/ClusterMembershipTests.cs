@@ -15,6 +15,7 @@ public class ClusterMembershipTests
 
     private readonly V2Store _store = new();
     private readonly ClusterMembership _membership;
+    private Version? _etcd;
 
     public ClusterMembershipTests() => _membership = new ClusterMembership(Self, _store);
 
@@ -93,6 +94,39 @@ public class ClusterMembershipTests
         Assert.Equal(Failed(MembershipFailure.NotLearner), Promote());
     }
 
+    [Theory]
+    [InlineData("3.4.45", false)]
+    [InlineData("3.5", false)] // The directory of an etcd that nobody could ask.
+    [InlineData("3.5.30", false)]
+    [InlineData("3.5.31", true)]
+    [InlineData("3.6.11", false)]
+    [InlineData("3.6.12", true)]
+    [InlineData("3.7.0", true)]
+    public void An_update_by_etcd_keeps_a_learner_if_its_release_does(string release, bool isKept)
+    {
+        _etcd = Version.Parse(release);
+        Apply(ConfChangeType.AddLearner, One with { IsLearner = true });
+
+        Apply(ConfChangeType.UpdateMember, One);
+
+        Assert.Equal(isKept, Promote() is MembershipResult.Done);
+    }
+
+    [Theory]
+    [InlineData("3.4.23")]
+    [InlineData("3.5.33")]
+    public void A_second_learner_in_a_stored_log_gets_its_flag_from_the_update_beside_any_release(string release)
+    {
+        _etcd = Version.Parse(release);
+        Apply(ConfChangeType.AddLearner, Two with { IsLearner = true });
+        Assert.Equal(Failed(MembershipFailure.TooManyLearners), Apply(ConfChangeType.AddLearner, One with { IsLearner = true }));
+
+        Apply(ConfChangeType.AddLearner, One);
+        Apply(ConfChangeType.UpdateMember, One with { IsLearner = true });
+
+        Assert.IsType<MembershipResult.Done>(Promote());
+    }
+
     [Fact]
     public void The_membership_is_recovered_from_the_store()
     {
@@ -123,12 +157,13 @@ public class ClusterMembershipTests
             Member = One.Id,
             Context = """{"id":1,"peerURLs":null,"isPromote":true}"""u8.ToArray(),
         },
+        _etcd,
         nowNs: 0);
 
     private static MembershipResult.Failed Failed(MembershipFailure failure) => new(failure);
 
     private MembershipResult Apply(ConfChangeType type, MemberRecord member) => _membership.Apply(
-        new ConfChange { Type = type, Member = member.Id, Context = MemberJson.WriteContext(member) }, nowNs: 0);
+        new ConfChange { Type = type, Member = member.Id, Context = MemberJson.WriteContext(member) }, _etcd, nowNs: 0);
 
     private string ValueAt(string path) => Encoding.UTF8.GetString(_store.Peek(KeyPath.Parse(path))?.Value ?? []);
 }

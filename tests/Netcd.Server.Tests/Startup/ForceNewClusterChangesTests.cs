@@ -66,7 +66,7 @@ public class ForceNewClusterChangesTests
         var (view, configuration) = recovered;
         foreach (var change in ForceNewClusterChanges.Build(Options, dialect, Self, recovered))
         {
-            var done = Assert.IsType<MembershipResult.Done>(MembershipRules.Validate(view, change));
+            var done = Assert.IsType<MembershipResult.Done>(MembershipRules.Validate(view, change, etcd: null));
             view = MembershipRules.Apply(view, change.Type, done.Member);
             configuration = configuration.With(change);
             Assert.NotEmpty(configuration.Voters);
@@ -82,7 +82,8 @@ public class ForceNewClusterChangesTests
             HardState = new HardState(Term: 1, MemberId.None, Commit: (ulong)changes.Length),
             Entries = [.. changes.Select((change, position) => EntryOf(change, (ulong)position + 1))],
         },
-        new V2Store());
+        new V2Store(),
+        etcdReleaseAt: static _ => null);
 
     private static ConfChange Change(ConfChangeType type, MemberId member, string url) => new()
     {

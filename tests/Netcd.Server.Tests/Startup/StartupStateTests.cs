@@ -92,6 +92,21 @@ public class StartupStateTests
         Assert.Contains("unmatched member while checking PeerURLs", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Joining_matches_a_name_with_its_address_although_they_sort_differently()
+    {
+        StubPeer("http://192.0.2.2:2380", "3.4.0", Remote(1, "http://localhost:2380"), Remote(2, "http://192.0.2.2:2380"));
+        var options = Options() with
+        {
+            JoinsExisting = true,
+            InitialCluster = [InitialMemberOf("a", "http://127.0.0.1:2380"), InitialMemberOf("b", "http://192.0.2.2:2380")],
+        };
+
+        var joined = await new ClusterJoiner(options, _network, NullLogger.Instance).DiscoverAsync(CancellationToken.None);
+
+        Assert.Equal(new MemberId(1), joined.Identity.Member);
+    }
+
     [Theory]
     [InlineData("3.7.0")]
     [InlineData("3.7.0-rc.1")]

@@ -1,0 +1,16 @@
+using System.Diagnostics.Metrics;
+
+namespace Netcd.Tls;
+
+/// <summary>The metric that tells when the certificates in use expire.</summary>
+internal static class CertificateMetrics
+{
+    /// <summary>Adds one series per file. A scrape notices a renewal, as a handshake does.</summary>
+    public static void Add(Meter meter, params TlsFileReloader[] sources) => meter.CreateObservableGauge(
+        "netcd_certificate_expiry_timestamp_seconds",
+        () => sources.Where(static source => source.Settings.HasFiles).SelectMany(static source => source.Current.Expiries)
+            .GroupBy(static one => one.File, static one => one.Expiry)
+            .Select(static file => new Measurement<long>(
+                file.Min().ToUnixTimeSeconds(), new KeyValuePair<string, object?>("file", file.Key))),
+        unit: "s", "When the certificate that was loaded from a file expires, in seconds since the Unix epoch.");
+}

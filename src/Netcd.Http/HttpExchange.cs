@@ -58,7 +58,7 @@ public sealed class HttpExchange
     public ReadOnlySpan<byte> Origin => Header("Origin"u8);
 
     /// <summary>Whether a proxy sends the request, or a browser for a page of another site. Its certificate is then no identity.</summary>
-    public bool IsRelayed => !Header("X-Forwarded-For"u8).IsEmpty
+    public bool IsRelayed => ProxyHeaders.AsciiNames.Any(name => !Header(name).IsEmpty)
         || (!Origin.IsEmpty && !(Origin.StartsWith("https://"u8) && Origin["https://"u8.Length..].SequenceEqual(Host)));
 
     /// <summary>Null for a connection without an address.</summary>

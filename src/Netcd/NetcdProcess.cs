@@ -193,6 +193,11 @@ internal sealed class NetcdProcess : IDisposable
         var v3 = _settings.V3 is { Jwt: { } jwt } // First of all, so that a wrong key leaves no trace in the cluster.
             ? _settings.V3.Options with { JwtKey = JwtKeyLoader.Load(_settings.NameOf(V3Flags.Token), jwt) }
             : _settings.V3?.Options;
+        if (v3?.JwtKey?.FindWeakness() is { } weakness)
+        {
+            HostLog.Warning(_logger, $"{_settings.NameOf(V3Flags.Token)}: {weakness}");
+        }
+
         if (MemberOptionsFactory.MemberExists(_settings) && V2Deprecation.FindForbiddenData(_settings, dependencies.Files) is { } forbidden)
         {
             throw new MemberStartException(forbidden);

@@ -8,7 +8,6 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Auth;
 using Netcd.Server.Scheduling;
-using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Auth;
@@ -29,7 +28,7 @@ internal sealed class AuthCalls(
     private V3AuthState Auth => member.V3.Revisions.Auth;
 
     /// <summary>Logs in a v3 user, or a v2 user while only v2 authentication is on.</summary>
-    public async ValueTask<IMessage> AuthenticateAsync(AuthenticateRequest request, V3Call call)
+    public async ValueTask<V3Response> AuthenticateAsync(V3AuthChange request, V3Call call)
     {
         await raft.WaitForReadIndexAsync(call); // The user or the password may be new.
         var auth = Auth;
@@ -38,21 +37,13 @@ internal sealed class AuthCalls(
             throw RpcErrors.AuthNotEnabled();
         }
 
-        if (auth.IsEnabled && auth.Users.GetValueOrDefault(request.Name) is { NoPassword: true })
+        if (auth.IsEnabled && auth.Users.GetValueOrDefault(request.User) is { NoPassword: true })
         {
             throw RpcErrors.Of(V3Error.NoPasswordUser);
         }
 
-        var password = Encoding.UTF8.GetBytes(request.Password);
-        try
-        {
-            var token = await authenticator.LogInAsync(Encoding.UTF8.GetBytes(request.Name), password, isV3User: auth.IsEnabled, call);
-            return new AuthenticateResponse { Header = headers.AtCurrentRevision(), Token = token };
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(password);
-        }
+        var token = await authenticator.LogInAsync(AuthName.Encode(request.User), request.Password, isV3User: auth.IsEnabled, call);
+        return new MessageResponse(new AuthenticateResponse { Header = headers.AtCurrentRevision(), Token = token });
     }
 
     public ValueTask<IMessage> StatusAsync(AuthStatusRequest request, V3Call call)
@@ -62,35 +53,28 @@ internal sealed class AuthCalls(
     }
 
     /// <summary>The entry has the hash for netcd and etcd 3.5, and the clear text for etcd 3.4, which knows no hash field.</summary>
-    public async ValueTask<IMessage> AddUserAsync(AuthUserAddRequest request, V3Call call)
-    {
-        var entry = new AuthUserAddRequest { Name = request.Name, Options = request.Options ?? new() };
-        if (!entry.Options.NoPassword)
-        {
-            (entry.Password, entry.HashedPassword) = (request.Password, await HashAsync(request.Password));
-        }
+    public async ValueTask<V3Response> AddUserAsync(V3AuthChange request, V3Call call) => await ChangeAsync(
+        request.NoPassword
+            ? request with { Password = default, HashedPassword = "" }
+            : request with { HashedPassword = await HashAsync(request.Password) },
+        call);
 
-        return await ChangeAsync(EntryKind.UserAdd, entry, call);
-    }
-
-    public async ValueTask<IMessage> ChangePasswordAsync(AuthUserChangePasswordRequest request, V3Call call)
+    public async ValueTask<V3Response> ChangePasswordAsync(V3AuthChange request, V3Call call)
     {
         // etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one that nobody knows.
-        var isKnown = request.Password.Length > 0;
-        var password = isKnown ? request.Password : RandomNumberGenerator.GetHexString(stringLength: 64);
+        var isKnown = !request.Password.IsEmpty;
+        var password = isKnown ? request.Password : Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 64));
         var hash = isKnown ? await HashAsync(password)
             : request.HashedPassword.Length > 0 ? request.HashedPassword
             : Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.CreateDummy()));
-        var entry = new AuthUserChangePasswordRequest { Name = request.Name, Password = password, HashedPassword = hash };
-        return await ChangeAsync(EntryKind.UserChangePassword, entry, call);
+        return await ChangeAsync(request with { Password = password, HashedPassword = hash }, call);
     }
 
     /// <summary>Proposes a change of users or roles. One that would be rejected stays out of the log: etcd 3.4 rejects fewer.</summary>
-    public async ValueTask<IMessage> ChangeAsync(EntryKind kind, IMessage request, V3Call call)
+    public async ValueTask<V3Response> ChangeAsync(V3AuthChange change, V3Call call)
     {
         var auth = Auth;
-        var change = V3AuthCodec.DecodeChange(kind, request.ToByteArray());
-        if (Math.Max(Encoding.UTF8.GetByteCount(change.User), Encoding.UTF8.GetByteCount(change.Role)) > NameBytesMax)
+        if (Math.Max(AuthName.Encode(change.User).Length, AuthName.Encode(change.Role).Length) > NameBytesMax)
         {
             throw RpcErrors.NameTooLong(NameBytesMax);
         }
@@ -106,31 +90,32 @@ internal sealed class AuthCalls(
             throw RpcErrors.TooManyUsersAndRoles(StateBytesMax);
         }
 
-        var done = await raft.ProposeAsync<V3Result.Done>(kind, request, call);
-        return new AuthEnableResponse { Header = headers.At(done.Revision) }; // All these responses are encoded alike: only a header.
+        var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);
+        return new MessageResponse(new AuthEnableResponse { Header = headers.At(done.Revision) }); // All these responses are encoded alike.
     }
 
     /// <summary>Users may read themselves.</summary>
-    public async ValueTask<IMessage> GetUserAsync(AuthUserGetRequest request, V3Call call)
+    public async ValueTask<V3Response> GetUserAsync(V3AuthChange request, V3Call call)
     {
-        await authorizer.RequireAsync(call, a => call.Identity.User == request.Name ? null : a.CheckRoot(), isCurrent: true);
-        var user = Auth.Users.GetValueOrDefault(request.Name) ?? throw RpcErrors.Of(V3Error.UserNotFound);
-        return new AuthUserGetResponse { Header = headers.AtCurrentRevision(), Roles = { user.Roles } };
+        await authorizer.RequireAsync(call, a => call.Identity.User == request.User ? null : a.CheckRoot(), isCurrent: true);
+        var user = Auth.Users.GetValueOrDefault(request.User) ?? throw RpcErrors.Of(V3Error.UserNotFound);
+        return new NamesResponse(headers.AtCurrentRevision(), user.Roles);
     }
 
     /// <summary>Users may read the roles that they have.</summary>
-    public async ValueTask<IMessage> GetRoleAsync(AuthRoleGetRequest request, V3Call call)
+    public async ValueTask<V3Response> GetRoleAsync(V3AuthChange request, V3Call call)
     {
         await authorizer.RequireAsync(call, a => HasRole(call.Identity.User, request.Role) ? null : a.CheckRoot(), isCurrent: true);
         var role = Auth.Roles.GetValueOrDefault(request.Role) ?? throw RpcErrors.Of(V3Error.RoleNotFound);
-        return new AuthRoleGetResponse { Header = headers.AtCurrentRevision(), Perm = { role.Permissions.Select(ToMessage) } };
+        return new MessageResponse(
+            new AuthRoleGetResponse { Header = headers.AtCurrentRevision(), Perm = { role.Permissions.Select(ToMessage) } });
     }
 
-    public ValueTask<IMessage> ListUsersAsync(AuthUserListRequest request, V3Call call) =>
-        new(new AuthUserListResponse { Header = headers.AtCurrentRevision(), Users = { Auth.Users.Keys } });
+    public ValueTask<V3Response> ListUsersAsync(V3AuthChange request, V3Call call) =>
+        new(new NamesResponse(headers.AtCurrentRevision(), Auth.Users.Keys));
 
-    public ValueTask<IMessage> ListRolesAsync(AuthRoleListRequest request, V3Call call) =>
-        new(new AuthRoleListResponse { Header = headers.AtCurrentRevision(), Roles = { Auth.Roles.Keys } });
+    public ValueTask<V3Response> ListRolesAsync(V3AuthChange request, V3Call call) =>
+        new(new NamesResponse(headers.AtCurrentRevision(), Auth.Roles.Keys));
 
     private static Permission ToMessage(V3Permission permission) => new()
     {
@@ -142,15 +127,14 @@ internal sealed class AuthCalls(
     private bool HasRole(string? name, string role) => Auth.Users.TryGetValue(name ?? "", out var user) && user.Roles.Contains(role);
 
     /// <summary>Returns the base64 of a new bcrypt hash.</summary>
-    private async ValueTask<string> HashAsync(string password)
+    private async ValueTask<string> HashAsync(ReadOnlyMemory<byte> password)
     {
-        var bytes = Encoding.UTF8.GetBytes(password);
-        if (bytes.Length > PasswordHash.KeyBytesMax)
+        if (password.Length > PasswordHash.KeyBytesMax)
         {
             throw RpcErrors.PasswordTooLong();
         }
 
         await new LongWork(BcryptNs);
-        return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(bytes, options.BcryptCost)));
+        return Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.Create(password.Span, options.BcryptCost)));
     }
 }

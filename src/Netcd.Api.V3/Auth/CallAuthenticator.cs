@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Unicode;
 using Netcd.Api.V3.Calls;
 using Netcd.Http.Requests;
 using Netcd.Server.Auth;
@@ -19,42 +20,45 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
 
     /// <summary>Verifies a password and issues a token.</summary>
     /// <exception cref="Grpc.Core.RpcException">The login failed.</exception>
-    public async ValueTask<string> LogInAsync(byte[] name, byte[] password, bool isV3User, V3Call call)
+    public async ValueTask<string> LogInAsync(byte[] name, ReadOnlyMemory<byte> password, bool isV3User, V3Call call)
     {
-        var user = await VerifyPasswordAsync(name, password, isV3User, call);
+        var user = await VerifyPasswordAsync(name, password.Span, isV3User, call);
+        if (isV3User && _jwts is { CanIssue: false })
+        {
+            throw RpcErrors.VerifyOnlyKey();
+        }
 
-        // A JWT does not say which API its user belongs to, so a v2 user always gets a simple token.
-        return isV3User && _jwts is not null ? IssueJwt(_jwts, user) : await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
+        // A JWT does not say which API its user belongs to, and holds only a name in UTF-8. All other users get a simple token.
+        var token = isV3User && _jwts is not null && Utf8.IsValid(name)
+            ? _jwts.Issue(user.Name, member.V3.Revisions.Auth.Revision)
+            : await _tokens.IssueAsync(user, isV3User, call.CancellationToken);
+
+        // If a new password has overtaken the login, the token would outlive the old one: a JWT everywhere, a simple token at an etcd.
+        return (isV3User ? member.V3.Users : member.AuthRecords).PeekUser(name)?.User.PasswordHash == user.PasswordHash
+            ? token
+            : throw RpcErrors.LoginFailed();
     }
 
     /// <summary>Identifies a v3 user. Returns null for a caller without credentials.</summary>
     /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
     public async ValueTask<Principal?> IdentifyV3Async(V3Call call) =>
-        VerifyJwt(call) is { } principal ? principal
-        : await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name)
-        : options.ClientCertAuth && call.Origin is { IgnoresCertificate: false, CommonNames: [var name, ..] } ? new Principal(name)
+        VerifyJwt(call) is { } principal ? principal.VerifiedAt(member.V3.Revisions.Auth)
+        : await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name) { PasswordHash = user.PasswordHash }
+        : options.ClientCertAuth && call.Origin is { IsRelayed: false, IgnoresCertificate: false, CommonNames: [var name, ..] }
+            ? new Principal(name).VerifiedAt(member.V3.Revisions.Auth)
         : null;
 
     /// <summary>Identifies a v2 user. Returns null for a caller without credentials.</summary>
     /// <exception cref="Grpc.Core.RpcException">The credentials are not valid.</exception>
     public async ValueTask<AuthUser?> IdentifyV2Async(V3Call call) =>
         await IdentifyAsync(call, isV3User: false)
-            ?? (options.ClientCertAuth ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
+            ?? (options.ClientCertAuth && !call.Origin.IsRelayed ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
 
     /// <summary>Returns the v3 user of a token, by the local state. Null if the token is not valid.</summary>
     public string? FindTokenUser(byte[] credentials)
     {
         var token = TokenOf(credentials);
         return _jwts?.Verify(token)?.User ?? _tokens.Verify(token, member.V3.Users)?.Name;
-    }
-
-    /// <summary>Signs the current auth revision, unless the password has changed since it was verified.</summary>
-    private string IssueJwt(JwtTokens jwts, AuthUser user)
-    {
-        var auth = member.V3.Revisions.Auth;
-        return auth.Users.GetValueOrDefault(user.Name)?.PasswordHash != user.PasswordHash ? throw RpcErrors.LoginFailed()
-            : jwts.CanIssue ? jwts.Issue(user.Name, auth.Revision)
-            : throw RpcErrors.VerifyOnlyKey();
     }
 
     /// <summary>Returns null for all but a valid JWT. An invalid one then fails as a simple token.</summary>

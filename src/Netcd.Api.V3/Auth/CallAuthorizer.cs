@@ -18,7 +18,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     /// <summary>Enforces the access rule of a method. Permissions on keys are left to its handler.</summary>
     public async ValueTask AdmitAsync(V3Call call, V3Access access)
     {
-        var failed = access.IsLinearizable ? await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) : null;
+        var isLinearizable = access.IsLinearizable || (access.IsLinearizableWithAuth && _store.Auth.IsEnabled);
+        var failed = isLinearizable ? await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) : null;
         var (auth, isV2Enabled) = (_store.Auth, access.NeedsV2Root && AuthRecords.IsEnabledIn(member.Store));
 
         // Without any user, a change goes on even without a quorum, as in the v2 API: it then fails with a better reason.
@@ -34,7 +35,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
         if (access.Right is V3Right.User or V3Right.Root)
         {
-            var isCurrent = access.IsLinearizable || access.AllowsLearner;
+            var isCurrent = isLinearizable || access.AllowsLearner;
             await RequireAsync(call, access.Right == V3Right.Root ? static a => a.CheckRoot() : static a => a.CheckUser(), isCurrent);
         }
     }
@@ -74,13 +75,25 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         // A stream outlives its token, so each of its requests is authenticated anew.
         if (call.Principal is null || call.Method.HasRequestStream)
         {
-            call.Principal = await authenticator.IdentifyV3Async(call);
-            call.User = call.Principal?.User;
+            await IdentifyAsync(call);
         }
 
+        // The entry gets this state's auth revision, so the credentials must hold in it. This member may just have caught up.
         var auth = _store.Auth;
+        while (call.Principal?.IsOutdatedAt(auth) == true)
+        {
+            await IdentifyAsync(call);
+            auth = _store.Auth;
+        }
+
         call.Identity = call.Principal?.At(auth) ?? default;
         return check(new V3Authorizer(auth, _store.Leases, call.Identity));
+    }
+
+    private async ValueTask IdentifyAsync(V3Call call)
+    {
+        call.Principal = await authenticator.IdentifyV3Async(call);
+        call.User = call.Principal?.User;
     }
 
     private async ValueTask RequireV2RootAsync(V3Call call)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Security.Cryptography;
 
 namespace Netcd.Api.V3.Auth;
@@ -6,6 +7,8 @@ namespace Netcd.Api.V3.Auth;
 /// <summary>A key with the one JWS algorithm (RFC 7518) that it is used for. A token cannot choose another. Thread-safe.</summary>
 public sealed class JwtKey
 {
+    private const int RsaBitsMin = 2048;
+
     private readonly HashAlgorithmName _hash;
     private readonly RSASignaturePadding _padding;
     private readonly byte[] _secret = [];
@@ -36,6 +39,18 @@ public sealed class JwtKey
     public string Algorithm { get; }
 
     public bool CanSign { get; }
+
+    /// <summary>Says why the key is shorter than RFC 7518 §3.2 or §3.3 demands, and what to do. Null if it is not.</summary>
+    public string? FindWeakness() => _key switch
+    {
+        RSA { KeySize: < RsaBitsMin } rsa =>
+            $"the RSA key has {rsa.KeySize} bits, and {Algorithm} needs {RsaBitsMin} (RFC 7518): whoever breaks it can sign tokens for any "
+                + $"user; give all members a new one: openssl genrsa {RsaBitsMin}",
+        null when int.Parse(Algorithm[2..], CultureInfo.InvariantCulture) / 8 is var bytesMin && _secret.Length < bytesMin =>
+            $"the secret has {_secret.Length} of the {bytesMin} bytes that {Algorithm} needs (RFC 7518): whoever guesses it can sign "
+                + $"tokens for any user; give all members a new one: openssl rand -hex {bytesMin}",
+        _ => null,
+    };
 
     internal byte[] Sign(byte[] data) => _key switch
     {

@@ -78,7 +78,7 @@ internal sealed class JwtTokens(JwtKey key, TimeSpan ttl, TimeProvider time)
                 && claims.GetProperty("username").GetString() is { } user
                     ? new Claims(
                         new Principal(user, ulong.CreateSaturating(claims.GetProperty("revision").GetDouble())),
-                        ReadTime(claims, "nbf", absent: double.MinValue),
+                        Math.Max(ReadTime(claims, "nbf", absent: double.MinValue), ReadTime(claims, "iat", absent: double.MinValue)),
                         ReadTime(claims, "exp", absent: double.MaxValue))
                     : null;
         }

@@ -4,8 +4,22 @@ namespace Netcd.Api.V3.Auth;
 
 /// <summary>The user that a token, password or certificate proves.</summary>
 /// <param name="User">The user's name.</param>
-/// <param name="AuthRevision">The auth revision in a JWT. Null for all other credentials, which hold at any revision.</param>
+/// <param name="AuthRevision">The auth revision in a JWT. Null for all other credentials, which hold until the password changes.</param>
 internal sealed record Principal(string User, ulong? AuthRevision = null)
 {
+    /// <summary>The user's password hash when the credentials were verified. Null if there was no such user.</summary>
+    public string? PasswordHash { get; init; }
+
     public V3Identity At(V3AuthState auth) => new(User, AuthRevision ?? auth.Revision);
+
+    /// <summary>Binds credentials that involve no password to the one that the user has now.</summary>
+    public Principal VerifiedAt(V3AuthState auth) => this with { PasswordHash = PasswordHashAt(auth) };
+
+    /// <summary>Whether the credentials must be verified again, because the user has got a new password or was deleted.</summary>
+    public bool IsOutdatedAt(V3AuthState auth) => PasswordHash != PasswordHashAt(auth);
+
+    /// <summary>Omits the password hash.</summary>
+    public override string ToString() => User;
+
+    private string? PasswordHashAt(V3AuthState auth) => auth.Users.GetValueOrDefault(User)?.PasswordHash;
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
 using Netcd.Api.V3.Calls;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
@@ -71,7 +70,7 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         var now = NowMs;
         var replicated = member.V3.Revisions.Tokens.Find(cached.Digest);
         if ((replicated ?? FindLocal(cached.Digest)) is not { } record || cached.HasExpired(record, now)
-            || users.PeekUser(cached.UserName ??= Encoding.UTF8.GetBytes(record.User))?.User is not { } user)
+            || users.PeekUser(cached.UserName ??= AuthName.Encode(record.User))?.User is not { } user)
         {
             return null;
         }

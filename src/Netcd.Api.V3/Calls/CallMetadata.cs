@@ -26,6 +26,9 @@ internal sealed record CallMetadata
     /// <summary>The common name of the client certificate itself; null if there is none.</summary>
     public string? CommonName => CommonNames is [{ Length: > 0 } own, ..] ? own : null;
 
+    /// <summary>Whether the certificate is not the caller's, but that of a proxy, or of a browser with another site's page.</summary>
+    public bool IsRelayed { get; init; }
+
     /// <summary>Whether the certificate identifies no v3 user.</summary>
     public bool IgnoresCertificate { get; init; }
 

@@ -20,9 +20,12 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
             _ => throw new UnreachableException($"{typeof(TResult).Name} was expected, not {result.GetType().Name}."),
         };
 
-    public async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
+    public ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
+        where TResult : V3Result => ProposeAsync<TResult>(field, request.ToByteArray(), call);
+
+    public async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, byte[] request, V3Call call)
         where TResult : V3Result =>
-        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request.ToByteArray()), completeInline: false, call));
+        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request), completeInline: false, call));
 
     public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, bool completeInline, V3Call call) =>
         ProposeAsync(ProposalBody.Of(request), completeInline, call);

@@ -2,8 +2,10 @@ using System.Buffers;
 using System.Text;
 using Grpc.Core;
 using Netcd.GoText;
+using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
 using Netcd.Server;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -23,10 +25,10 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
         json.Time(time.NowNs());
         json.Raw(",\"remote\":"u8);
         json.Text(Encoding.UTF8.GetBytes(origin.Remote?.ToString() ?? ""));
-        var login = request as Messages.AuthenticateRequest;
+        var login = request is V3AuthChange { Kind: EntryKind.Authenticate } credentials ? credentials.User : null;
         var isTruncated = WriteName(ref json, ",\"commonName\":"u8, origin.CommonName)
-            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login.Name : call.User)
-            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login?.Name ?? call.RefusedUser);
+            | WriteName(ref json, ",\"user\":"u8, code == StatusCode.OK && login is not null ? login : call.User)
+            | WriteName(ref json, ",\"refusedUser\":"u8, code == StatusCode.OK ? null : login ?? call.RefusedUser);
         json.Raw(",\"method\":\"POST\",\"path\":"u8);
         json.Text(Encoding.UTF8.GetBytes(call.Method.Path));
         var (targetUser, targetRole) = TargetOf(request);
@@ -55,7 +57,7 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
         }
 
         json.Raw(field);
-        return json.TruncatedText(Encoding.UTF8.GetBytes(name), TextBytesMax);
+        return json.TruncatedText(AuthName.Encode(name), TextBytesMax);
     }
 
     /// <returns>Whether a key or the list of keys was truncated.</returns>
@@ -82,17 +84,9 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
     /// <summary>The user and role that a request of the Auth service is about.</summary>
     private static (string? User, string? Role) TargetOf(object? request) => request switch
     {
-        Messages.AuthUserAddRequest add => (add.Name, null),
-        Messages.AuthUserGetRequest get => (get.Name, null),
-        Messages.AuthUserDeleteRequest delete => (delete.Name, null),
-        Messages.AuthUserChangePasswordRequest change => (change.Name, null),
-        Messages.AuthUserGrantRoleRequest grant => (grant.User, grant.Role),
-        Messages.AuthUserRevokeRoleRequest revoke => (revoke.Name, revoke.Role),
-        Messages.AuthRoleAddRequest add => (null, add.Name),
-        Messages.AuthRoleGetRequest get => (null, get.Role),
-        Messages.AuthRoleDeleteRequest delete => (null, delete.Role),
-        Messages.AuthRoleGrantPermissionRequest grant => (null, grant.Name),
-        Messages.AuthRoleRevokePermissionRequest revoke => (null, revoke.Role),
+        V3AuthChange { Kind: EntryKind.UserGrantRole or EntryKind.UserRevokeRole } change => (change.User, change.Role),
+        V3AuthChange { Kind: >= EntryKind.UserAdd and <= EntryKind.UserChangePassword } change => (change.User, null),
+        V3AuthChange { Kind: >= EntryKind.RoleAdd } change => (null, change.Role),
         _ => default,
     };
 
@@ -102,8 +96,7 @@ internal sealed class V3AuditLog(TimeProvider time, Action<string> write)
         PutRequest put => [put.Key],
         DeleteRangeRequest delete => [delete.Keys.Key],
         TxnRequest txn => txn.Success.Concat(txn.Failure).SelectMany(KeysOf),
-        Messages.AuthRoleGrantPermissionRequest { Perm: { } permission } => [permission.Key.Memory],
-        Messages.AuthRoleRevokePermissionRequest revoke => [revoke.Key.Memory],
+        V3AuthChange { Permission: { } permission } => [permission.Keys.Key],
         Messages.LockRequest @lock => [@lock.Name.Memory],
         Messages.UnlockRequest unlock => [unlock.Key.Memory],
         Messages.CampaignRequest campaign => [campaign.Name.Memory],

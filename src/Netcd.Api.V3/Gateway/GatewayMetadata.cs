@@ -22,9 +22,8 @@ internal static class GatewayMetadata
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
             CommonNames = exchange.ClientCommonNames,
-
-            // A forwarded request has the proxy's certificate. One without a name counts as none here, as in etcd.
-            IgnoresCertificate = exchange.IsRelayed || exchange.ClientCommonName is null,
+            IsRelayed = !exchange.ClientCommonNames.IsEmpty && exchange.IsRelayed,
+            IgnoresCertificate = exchange.ClientCommonName is null, // One without a name counts as none here, as in etcd.
             ReadCredentials = () => ReadCredentials(exchange),
         };
         return isValid;

@@ -5,6 +5,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
 using Netcd.Server.Stats;
 using Netcd.Wire;
 using MvccRequestCodec = Netcd.Mvcc.Requests.MvccRequestCodec;
@@ -19,6 +20,7 @@ internal sealed class MethodTable
     private static readonly Func<object?, V3Access> ByKeys = Always(new(V3Right.Keys));
     private static readonly Func<object?, V3Access> ByKeysAtAnyMember = Always(new(V3Right.Keys) { AllowsLearner = true });
     private static readonly Func<object?, V3Access> User = Always(new(V3Right.User));
+    private static readonly Func<object?, V3Access> CurrentUser = Always(new(V3Right.User) { IsLinearizableWithAuth = true });
     private static readonly Func<object?, V3Access> OwnAuthAccess =
         Always(new(V3Right.User) { NeedsV2Root = true, IsLinearizable = true });
     private static readonly Func<object?, V3Access> V3RootAtAnyMember = Always(new(V3Right.Root) { AllowsLearner = true });
@@ -53,8 +55,8 @@ internal sealed class MethodTable
 
             Streaming("Watch/Watch", ByKeys, calls.Watches.RunAsync, "watch"),
 
-            Unary<LeaseGrantRequest>("Lease/LeaseGrant", User, leases.GrantAsync, "lease/grant"),
-            Unary<LeaseRevokeRequest>("Lease/LeaseRevoke", User, leases.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
+            Unary<LeaseGrantRequest>("Lease/LeaseGrant", CurrentUser, leases.GrantAsync, "lease/grant"),
+            Unary<LeaseRevokeRequest>("Lease/LeaseRevoke", CurrentUser, leases.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
             Streaming("Lease/LeaseKeepAlive", ByKeys, leases.KeepAliveAsync, "lease/keepalive"),
             Unary<LeaseTimeToLiveRequest>(
                 "Lease/LeaseTimeToLive", User, leases.TimeToLiveAsync, "lease/timetolive", "kv/lease/timetolive"),
@@ -75,16 +77,14 @@ internal sealed class MethodTable
             Unary<DowngradeRequest>("Maintenance/Downgrade", RootLinearizable, maintenance.DowngradeAsync, "maintenance/downgrade"),
             Streaming("Maintenance/Snapshot", Root, calls.Backups.SendAsync, "maintenance/snapshot"),
 
-            Unary<AuthenticateRequest>("Auth/Authenticate", Anyone, auth.AuthenticateAsync, "auth/authenticate")
-                with { HasSecret = true },
+            Users(EntryKind.Authenticate, Anyone, auth.AuthenticateAsync, "auth/authenticate") with { HasSecret = true },
             Unary<AuthStatusRequest>("Auth/AuthStatus", V3RootLinearizable, auth.StatusAsync, "auth/status"),
-            Unary<AuthUserAddRequest>("Auth/UserAdd", RootLinearizable, auth.AddUserAsync, "auth/user/add") with { HasSecret = true },
-            Unary<AuthUserChangePasswordRequest>(
-                "Auth/UserChangePassword", RootLinearizable, auth.ChangePasswordAsync, "auth/user/changepw") with { HasSecret = true },
-            Unary<AuthUserGetRequest>("Auth/UserGet", OwnAuthAccess, auth.GetUserAsync, "auth/user/get"),
-            Unary<AuthUserListRequest>("Auth/UserList", RootLinearizable, auth.ListUsersAsync, "auth/user/list"),
-            Unary<AuthRoleGetRequest>("Auth/RoleGet", OwnAuthAccess, auth.GetRoleAsync, "auth/role/get"),
-            Unary<AuthRoleListRequest>("Auth/RoleList", RootLinearizable, auth.ListRolesAsync, "auth/role/list"),
+            Users(EntryKind.UserAdd, RootLinearizable, auth.AddUserAsync, "auth/user/add") with { HasSecret = true },
+            Users(EntryKind.UserChangePassword, RootLinearizable, auth.ChangePasswordAsync, "auth/user/changepw") with { HasSecret = true },
+            Users(EntryKind.UserGet, OwnAuthAccess, auth.GetUserAsync, "auth/user/get"),
+            Users(EntryKind.UserList, RootLinearizable, auth.ListUsersAsync, "auth/user/list"),
+            Users(EntryKind.RoleGet, OwnAuthAccess, auth.GetRoleAsync, "auth/role/get"),
+            Users(EntryKind.RoleList, RootLinearizable, auth.ListRolesAsync, "auth/role/list"),
             AuthChange(EntryKind.AuthEnable, "auth/enable"),
             AuthChange(EntryKind.AuthDisable, "auth/disable"),
             AuthChange(EntryKind.UserDelete, "auth/user/delete"),
@@ -110,8 +110,7 @@ internal sealed class MethodTable
         ];
         _byPath = All.ToDictionary(static method => method.Path, StringComparer.Ordinal);
 
-        V3Method AuthChange(EntryKind kind, string jsonPath) =>
-            Unary<IMessage>($"Auth/{kind}", RootLinearizable, (request, call) => auth.ChangeAsync(kind, request, call), jsonPath);
+        V3Method AuthChange(EntryKind kind, string jsonPath) => Users(kind, RootLinearizable, auth.ChangeAsync, jsonPath);
     }
 
     public IReadOnlyList<V3Method> All { get; }
@@ -156,6 +155,15 @@ internal sealed class MethodTable
 
         async ValueTask RespondAsync(object? request, V3Call call) =>
             await call.SendAsync(new KeyResponse(_headers, await handleAsync((TRequest)request!, call)));
+    }
+
+    /// <summary>Describes an Auth method. It uses the applier's decoder, for which names and passwords are bytes, as for etcd.</summary>
+    private V3Method Users(
+        EntryKind kind, Func<object?, V3Access> access, Func<V3AuthChange, V3Call, ValueTask<V3Response>> handleAsync, string jsonPath)
+    {
+        return Describe($"Auth/{kind}", [jsonPath], access, RespondAsync) with { Decode = bytes => V3AuthCodec.DecodeChange(kind, bytes) };
+
+        async ValueTask RespondAsync(object? request, V3Call call) => await call.SendAsync(await handleAsync((V3AuthChange)request!, call));
     }
 
     private V3Method Unary<TRequest>(

@@ -12,6 +12,9 @@ internal sealed record V3Access(V3Right Right)
 
     /// <summary>Whether the check follows a read index: authentication may just have been enabled, or the right revoked.</summary>
     public bool IsLinearizable { get; init; }
+
+    /// <summary>The same while v3 authentication is on, for a write whose entry is applied whatever its auth revision.</summary>
+    public bool IsLinearizableWithAuth { get; init; }
 }
 
 internal enum V3Right

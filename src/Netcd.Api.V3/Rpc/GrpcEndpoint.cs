@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
+using Netcd.Http.Requests;
 using Netcd.Http.Tls;
 
 namespace Netcd.Api.V3.Rpc;
@@ -81,12 +82,14 @@ internal sealed class GrpcEndpoint(V3Handlers calls, V3Options options)
     private static CallMetadata OriginOf(HttpContext context, DateTime deadline)
     {
         var (headers, connection) = (context.Request.Headers, context.Connection);
+        var commonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [];
         return new CallMetadata
         {
             RequiresLeader = headers[CallMetadata.LeaderHeader] is [.., "true"],
             Deadline = deadline,
             Remote = connection.RemoteIpAddress is { } address ? new IPEndPoint(address, connection.RemotePort) : null,
-            CommonNames = (context.Features[typeof(TlsPeer)] as TlsPeer)?.CommonNames ?? [],
+            CommonNames = commonNames,
+            IsRelayed = !commonNames.IsEmpty && ProxyHeaders.Names.Any(headers.ContainsKey),
             ReadCredentials = () => Encoding.UTF8.GetBytes(Last(headers["token"]) ?? Last(headers.Authorization) ?? ""),
         };
 

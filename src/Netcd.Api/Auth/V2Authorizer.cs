@@ -38,11 +38,11 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
     {
         var authVersion = member.AuthRecords.Version;
         var decision = await CheckRootAsync(exchange);
-        return decision == AccessDecision.Granted
-            && await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is null // If this fails, so does the change itself.
-            && !member.AuthRecords.IsUnchangedSince(authVersion)
-                ? await CheckRootAsync(exchange)
-                : decision;
+        return decision != AccessDecision.Granted ? decision
+            : await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is not null
+                ? IsAuthEnabled ? AccessDecision.NoQuorum : decision // Without users, the change goes on and fails with a better reason.
+            : member.AuthRecords.IsUnchangedSince(authVersion) ? decision
+            : await CheckRootAsync(exchange);
     }
 
     /// <summary>Authorizes a request for keys. Call it only if <see cref="IsAuthEnabled"/>.</summary>

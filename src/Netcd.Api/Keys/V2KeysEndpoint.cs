@@ -74,7 +74,7 @@ internal sealed class V2KeysEndpoint(
     private ValueTask AuthorizeAndExecute(HttpExchange exchange, V2Request request)
     {
         AuditEntry.Of(exchange)?.RecordOptions(request);
-        var authVersion = request.Quorum ? member.AuthRecords.Version : null;
+        var authVersion = request.Quorum || access.IsAuthEnabled ? member.AuthRecords.Version : null;
         if (!access.IsAuthEnabled)
         {
             return Dispatch(exchange, request, authVersion);
@@ -131,7 +131,7 @@ internal sealed class V2KeysEndpoint(
                 V2ResponseWriter.WriteError(exchange, V2Errors.KeyTooDeep(LengthTimesDepthMax));
                 return ValueTask.CompletedTask;
             default:
-                return WriteAsync(exchange, kind, path, request);
+                return WriteAsync(exchange, kind, path, request, authVersion);
         }
     }
 
@@ -167,29 +167,44 @@ internal sealed class V2KeysEndpoint(
     private async ValueTask ReadLinearizableAsync(
         HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion)
     {
+        if (await TryCatchUpAsync(exchange, V2RequestKind.QuorumGet, request, authVersion))
+        {
+            await ReadAsync(exchange, V2RequestKind.QuorumGet, path, request);
+        }
+    }
+
+    /// <summary>Waits for the read index, and obeys the users and roles that it brings. If false, the response is an error.</summary>
+    private async ValueTask<bool> TryCatchUpAsync(HttpExchange exchange, V2RequestKind kind, V2Request request, StoreNode? authVersion)
+    {
         if (await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is { } failed)
         {
-            WriteError(exchange, V2RequestKind.QuorumGet, failed);
-            return;
+            WriteError(exchange, kind, failed);
+            return false;
         }
 
-        // Catching up may have changed the permissions. A linearizable read must obey those, just as it must see the newest keys.
         if (!member.AuthRecords.IsUnchangedSince(authVersion)
             && access.IsAuthEnabled
             && await access.CheckKeyAsync(exchange, request.Recursive) is var decision
             && decision != AccessDecision.Granted)
         {
             WriteError(exchange, decision);
-            metrics.Failed(V2RequestKind.QuorumGet, exchange.StatusCode);
+            metrics.Failed(kind, exchange.StatusCode);
+            return false;
+        }
+
+        return true;
+    }
+
+    private async ValueTask WriteAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request, StoreNode? authVersion)
+    {
+        var started = Stopwatch.GetTimestamp();
+
+        // A v2 entry names no user, so only this member can refuse an old password.
+        if (access.IsAuthEnabled && !await TryCatchUpAsync(exchange, kind, request, authVersion))
+        {
             return;
         }
 
-        await ReadAsync(exchange, V2RequestKind.QuorumGet, path, request);
-    }
-
-    private async ValueTask WriteAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request)
-    {
-        var started = Stopwatch.GetTimestamp();
         if (guard.GuardsWrites && await guard.CheckWriteAsync(exchange) is not AccessDecision.Granted and var denial)
         {
             WriteError(exchange, denial);

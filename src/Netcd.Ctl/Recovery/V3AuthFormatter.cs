@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.GoText;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
@@ -56,5 +55,5 @@ internal static class V3AuthFormatter
         return Quote("");
     }
 
-    private static string Quote(string name) => GoQuote.Quote(Encoding.UTF8.GetBytes(name));
+    private static string Quote(string name) => GoQuote.Quote(AuthName.Encode(name));
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Netcd.Wire;
 
 namespace Netcd.Mvcc.Auth;
@@ -15,7 +14,7 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
     private const int RecordField = 100; // netcd's addition to etcd's InternalAuthenticateRequest, which etcd skips.
 
     /// <summary>Returns the SHA-256 of a text, in hex.</summary>
-    public static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    public static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(AuthName.Encode(text)));
 
     /// <summary>Encodes the body of an Authenticate entry.</summary>
     /// <param name="letters">The token for an etcd that applies the entry. Null if etcd must ignore the entry.</param>
@@ -23,8 +22,8 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
     {
         if (letters is not null)
         {
-            writer.Bytes(field: 1, Encoding.UTF8.GetBytes(User));
-            writer.Bytes(field: 3, Encoding.UTF8.GetBytes(letters));
+            writer.Bytes(field: 1, AuthName.Encode(User));
+            writer.Bytes(field: 3, AuthName.Encode(letters));
         }
 
         writer.Bytes(RecordField, Encode());
@@ -57,10 +56,10 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
             switch (reader.Field)
             {
                 case 1:
-                    user = V3AuthCodec.Text(reader.Bytes());
+                    user = AuthName.Decode(reader.Bytes());
                     break;
                 case 3:
-                    letters = V3AuthCodec.Text(reader.Bytes());
+                    letters = AuthName.Decode(reader.Bytes());
                     break;
                 default:
                     reader.Skip();
@@ -74,7 +73,7 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
     internal byte[] Encode() => V3AuthCodec.Message(writer =>
     {
         writer.Bytes(field: 1, Convert.FromHexString(Digest));
-        writer.Bytes(field: 2, Encoding.UTF8.GetBytes(User));
+        writer.Bytes(field: 2, AuthName.Encode(User));
         writer.Bytes(field: 3, Convert.FromHexString(PasswordDigest));
         writer.Varint(field: 4, (ulong)ProposedAtMs);
         writer.Varint(field: 5, (ulong)ExpiresAtMs);
@@ -92,7 +91,7 @@ public sealed record TokenRecord(string Digest, string User, string PasswordDige
                     digest = Convert.ToHexString(reader.Bytes());
                     break;
                 case 2:
-                    user = V3AuthCodec.Text(reader.Bytes());
+                    user = AuthName.Decode(reader.Bytes());
                     break;
                 case 3:
                     passwordDigest = Convert.ToHexString(reader.Bytes());

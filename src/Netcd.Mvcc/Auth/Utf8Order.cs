@@ -1,8 +1,6 @@
-using System.Text;
-
 namespace Netcd.Mvcc.Auth;
 
-/// <summary>Orders names by their UTF-8 bytes, as Go and bbolt do. That is the order of code points, not of UTF-16 units.</summary>
+/// <summary>Orders names by their bytes, as Go and bbolt do. UTF-16 units have the same order, except for surrogates.</summary>
 internal sealed class Utf8Order : IComparer<string>
 {
     public static readonly Utf8Order Instance = new();
@@ -10,8 +8,8 @@ internal sealed class Utf8Order : IComparer<string>
     public int Compare(string? x, string? y)
     {
         var common = x.AsSpan().CommonPrefixLength(y);
-        return common == x!.Length || common == y!.Length ? x.Length - y!.Length : RankOf(x[common]) - RankOf(y[common]);
+        return common == x!.Length || common == y!.Length ? x.Length - y!.Length
+            : char.IsSurrogate(x[common]) || char.IsSurrogate(y[common]) ? AuthName.Encode(x).AsSpan().SequenceCompareTo(AuthName.Encode(y))
+            : x[common] - y[common];
     }
-
-    private static int RankOf(char unit) => Rune.IsValid(unit) ? unit : unit + 0x10000; // Surrogates stand for the highest code points.
 }

@@ -2,7 +2,8 @@ using Netcd.Wire;
 
 namespace Netcd.Mvcc.Auth;
 
-/// <summary>A request that changes users or roles, or switches authentication. Its kind says which properties count.</summary>
+/// <summary>A request of the Auth service, which most often changes users or roles. Its kind says which properties count.</summary>
+/// <remarks>Names are strings of <see cref="AuthName"/>.</remarks>
 public sealed record V3AuthChange(EntryKind Kind)
 {
     public string User { get; init; } = "";

@@ -21,24 +21,24 @@ public static class V3AuthCodec
         {
             switch (kind, reader.Field)
             {
-                case (_, 1) when kind is >= EntryKind.UserAdd and <= EntryKind.UserRevokeRole:
-                    change = change with { User = Text(reader.Bytes()) };
+                case (_, 1) when kind is (>= EntryKind.UserAdd and <= EntryKind.UserRevokeRole) or EntryKind.Authenticate:
+                    change = change with { User = AuthName.Decode(reader.Bytes()) };
                     break;
                 case (_, 1) when kind is >= EntryKind.RoleAdd and <= EntryKind.RoleRevokePermission:
                 case (EntryKind.UserGrantRole or EntryKind.UserRevokeRole, 2):
-                    change = change with { Role = Text(reader.Bytes()) };
+                    change = change with { Role = AuthName.Decode(reader.Bytes()) };
                     break;
-                case (EntryKind.UserAdd or EntryKind.UserChangePassword, 2):
+                case (EntryKind.UserAdd or EntryKind.UserChangePassword or EntryKind.Authenticate, 2):
                     change = change with { Password = body[reader.BytesRange()] };
                     break;
                 case (EntryKind.UserAdd, 3):
-                    change = change with { NoPassword = DecodeNoPassword(reader.Bytes()) };
+                    change = change with { NoPassword = DecodeNoPassword(reader.Bytes(), change.NoPassword) };
                     break;
                 case (EntryKind.UserAdd, 4) or (EntryKind.UserChangePassword, 3):
-                    change = change with { HashedPassword = Text(reader.Bytes()) };
+                    change = change with { HashedPassword = AuthName.Decode(reader.Bytes()) };
                     break;
                 case (EntryKind.RoleGrantPermission, 2):
-                    change = change with { Permission = DecodePermission(reader.Bytes()) };
+                    change = change with { Permission = DecodePermission(reader.Bytes(), change.Permission.GetValueOrDefault()) };
                     break;
                 case (EntryKind.RoleRevokePermission, 2):
                     revoked = revoked with { Key = body[reader.BytesRange()] };
@@ -59,6 +59,34 @@ public static class V3AuthCodec
         return kind == EntryKind.RoleRevokePermission ? change with { Permission = new(V3PermissionType.Read, revoked) } : change;
     }
 
+    /// <summary>Encodes a change as etcd would propose it.</summary>
+    public static byte[] EncodeChange(V3AuthChange change) => Message(writer =>
+    {
+        WriteUnlessEmpty(writer, field: 1, AuthName.Encode(change.Kind >= EntryKind.RoleAdd ? change.Role : change.User));
+        switch (change.Kind)
+        {
+            case EntryKind.UserAdd:
+                WriteUnlessEmpty(writer, field: 2, change.Password.Span);
+                writer.Bytes(field: 3, change.NoPassword ? [0x08, 1] : []);
+                WriteUnlessEmpty(writer, field: 4, AuthName.Encode(change.HashedPassword));
+                break;
+            case EntryKind.UserChangePassword:
+                WriteUnlessEmpty(writer, field: 2, change.Password.Span);
+                WriteUnlessEmpty(writer, field: 3, AuthName.Encode(change.HashedPassword));
+                break;
+            case EntryKind.UserGrantRole or EntryKind.UserRevokeRole:
+                WriteUnlessEmpty(writer, field: 2, AuthName.Encode(change.Role));
+                break;
+            case EntryKind.RoleGrantPermission when change.Permission is { } granted:
+                writer.Bytes(field: 2, Encode(granted));
+                break;
+            case EntryKind.RoleRevokePermission when change.Permission is { Keys: var revoked }:
+                WriteUnlessEmpty(writer, field: 2, revoked.Key.Span);
+                WriteUnlessEmpty(writer, field: 3, revoked.End.Span);
+                break;
+        }
+    });
+
     /// <summary>Sets <see cref="V3AuthChange.IsFromNetcd"/> in a request that creates a user or a role. Returns others unchanged.</summary>
     internal static ReadOnlySpan<byte> MarkAsFromNetcd(EntryKind kind, ReadOnlySpan<byte> request) =>
         kind is EntryKind.UserAdd or EntryKind.RoleAdd
@@ -67,11 +95,11 @@ public static class V3AuthCodec
 
     internal static byte[] Encode(V3User user) => Message(writer =>
     {
-        writer.Bytes(field: 1, Encoding.UTF8.GetBytes(user.Name));
+        writer.Bytes(field: 1, AuthName.Encode(user.Name));
         WriteUnlessEmpty(writer, field: 2, Encoding.Latin1.GetBytes(user.PasswordHash));
         foreach (var role in user.Roles)
         {
-            writer.Bytes(field: 3, Encoding.UTF8.GetBytes(role));
+            writer.Bytes(field: 3, AuthName.Encode(role));
         }
 
         writer.Bytes(field: 4, user.NoPassword ? [0x08, 1] : []);
@@ -87,16 +115,16 @@ public static class V3AuthCodec
             switch (reader.Field)
             {
                 case 1:
-                    user = user with { Name = Text(reader.Bytes()) };
+                    user = user with { Name = AuthName.Decode(reader.Bytes()) };
                     break;
                 case 2:
                     user = user with { PasswordHash = Encoding.Latin1.GetString(reader.Bytes()) };
                     break;
                 case 3:
-                    roles.Add(Text(reader.Bytes()));
+                    roles.Add(AuthName.Decode(reader.Bytes()));
                     break;
                 case 4:
-                    user = user with { NoPassword = DecodeNoPassword(reader.Bytes()) };
+                    user = user with { NoPassword = DecodeNoPassword(reader.Bytes(), user.NoPassword) };
                     break;
                 default:
                     reader.Skip();
@@ -109,7 +137,7 @@ public static class V3AuthCodec
 
     internal static byte[] Encode(V3Role role) => Message(writer =>
     {
-        writer.Bytes(field: 1, Encoding.UTF8.GetBytes(role.Name));
+        writer.Bytes(field: 1, AuthName.Encode(role.Name));
         foreach (var permission in role.Permissions)
         {
             writer.Bytes(field: 2, Encode(permission));
@@ -125,10 +153,10 @@ public static class V3AuthCodec
             switch (reader.Field)
             {
                 case 1:
-                    name = Text(reader.Bytes());
+                    name = AuthName.Decode(reader.Bytes());
                     break;
                 case 2:
-                    permissions.Add(DecodePermission(reader.Bytes()));
+                    permissions.Add(DecodePermission(reader.Bytes(), earlier: default));
                     break;
                 default:
                     reader.Skip();
@@ -146,8 +174,6 @@ public static class V3AuthCodec
         return output.WrittenSpan.ToArray();
     }
 
-    internal static string Text(ReadOnlySpan<byte> utf8) => Encoding.UTF8.GetString(utf8);
-
     private static byte[] Encode(V3Permission permission) => Message(writer =>
     {
         if (permission.Type != V3PermissionType.Read)
@@ -159,10 +185,10 @@ public static class V3AuthCodec
         WriteUnlessEmpty(writer, field: 3, permission.Keys.End.Span);
     });
 
-    /// <summary>Copies the keys: a permission outlives its entry.</summary>
-    private static V3Permission DecodePermission(ReadOnlySpan<byte> data)
+    /// <summary>Copies the keys: a permission outlives its entry. As in protobuf, a repeated message adds to the earlier one.</summary>
+    private static V3Permission DecodePermission(ReadOnlySpan<byte> data, V3Permission earlier)
     {
-        var (type, keys) = (V3PermissionType.Read, default(KeyRange));
+        var (type, keys) = earlier;
         var reader = new ProtoReader(data);
         while (reader.Next())
         {
@@ -186,9 +212,8 @@ public static class V3AuthCodec
         return new V3Permission(type, keys);
     }
 
-    private static bool DecodeNoPassword(ReadOnlySpan<byte> options)
+    private static bool DecodeNoPassword(ReadOnlySpan<byte> options, bool noPassword)
     {
-        var noPassword = false;
         var reader = new ProtoReader(options);
         while (reader.Next())
         {

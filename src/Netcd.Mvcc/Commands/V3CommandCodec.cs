@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using System.Text;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
@@ -30,7 +29,7 @@ public static class V3CommandCodec
     }
 
     public static EntryHeader HeaderOf(ulong requestId, V3Identity caller, ApplyRules rules) =>
-        new(requestId, Encoding.UTF8.GetBytes(caller.User ?? ""), caller.AuthRevision, (uint)rules);
+        new(requestId, AuthName.Encode(caller.User), caller.AuthRevision, (uint)rules);
 
     public static EntryKind KindOf(MvccRequest request) => request switch
     {
@@ -130,7 +129,7 @@ public static class V3CommandCodec
         or EntryKind.RoleAdd or EntryKind.RoleDelete or EntryKind.RoleGrantPermission or EntryKind.RoleRevokePermission;
 
     private static V3Identity CallerOf(EntryHeader header) =>
-        new(header.UserName.IsEmpty ? null : Encoding.UTF8.GetString(header.UserName.Span), header.AuthRevision);
+        new(header.UserName.IsEmpty ? null : AuthName.Decode(header.UserName.Span), header.AuthRevision);
 
     private static ReadOnlyMemory<byte> EncodeNumber(ulong requestId, EntryKind field, long number, V3Identity caller)
     {

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 using Netcd.Mvcc.Auth;
 using Netcd.Wire;
 
@@ -27,8 +26,8 @@ internal static class AuthBuckets
             Settings when auth.WasEnabled =>
                 [(EnabledKey.ToArray(), [auth.IsEnabled ? (byte)1 : (byte)0]), (RevisionKey.ToArray(), Encode(auth.Revision))],
             Settings when auth.IsUsed => [(RevisionKey.ToArray(), Encode(auth.Revision))],
-            Users => auth.Users.Values.Select(static user => (Encoding.UTF8.GetBytes(user.Name), V3AuthCodec.Encode(user))),
-            Roles => auth.Roles.Values.Select(static role => (Encoding.UTF8.GetBytes(role.Name), V3AuthCodec.Encode(role))),
+            Users => auth.Users.Values.Select(static user => (AuthName.Encode(user.Name), V3AuthCodec.Encode(user))),
+            Roles => auth.Roles.Values.Select(static role => (AuthName.Encode(role.Name), V3AuthCodec.Encode(role))),
             Tokens => tokens.All.Select(static token => (Convert.FromHexString(token.Digest), token.Encode())),
             _ => [],
         };

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text;
-using System.Text.Unicode;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 
@@ -12,7 +10,7 @@ internal sealed class V3UserDirectory(MvccReader store) : IUserDirectory
     private readonly ConditionalWeakTable<V3User, UserRecord> _records = [];
 
     public UserRecord? FindUser(ReadOnlySpan<byte> name) =>
-        Utf8.IsValid(name) && store.Auth.Users.TryGetValue(Encoding.UTF8.GetString(name), out var user) && user.PasswordHash.Length > 0
+        store.Auth.Users.TryGetValue(AuthName.Decode(name), out var user) && user.PasswordHash.Length > 0
             ? _records.GetValue(
                 user, static user => new(new AuthUser { Name = user.Name, PasswordHash = user.PasswordHash, Roles = user.Roles }))
             : null;

@@ -183,7 +183,7 @@ public sealed class BackDoorTests : IDisposable
         foreach (var (name, header, expected) in ((string, string, string)[])
         [
             ("root", "X-Other", "404 200"), ("root", "X-Forwarded-For", "401 400"), ("root", "Origin", "401 400"),
-            ("alice", "X-Other", "401 403"),
+            ("root", "Forwarded", "401 400"), ("root", "X-Real-IP", "401 400"), ("root", "Via", "401 400"), ("alice", "X-Other", "401 403"),
         ])
         {
             using var client = await server.ConnectAsync(_folder.Authority.ClientOptions(_folder.Authority.Issue(name)));

@@ -53,6 +53,13 @@ public sealed class CertificateIdentityTests : IDisposable
             ];
             Assert.Equal((subject, credentials, grpcCodes), (subject, credentials, string.Join(' ', codes)));
 
+            // The certificate of a proxy proves no user. etcd knows only the mark of a grpc-gateway.
+            foreach (var mark in (string[])(isEtcd ? ["grpcgateway-accept"] : ["grpcgateway-accept", "x-forwarded-for", "via"]))
+            {
+                var relayed = keys.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("a") }, [.. headers, new(mark, "proxy")]);
+                Assert.Equal((subject, mark, credentials.Length > 0 ? codes[0] : 3), (subject, mark, await CodeOfAsync(relayed)));
+            }
+
             using var client = await TestKit.RawHttp.RawConnection.OpenAsync(
                 server.Options.Address, server.Options.SecureClientPort!.Value, authority.ClientOptions(certificate));
             var json = await client.ExchangeAsync(V3Accounts.Request("POST", "/v3/kv/put", credentials, """{"key":"YQ=="}"""));

@@ -84,6 +84,8 @@ public sealed class JwtTests : IDisposable
             (Sign("RS256", """{"username":"alice","revision":8,"exp":1}"""), Invalid),
             (Sign("RS256", """{"username":"alice","revision":8,"exp":"never"}"""), Invalid),
             (Sign("RS256", """{"username":"alice","revision":8,"nbf":9e9}"""), Invalid),
+            (Sign("RS256", """{"username":"alice","revision":8,"iat":1}"""), "OK"),
+            (Sign("RS256", """{"username":"alice","revision":8,"iat":9e9}"""), Invalid),
             (Sign("RS256", """{"username":"alice","revision":0}"""), "3 etcdserver: user name is empty"),
             (Sign("RS256", """{"username":"nobody","revision":8}"""), "7 etcdserver: permission denied"),
             (Sign("RS256", """{"username":"alice"}"""), Invalid),

@@ -47,6 +47,7 @@ public sealed class AuthTests
             AssertStatusAsync(
                 401, lagging, "PUT", "/v2/auth/users/mallory", Root, """{"user":"mallory","password":"m","roles":["root"]}"""),
             AssertStatusAsync(401, lagging, "DELETE", "/v2/auth/enable", Root),
+            AssertStatusAsync(401, lagging, "DELETE", "/v2/keys/a/x", Root),
             AssertStatusAsync(401, lagging, "DELETE", $"/v2/members/{leader.Id}", Root),
         };
         lagging.Resume();

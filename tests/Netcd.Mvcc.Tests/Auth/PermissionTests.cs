@@ -35,6 +35,25 @@ public sealed class PermissionTests
         }
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("z")]
+    [InlineData("\0")]
+    public void A_stored_permission_with_an_empty_key_allows_nothing(string end)
+    {
+        var grant = new V3AuthChange(EntryKind.RoleGrantPermission)
+        {
+            Role = "r",
+            Permission = new(V3PermissionType.ReadWrite, Text.Range("", end)),
+        };
+        var root = new V3Identity("root", _auth.Store.Auth.Revision);
+        Assert.IsType<V3Result.Done>(new MvccCommandApplier(_auth.Store, leaseTtlSecondsMin: 2)
+            .Apply(new V3Command.AuthChange(grant) { Caller = root }, hasWaiter: true, ApplyRules.StoresInvalidPermissions));
+
+        Assert.Equal(V3Error.PermissionDenied, _auth.Apply("u", Text.Put("a", "1")));
+        Assert.Equal(V3Error.PermissionDenied, _auth.Apply("u", new RangeRequest(Text.Range("\0", "b"))));
+    }
+
     [Fact]
     public void A_previous_value_needs_read_permission_also_in_a_nested_branch_that_is_not_taken()
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Api.V3.Auth;
 using Netcd.Configuration;
 using Netcd.TestKit.Processes;
 using Netcd.Tls;
@@ -41,6 +42,16 @@ public sealed class JwtKeyLoaderTests : IDisposable
     public void A_wrong_file_is_explained(string algorithm, string privateKey, string publicKey, string pattern) => Assert.Matches(
         $"^--auth-token {pattern}",
         Assert.Throws<TlsFileException>(() => JwtKeyLoader.Load("--auth-token", Settings(algorithm, privateKey, publicKey))).Message);
+
+    [Fact]
+    public void A_key_that_is_too_short_is_named_with_its_length()
+    {
+        using var rsa = RSA.Create(1024);
+
+        Assert.StartsWith("the secret has 63 of the 64 bytes", new JwtKey("HS512", new byte[63]).FindWeakness(), StringComparison.Ordinal);
+        Assert.StartsWith("the RSA key has 1024 bits", new JwtKey("RS256", rsa, canSign: true).FindWeakness(), StringComparison.Ordinal);
+        Assert.Null(new JwtKey("HS256", new byte[32]).FindWeakness());
+    }
 
     private static Dictionary<string, string> CreateFiles()
     {

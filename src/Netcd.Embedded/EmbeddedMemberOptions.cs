@@ -51,6 +51,21 @@ public sealed class EmbeddedMemberOptions
     /// </summary>
     public bool EnableV3 { get; set; } = true;
 
+    /// <summary>
+    /// How long old v3 revisions are kept (<c>--auto-compaction-retention</c>). Zero, the default, keeps them until the quota is near.
+    /// </summary>
+    public TimeSpan RetentionPeriod { get; set; }
+
+    /// <summary>How many old v3 revisions are kept, instead of a period. Applied every five minutes. Default 0: no limit.</summary>
+    public long RetentionRevisions { get; set; }
+
+    /// <summary>
+    /// The limit for v3 keys with their old revisions (<c>--quota-backend-bytes</c>); negative for none. Zero, the default, means 2 GiB
+    /// or what fits into memory. Near the limit, the member compacts the oldest revisions, whatever the retention. Writes fail only if
+    /// the current keys fill it.
+    /// </summary>
+    public long QuotaBytes { get; set; }
+
     /// <summary>The TLS settings for HTTPS client URLs; null if there are none.</summary>
     public EmbeddedTls? ClientTls { get; set; }
 

@@ -25,7 +25,8 @@ internal static class EmbeddedOptionsValidator
             .Concat(UrlList.Parse(options.AdvertiseClientUrls).Select(UrlList.ProblemOf).OfType<string>()
                 .Select(problem => $"{nameof(options.AdvertiseClientUrls)}: {problem}."))
             .Concat(ProblemsOfCluster(options))
-            .Concat(ProblemsOfTiming(options));
+            .Concat(ProblemsOfTiming(options))
+            .Concat(ProblemsOfRetention(options));
         foreach (var problem in problems)
         {
             yield return problem;
@@ -94,6 +95,24 @@ internal static class EmbeddedOptionsValidator
         if (options.SnapshotCount < 1)
         {
             yield return $"{nameof(options.SnapshotCount)} is {options.SnapshotCount}; it must be at least 1.";
+        }
+    }
+
+    private static IEnumerable<string> ProblemsOfRetention(EmbeddedMemberOptions options)
+    {
+        if (options.RetentionPeriod < TimeSpan.Zero)
+        {
+            yield return $"{nameof(options.RetentionPeriod)} is {options.RetentionPeriod}; it must not be negative.";
+        }
+
+        if (options.RetentionRevisions < 0)
+        {
+            yield return $"{nameof(options.RetentionRevisions)} is {options.RetentionRevisions}; it must not be negative.";
+        }
+
+        if (options.RetentionPeriod > TimeSpan.Zero && options.RetentionRevisions > 0)
+        {
+            yield return $"{nameof(options.RetentionPeriod)} and {nameof(options.RetentionRevisions)} are both set; choose one.";
         }
     }
 }

@@ -4,6 +4,7 @@ using Netcd.Api.V3;
 using Netcd.Host;
 using Netcd.Host.Tls;
 using Netcd.Server;
+using Netcd.Server.Compaction;
 using Netcd.Server.Membership;
 
 namespace Netcd.Embedded;
@@ -43,6 +44,9 @@ internal static class HostOptionsMapping
             HeartbeatInterval = options.HeartbeatInterval,
             ElectionTimeout = options.ElectionTimeout,
             ServesV3 = options.EnableV3,
+            CompactionRule = new CompactionRule(options.RetentionPeriod, options.RetentionRevisions),
+            CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it and clear its alarm.
+            QuotaBytes = options.QuotaBytes,
             Seed = (ulong)Random.Shared.NextInt64(),
         };
     }

@@ -137,6 +137,10 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3470, Level = LogLevel.Information, Message = "finished scheduled compaction at {Revision}")]
     public static partial void CompactionFinished(ILogger logger, long revision);
 
+    [LoggerMessage(EventId = 3475, Level = LogLevel.Information,
+        Message = "compacted the revisions before {Revision}, because the v3 store is nearly full")]
+    public static partial void CompactedNearQuota(ILogger logger, long revision);
+
     [LoggerMessage(EventId = 3024, Level = LogLevel.Warning, Message = "could not purge old files: {Reason}")]
     public static partial void PurgeFailed(ILogger logger, string reason);
 

@@ -108,6 +108,9 @@ public sealed record MemberOptions
     /// <summary>The rule for automatic compaction of v3 revisions. Default: none.</summary>
     public CompactionRule CompactionRule { get; init; } = CompactionRule.KeepAll;
 
+    /// <summary>Whether the member compacts old revisions when the quota is near, and raises NOSPACE only when none are left.</summary>
+    public bool CompactsNearQuota { get; init; }
+
     /// <summary>The checks that compare the v3 keys of the members. Default: none.</summary>
     public CorruptionCheckOptions CorruptionChecks { get; init; } = new();
 

@@ -41,7 +41,7 @@ public sealed class V3Components
         Corruption = new CorruptionMonitor(shared, Hashes);
         Users = new V3UserDirectory(Revisions);
         Passwords = new PasswordAuthenticator(Users, clock);
-        Quota = new StorageQuota(id, options, Revisions, MvccCounters, shared.Proposals, shared.Logger);
+        Quota = new StorageQuota(id, options, shared.State.Revisions, MvccCounters, shared.Proposals, shared.Logger);
         _taskOptions = options.Threads.CompletionOptions;
         LeaseClocks = new LeaseClocks(Revisions, clock, options.ElectionTimeout);
         LeaseTimes = new LeaseTtlService(

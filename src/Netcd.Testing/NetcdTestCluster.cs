@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Server;
@@ -25,12 +24,12 @@ public sealed class NetcdTestCluster : IAsyncDisposable
     private readonly List<IDisposable> _clients = [];
     private readonly NetcdClient _internalClient;
 
-    private NetcdTestCluster(int count, ILoggerFactory loggers)
+    private NetcdTestCluster(NetcdTestClusterOptions options)
     {
         Members =
         [
-            .. Enumerable.Range(1, count).Select(number =>
-                new NetcdTestMember($"n{number}", Path.Combine(_directory.FullName, $"n{number}"), _time, _partition, loggers)),
+            .. Enumerable.Range(1, options.Members).Select(number =>
+                new NetcdTestMember($"n{number}", Path.Combine(_directory.FullName, $"n{number}"), _time, _partition, options)),
         ];
         foreach (var member in Members)
         {
@@ -68,7 +67,19 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         int members = 1, ILoggerFactory? loggers = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(members, 1);
-        var cluster = new NetcdTestCluster(members, loggers ?? NullLoggerFactory.Instance);
+        return await StartAsync(new NetcdTestClusterOptions { Members = members, Loggers = loggers }, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Starts a cluster with a retention or a quota, and waits until all members are ready.</summary>
+    /// <param name="options">The number of members and their settings.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The options are invalid.</exception>
+    public static async Task<NetcdTestCluster> StartAsync(NetcdTestClusterOptions options, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Members, 1);
+        var cluster = new NetcdTestCluster(options);
         try
         {
             await Task.WhenAll(cluster.Members.Select(member => member.StartAsync(cancellationToken))).ConfigureAwait(false);

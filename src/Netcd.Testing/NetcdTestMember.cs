@@ -1,5 +1,5 @@
 using System.Net;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Embedded;
 using Netcd.Host;
 using Netcd.Raft;
@@ -17,12 +17,12 @@ public sealed class NetcdTestMember
     private readonly string _directory;
     private readonly TimeProvider _time;
     private readonly NetworkPartition _partition;
-    private readonly ILoggerFactory _loggers;
+    private readonly NetcdTestClusterOptions _cluster;
     private EmbeddedMember? _running;
 
-    internal NetcdTestMember(string name, string directory, TimeProvider time, NetworkPartition partition, ILoggerFactory loggers)
+    internal NetcdTestMember(string name, string directory, TimeProvider time, NetworkPartition partition, NetcdTestClusterOptions cluster)
     {
-        (Name, _directory, _time, _partition, _loggers) = (name, directory, time, partition, loggers);
+        (Name, _directory, _time, _partition, _cluster) = (name, directory, time, partition, cluster);
         Endpoint = new Uri(_clientPort.Url);
     }
 
@@ -87,6 +87,9 @@ public sealed class NetcdTestMember
             InitialCluster = InitialCluster,
             HeartbeatInterval = TimeSpan.FromMilliseconds(20),
             ElectionTimeout = TimeSpan.FromMilliseconds(200),
+            RetentionPeriod = _cluster.RetentionPeriod,
+            RetentionRevisions = _cluster.RetentionRevisions,
+            QuotaBytes = _cluster.QuotaBytes,
         };
         var dependencies = new HostDependencies
         {
@@ -95,7 +98,8 @@ public sealed class NetcdTestMember
             WrapInquiry = inquiry => new SkipBootstrapCheckInquiry(inquiry),
             WrapTransport = (id, receiver, transport) => new PartitionedTransport(Id = id, _partition, receiver, transport),
         };
-        _running = await Task.Run(() => EmbeddedMember.StartAsync(options, dependencies, _loggers, cancellationToken), cancellationToken)
+        var loggers = _cluster.Loggers ?? NullLoggerFactory.Instance;
+        _running = await Task.Run(() => EmbeddedMember.StartAsync(options, dependencies, loggers, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 

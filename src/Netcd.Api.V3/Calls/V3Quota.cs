@@ -47,13 +47,13 @@ internal sealed class V3Quota(Member member)
                 return reservation;
             }
 
-            if (!quota.Fits(bytes))
+            if (!quota.Fits(bytes) && !quota.TryMakeRoom(bytes))
             {
                 await quota.RaiseAlarmAsync(bytes).WaitAsync(cancellationToken);
                 break;
             }
 
-            // Backpressure: only the reservations of in-flight writes block this one, and those may end up writing nothing.
+            // Backpressure: a compaction is making room, or the writes in flight hold the rest and may end up writing nothing.
             if (member.Clock.GetElapsedTime(startedAt) >= member.RequestTimeout)
             {
                 throw RpcErrors.Of(ProposalResult.TooManyRequests);

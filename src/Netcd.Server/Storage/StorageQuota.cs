@@ -3,6 +3,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft;
+using Netcd.Server.Compaction;
 using Netcd.Server.Proposals;
 using Netcd.Server.Stats;
 using Netcd.Wire;
@@ -15,11 +16,15 @@ public sealed class StorageQuota
     /// <summary>etcd's default.</summary>
     public const long DefaultBytes = 2048 * MemoryBudget.MiB;
 
+    /// <summary>The share of the quota, or of the store's memory, from which the store is nearly full.</summary>
+    private const double NearlyFull = 0.9;
+
     private readonly MemberId _self;
     private readonly MvccReader _store;
     private readonly MvccCounters _counts;
     private readonly Proposer _proposals;
     private readonly MemoryBudget _memory;
+    private readonly QuotaCompaction? _compaction;
     private readonly ILogger _logger;
     private readonly long _configuredBytes;
     private readonly Lock _gate = new();
@@ -27,10 +32,11 @@ public sealed class StorageQuota
     private long _reservedBytes;
     private long _writesSeen;
 
-    internal StorageQuota(MemberId self, MemberOptions options, MvccReader store, MvccCounters counts, Proposer proposals, ILogger logger)
+    internal StorageQuota(MemberId self, MemberOptions options, MvccStore store, MvccCounters counts, Proposer proposals, ILogger logger)
     {
         (_self, _store, _counts, _proposals, _logger) = (self, store, counts, proposals, logger);
         (_configuredBytes, _memory) = (options.QuotaBytes, options.Memory);
+        _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
     }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
@@ -45,11 +51,13 @@ public sealed class StorageQuota
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
     /// <summary>Whether a write fits, apart from others in flight.</summary>
-    public bool Fits(long bytes)
-    {
-        var size = _store.ReadSize();
-        return (Bytes < 0 || size.Bytes + bytes < Bytes) && size.MemoryBytes + bytes < _memory.StoreBytesMax;
-    }
+    public bool Fits(long bytes) => FitsQuota(bytes, share: 1) && FitsMemory(bytes, share: 1);
+
+    /// <summary>Starts to make room for a write, if this member compacts near the quota.</summary>
+    /// <returns>Whether the write may fit soon. The caller waits and asks again.</returns>
+    public bool TryMakeRoom(long bytes) =>
+        (Bytes < 0 || MvccSize.EmptyBytes + bytes < Bytes) // Keep the history if even an empty store would refuse the write.
+        && TryCompact(bytes, share: 1);
 
     /// <summary>Reserves space if the write fits together with all others in flight.</summary>
     public SpaceReservation? TryReserve(long bytes)
@@ -99,16 +107,25 @@ public sealed class StorageQuota
         }
     }
 
-    /// <summary>Raises the alarm when writes that other members admitted fill this member's memory. Driver thread.</summary>
+    /// <summary>Reacts to writes that fill the store, including those that other members admitted. Driver thread.</summary>
     internal void Tick()
     {
         var hasGrown = _writesSeen != Writes;
         _writesSeen = Writes;
-        if (hasGrown && !IsAlarmActive && IsMemoryShort)
+        _compaction?.Tick();
+        if (hasGrown && !IsAlarmActive && !TryCompact(bytes: 0, NearlyFull) && IsMemoryShort)
         {
             _ = RaiseAlarmAsync(bytes: 0);
         }
     }
+
+    private bool FitsQuota(long bytes, double share) => Bytes < 0 || _store.ReadSize().Bytes + bytes < Bytes * share;
+
+    private bool FitsMemory(long bytes, double share) => _store.ReadSize().MemoryBytes + bytes < _memory.StoreBytesMax * share;
+
+    /// <summary>A compaction frees quota at once, but memory only after its sweep.</summary>
+    private bool TryCompact(long bytes, double share) => _compaction is { } compaction
+        && compaction.TryCompact(isNeeded: () => !FitsQuota(bytes, share) || !(compaction.IsSweeping || FitsMemory(bytes, share)));
 
     private string DescribeNeed(MvccSize size) => _memory.DescribeNeed(Math.Max(size.Bytes, size.MemoryBytes / 2));
 

@@ -25,6 +25,9 @@ public sealed class EmbeddedMemberTests
         { options => options.JoinsExisting = true, "JoinsExisting" },
         { options => options.ElectionTimeout = options.HeartbeatInterval, "ElectionTimeout" },
         { options => options.SnapshotCount = 0, "SnapshotCount" },
+        { options => options.RetentionPeriod = TimeSpan.FromHours(-1), "RetentionPeriod is" },
+        { options => options.RetentionRevisions = -1, "RetentionRevisions is" },
+        { options => (options.RetentionPeriod, options.RetentionRevisions) = (TimeSpan.FromHours(1), 1), "choose one" },
     };
 
     [Theory]

@@ -37,6 +37,31 @@ public sealed class QuotaCallTests : IAsyncLifetime
         Assert.Equal("OK", await ResultAsync(TxnAsync(Nested(new RequestOp { RequestDeleteRange = new() { Key = Key("k") } }))));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-1)] // Without a quota, only the sweep after a compaction makes room.
+    public async Task A_rewritten_key_never_fills_members_that_compact_near_the_quota(long quotaBytes)
+    {
+        await FoundAsync(options => options with { Memory = Small, QuotaBytes = quotaBytes, CompactsNearQuota = true }, "a", "b", "c");
+
+        for (var i = 0; i < 60; i++)
+        {
+            Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 200_000))));
+        }
+
+        Assert.Empty(_leader.V3.AlarmNames);
+    }
+
+    [Fact]
+    public async Task A_write_larger_than_the_quota_compacts_nothing()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 500_000, CompactsNearQuota = true }, "a");
+        await ResultAsync(TxnAsync(Put("k", 1)));
+
+        Assert.Equal(NoSpace, await ResultAsync(TxnAsync(Put("k", 600_000))));
+        Assert.Equal(-1, _leader.V3.Revisions.CompactedRevision);
+    }
+
     [Fact]
     public async Task A_kept_value_counts()
     {

@@ -1,0 +1,29 @@
+using System.Globalization;
+using Netcd.Testing;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Packages.Tests.Testing;
+
+/// <summary>Observes a test cluster from outside.</summary>
+internal static class ClusterProbe
+{
+    /// <summary>Returns the value of the first member's only series that starts with a text.</summary>
+    public static async Task<long> MetricAsync(NetcdTestCluster cluster, string series)
+    {
+        using var http = new HttpClient();
+        var lines = (await http.GetStringAsync(new Uri(cluster.Endpoints[0], "/metrics"))).Split('\n');
+        var value = lines.Single(line => line.StartsWith(series, StringComparison.Ordinal)).Split(' ')[^1];
+        return long.Parse(value, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Advances the cluster's clock in steps until a condition holds.</summary>
+    public static Task AdvanceUntilAsync(NetcdTestCluster cluster, TimeSpan step, string what, Func<Task<bool>> condition) =>
+        Poll.UntilAsync(
+            what,
+            async () =>
+            {
+                await cluster.AdvanceAsync(step);
+                return await condition() ? what : null;
+            },
+            explain: () => "");
+}

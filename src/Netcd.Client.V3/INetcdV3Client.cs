@@ -37,7 +37,9 @@ public interface INetcdV3Client
 
     /// <summary>Reports each change of a key or a range once and in order, through any outage, until canceled.</summary>
     /// <returns>An empty batch as soon as the watch is established, then the changes.</returns>
-    /// <exception cref="WatchCanceledException">Changes were compacted before they were delivered, or the watch was refused.</exception>
+    /// <exception cref="WatchCanceledException">
+    /// Changes were compacted before they were delivered, the cluster was restored, or the watch was refused.
+    /// </exception>
     IAsyncEnumerable<V3WatchBatch> WatchAsync(
         V3KeyRange range, V3WatchOptions? options = null, CancellationToken cancellationToken = default);
 

@@ -141,7 +141,7 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
         V3KeyRange range, long revision, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var request = new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = revision + 1 };
-        var responses = new ResumingWatch(invoker, request).GetAsyncEnumerator(cancellationToken);
+        var responses = new ResumingWatch(invoker, request) { ReadRevision = revision }.GetAsyncEnumerator(cancellationToken);
         await using var disposer = responses.ConfigureAwait(false);
         while (true)
         {

@@ -17,6 +17,9 @@ internal sealed class FailoverInvoker : IDisposable
     private const int BackoffMsMin = 25;
     private const int BackoffMsMax = 1000;
 
+    /// <summary>etcd sends this with the status Unknown when its leader is being deposed, or has not taken over the leases yet.</summary>
+    private const string NotPrimaryLessor = "not a primary lessor";
+
     private readonly TlsClientCertificate? _certificate;
     private readonly EndpointChannel[] _channels;
     private readonly CancellationTokenSource _disposed = new();
@@ -49,7 +52,12 @@ internal sealed class FailoverInvoker : IDisposable
     /// <summary>Returns whether the failure came from the connection or from a member that cannot serve now.</summary>
     public static bool IsTransient(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded
-        || failure.Status.DebugException is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException;
+        || failure.Status.DebugException is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException
+        || failure.Status.Detail.Contains(NotPrimaryLessor, StringComparison.Ordinal);
+
+    /// <summary>Returns whether the member failed or is overloaded, as opposed to refusing the request or its user.</summary>
+    public static bool IsMemberFault(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unknown or StatusCode.Internal or StatusCode.ResourceExhausted;
 
     public Task<T> UnaryAsync<T>(string service, string name, IMessage request, RpcPolicy policy, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new() =>
@@ -129,7 +137,7 @@ internal sealed class FailoverInvoker : IDisposable
         var (logins, failures, learners) = (0, 0, 0);
         var token = policy.IsLogin || Options.UserName is null
             ? ""
-            : _token ?? await RenewTokenAsync(refused: null, history, cancellationToken).ConfigureAwait(false);
+            : _token ?? await RenewTokenAsync(refused: null, policy, history, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -153,14 +161,14 @@ internal sealed class FailoverInvoker : IDisposable
 
             var (wasSent, detail) = (attempt.Abandon(), failure.Status.Detail);
             var isLearner = detail == V3Errors.Learner;
-            var isTransient = IsTransient(failure) || isLearner;
+            var isTransient = IsTransient(failure) || isLearner || (policy.RetriesMemberFaults && IsMemberFault(failure));
             var isUnknown = failure.StatusCode is StatusCode.Unknown or StatusCode.Internal;
             var isRefused = isLearner || (policy.RequiresLeader && detail == V3Errors.NoLeader);
             history.MayHaveBeenApplied = wasSent && !policy.IsIdempotent && !isRefused && (isTransient || isUnknown);
             cancellationToken.ThrowIfCancellationRequested();
             if (!policy.IsLogin && Options.UserName is not null && IsTokenRefused(detail, token) && logins++ < LoginsPerRequestMax)
             {
-                token = await RenewTokenAsync(token, history, cancellationToken).ConfigureAwait(false);
+                token = await RenewTokenAsync(token, policy, history, cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
@@ -199,7 +207,8 @@ internal sealed class FailoverInvoker : IDisposable
     }
 
     /// <summary>Logs in, unless a concurrent request has already replaced the refused token.</summary>
-    private async Task<string> RenewTokenAsync(string? refused, AttemptHistory history, CancellationToken cancellationToken)
+    private async Task<string> RenewTokenAsync(
+        string? refused, RpcPolicy policy, AttemptHistory history, CancellationToken cancellationToken)
     {
         await _loginLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -212,7 +221,7 @@ internal sealed class FailoverInvoker : IDisposable
             var request = new AuthenticateRequest { Name = Options.UserName, Password = Options.Password ?? "" };
             var response = await RetryAsync(
                 (attempt, token) => attempt.UnaryAsync<AuthenticateResponse>("etcdserverpb.Auth", "Authenticate", request, token),
-                RpcPolicy.Read with { IsLogin = true },
+                RpcPolicy.Read with { IsLogin = true, RetriesMemberFaults = policy.RetriesMemberFaults },
                 history,
                 cancellationToken).ConfigureAwait(false);
             V3ClientLog.LoggedIn(Logger, Options.UserName!);

@@ -17,6 +17,12 @@ internal readonly record struct RpcPolicy(bool IsIdempotent)
     /// <summary>Whether to report that a member has no leader instead of trying again.</summary>
     public bool FailsWithoutLeader { get; init; }
 
+    /// <summary>
+    /// Whether to try again after any fault of a member. For what keeps a session or a watch alive. A first request reports the fault
+    /// instead, because it may come from an endpoint that is no member at all.
+    /// </summary>
+    public bool RetriesMemberFaults { get; init; }
+
     /// <summary>Whether the request is the login, which has no token.</summary>
     public bool IsLogin { get; init; }
 }

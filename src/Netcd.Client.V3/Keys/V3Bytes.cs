@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
@@ -45,9 +46,10 @@ public readonly struct V3Bytes : IEquatable<V3Bytes>
     public static V3Bytes FromJson<T>(T value, JsonTypeInfo<T> typeInfo) =>
         new(UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, typeInfo)));
 
-    /// <summary>Deserializes the bytes as JSON.</summary>
+    /// <summary>Deserializes the bytes as JSON. A byte order mark, as editors write it, is skipped.</summary>
     /// <exception cref="JsonException">The bytes are not JSON of this type.</exception>
-    public T? ParseJson<T>(JsonTypeInfo<T> typeInfo) => JsonSerializer.Deserialize(Span, typeInfo);
+    public T? ParseJson<T>(JsonTypeInfo<T> typeInfo) =>
+        JsonSerializer.Deserialize(Span.StartsWith(Encoding.UTF8.Preamble) ? Span[Encoding.UTF8.Preamble.Length..] : Span, typeInfo);
 
     /// <summary>Decodes the bytes as UTF-8. Invalid sequences become U+FFFD.</summary>
     public override string ToString() => Bytes.ToStringUtf8();

@@ -35,7 +35,7 @@ public sealed class V3LeasesClient
     /// <summary>Renews a lease once.</summary>
     /// <exception cref="NetcdV3Exception">The lease does not exist, or the request failed.</exception>
     public async Task<LeaseKeepAliveResponse> KeepAliveOnceAsync(long id, CancellationToken cancellationToken = default) =>
-        await RenewAsync(id, _invoker.Options.RequestTimeout, cancellationToken).ConfigureAwait(false) is { TTL: > 0 } response
+        await RenewAsync(id, RpcPolicy.Read, cancellationToken).ConfigureAwait(false) is { TTL: > 0 } response
             ? response
             : throw new NetcdV3Exception(StatusCode.NotFound, V3Errors.LeaseNotFound);
 
@@ -119,7 +119,8 @@ public sealed class V3LeasesClient
             LeaseKeepAliveResponse response;
             try
             {
-                response = await RenewAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+                var policy = RpcPolicy.Read with { Timeout = timeout, RetriesMemberFaults = last is not null };
+                response = await RenewAsync(id, policy, cancellationToken).ConfigureAwait(false);
             }
             catch (NetcdV3Exception failure) when (failure.IsTransient && last is not null)
             {
@@ -139,11 +140,7 @@ public sealed class V3LeasesClient
     }
 
     /// <summary>On the wire, a stream with one request and one response is a unary call.</summary>
-    private Task<LeaseKeepAliveResponse> RenewAsync(long id, TimeSpan timeout, CancellationToken cancellationToken) =>
+    private Task<LeaseKeepAliveResponse> RenewAsync(long id, RpcPolicy policy, CancellationToken cancellationToken) =>
         _invoker.UnaryAsync<LeaseKeepAliveResponse>(
-            Service,
-            "LeaseKeepAlive",
-            new LeaseKeepAliveRequest { ID = id },
-            RpcPolicy.Read with { Timeout = timeout, RequiresLeader = true },
-            cancellationToken);
+            Service, "LeaseKeepAlive", new LeaseKeepAliveRequest { ID = id }, policy with { RequiresLeader = true }, cancellationToken);
 }

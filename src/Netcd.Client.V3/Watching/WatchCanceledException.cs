@@ -3,15 +3,33 @@ using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Watching;
 
-/// <summary>The server refused or canceled a watch, so that it cannot resume.</summary>
-/// <param name="response">The response that canceled the watch.</param>
-public sealed class WatchCanceledException(WatchResponse response) : NetcdV3Exception(
-    response.CompactRevision != 0 ? StatusCode.OutOfRange : StatusCode.FailedPrecondition,
-    response.CompactRevision != 0 ? V3Errors.Compacted : response.CancelReason)
+/// <summary>A watch cannot resume: the server refused or canceled it, or the cluster no longer has the history that it follows.</summary>
+public sealed class WatchCanceledException : NetcdV3Exception
 {
-    /// <summary>The response that canceled the watch.</summary>
-    public WatchResponse Response => response;
+    /// <summary>Creates the exception for a response of the server.</summary>
+    /// <param name="response">The response that canceled the watch.</param>
+    public WatchCanceledException(WatchResponse response)
+        : this(response, response.CompactRevision != 0 ? V3Errors.Compacted : response.CancelReason)
+    {
+    }
 
-    /// <summary>The oldest revision that can still be watched, if events were compacted; otherwise zero.</summary>
-    public long CompactRevision => response.CompactRevision;
+    private WatchCanceledException(WatchResponse response, string message)
+        : base(response.CompactRevision != 0 ? StatusCode.OutOfRange : StatusCode.FailedPrecondition, message) => Response = response;
+
+    /// <summary>The response that canceled the watch.</summary>
+    public WatchResponse Response { get; }
+
+    /// <summary>
+    /// If events were compacted, the oldest revision that can still be watched. If the cluster was restored, its revision. In both cases,
+    /// list the keys again. Otherwise zero.
+    /// </summary>
+    public long CompactRevision => Response.CompactRevision;
+
+    /// <summary>Has a <see cref="CompactRevision"/>, so that a caller who lists again after a compaction does so here too.</summary>
+    internal static WatchCanceledException AfterRestore(ResponseHeader now, long seenRevision)
+    {
+        var reason = $"the cluster was restored or replaced: the watch has seen revision {seenRevision} of another history, and the "
+            + $"cluster is at {now.Revision}. List the keys again, and start a new watch";
+        return new(new WatchResponse { Header = now, Canceled = true, CompactRevision = now.Revision, CancelReason = reason }, reason);
+    }
 }

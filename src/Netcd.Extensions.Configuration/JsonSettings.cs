@@ -7,12 +7,14 @@ namespace Netcd.Extensions.Configuration;
 /// <summary>Flattens JSON into configuration settings, as the JSON file provider does.</summary>
 internal static class JsonSettings
 {
+    private const char ByteOrderMark = '\uFEFF'; // Visual Studio writes one.
+
     private static readonly JsonDocumentOptions Options = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <exception cref="JsonException">The text is not valid JSON.</exception>
     public static Dictionary<string, string?> Read(string path, string json)
     {
-        using var document = JsonDocument.Parse(json, Options);
+        using var document = JsonDocument.Parse(json.AsMemory(json.StartsWith(ByteOrderMark) ? 1 : 0), Options);
         var settings = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
         Add(settings, path, document.RootElement);
         return settings;

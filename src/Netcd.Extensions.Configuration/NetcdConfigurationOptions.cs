@@ -9,8 +9,8 @@ public sealed class NetcdConfigurationOptions : IProviderOptions
     public NetcdClientOptions Client { get; set; } = new();
 
     /// <summary>
-    /// Whether the application may start without these settings when no member responds, the cluster rejects the request, or the keys
-    /// do not exist. Default true. If false, startup fails in these cases. Failures after startup never throw.
+    /// Whether the application may start without these settings when no member responds, the cluster rejects the request, the keys do
+    /// not exist, or a value is invalid. Default true. If false, startup fails in these cases. Failures after startup never throw.
     /// </summary>
     public bool Optional { get; set; } = true;
 

@@ -54,6 +54,13 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
                 $"There are no settings in {_reporter.Subject}, and they are not optional: {failure.Message}", failure);
         }
 
+        if (!_options.Optional && _settings.UnreadableKeys.ToList() is [_, ..] unreadable)
+        {
+            throw new InvalidOperationException(
+                $"The settings in {_reporter.Subject} are not optional, and the value of {string.Join(", ", unreadable)} is not valid "
+                + "JSON. Correct or delete it.");
+        }
+
         if (_options.ReloadOnChange)
         {
             _watchTask = Task.Run(() => WatchAsync(_stopping.Token));

@@ -9,8 +9,8 @@ public sealed class NetcdV3ConfigurationOptions : IProviderOptions
     public NetcdV3ClientOptions Client { get; set; } = new();
 
     /// <summary>
-    /// Whether the application may start without these settings when no member responds or the cluster rejects the request. Default
-    /// false: startup fails, unless <see cref="LastGoodFile"/> has settings. A prefix without keys is no failure.
+    /// Whether the application may start without these settings when no member responds, the cluster rejects the request, or a value is
+    /// invalid. Default false: startup fails, unless <see cref="LastGoodFile"/> has settings. A prefix without keys is no failure.
     /// </summary>
     public bool Optional { get; set; }
 

@@ -13,6 +13,9 @@ internal sealed class SettingsConverter(string directory, ValueFormat format, Ac
     public IReadOnlyDictionary<string, string> GoodValues => _keys.Where(key => key.Value.GoodValue is not null)
         .ToDictionary(key => key.Key, key => key.Value.GoodValue!, StringComparer.Ordinal); // Checked for null on the previous line.
 
+    /// <summary>The keys that have never had a valid value, so that their settings are missing.</summary>
+    public IEnumerable<string> UnreadableKeys => _keys.Where(key => key.Value.GoodValue is null).Select(key => key.Key);
+
     public Dictionary<string, string?> ToSettings(IReadOnlyDictionary<string, string> values)
     {
         var keys = new Dictionary<string, KeyState>(StringComparer.Ordinal);

@@ -6,8 +6,9 @@ namespace Netcd.Extensions.Configuration.Sources;
 
 /// <summary>The v3 keys below a prefix.</summary>
 /// <remarks>
+/// A prefix such as <c>/app</c> means that key and the keys below <c>/app/</c>. These are two ranges: <c>/app-secret</c> lies between them.
 /// After a failed connection attempt it lists the keys again instead of resuming the watch. The cluster may have been restored, and a
-/// watch would then wait silently for a revision in the future.
+/// watch notices that only while the revision is lower than before.
 /// </remarks>
 internal sealed class V3KeySource : IKeySource
 {
@@ -15,16 +16,16 @@ internal sealed class V3KeySource : IKeySource
     private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(5);
 
     private readonly NetcdV3Client _client;
-    private readonly V3KeyRange _range;
-    private readonly string _childPrefix;
+    private readonly V3KeyRange _children;
+    private readonly V3KeyRange? _rootKey; // Null if the prefix ends in a separator, so that the children's range covers it.
     private volatile TaskCompletionSource<NetcdV3Exception> _failedAttempt = NewSignal();
 
     public V3KeySource(string prefix, NetcdV3ClientOptions options)
     {
         Root = prefix;
-        (_childPrefix, _range) = prefix is "" or [.., '/' or ':']
-            ? (prefix, V3KeyRange.Prefix(prefix))
-            : ($"{prefix}/", V3KeyRange.Between(prefix, $"{prefix}0")); // The key itself and its children: '0' follows '/'.
+        var isOneRange = prefix is "" or [.., '/' or ':'];
+        _children = V3KeyRange.Prefix(isOneRange ? prefix : $"{prefix}/");
+        _rootKey = isOneRange ? default(V3KeyRange?) : V3KeyRange.Of(prefix);
         _client = new NetcdV3Client(options with
         {
             OnTransientFailure = failure =>
@@ -46,7 +47,7 @@ internal sealed class V3KeySource : IKeySource
         var failedAttempt = (_failedAttempt = NewSignal()).Task;
         try
         {
-            return new KeySnapshot(ValuesOf(await _client.ListAsync(_range, cancellationToken: linked.Token).ConfigureAwait(false)));
+            return new KeySnapshot((await ListAsync(linked.Token).ConfigureAwait(false)).Values);
         }
         catch (NetcdV3Exception failure)
         {
@@ -68,13 +69,15 @@ internal sealed class V3KeySource : IKeySource
         {
             try
             {
-                var listing = await _client.ListAsync(_range, cancellationToken: cancellationToken).ConfigureAwait(false);
-                await FollowAsync(listing, onKeys, cancellationToken).ConfigureAwait(false);
+                var (revision, values) = await ListAsync(cancellationToken).ConfigureAwait(false);
+                onKeys(values);
+                await FollowAsync(revision, values, onKeys, cancellationToken).ConfigureAwait(false);
                 backoff = BackoffMin;
             }
-            catch (NetcdV3Exception failure) when (failure.Message == V3Errors.Compacted)
+            catch (NetcdV3Exception failure) when (
+                failure is WatchCanceledException { CompactRevision: > 0 } or { Message: V3Errors.Compacted })
             {
-                // The next listing has the changes that were compacted.
+                // The next listing has the changes that the watch cannot deliver.
             }
             catch (NetcdV3Exception failure)
             {
@@ -91,30 +94,78 @@ internal sealed class V3KeySource : IKeySource
 
     private static TaskCompletionSource<NetcdV3Exception> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Reports a listing and the changes after it. Returns when a connection attempt has failed.</summary>
+    /// <summary>Sorts the keys, so that two keys for one setting give the same result after a watch as after a listing.</summary>
+    private async Task<(long Revision, SortedDictionary<string, string> Values)> ListAsync(CancellationToken cancellationToken)
+    {
+        var listing = await _client.ListAsync(_children, cancellationToken: cancellationToken).ConfigureAwait(false);
+        var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var entry in listing.Entries)
+        {
+            values[entry.Key.ToString()] = entry.Value.ToString();
+        }
+
+        await ReadRootKeyAsync(listing.Revision, values, cancellationToken).ConfigureAwait(false);
+        return (listing.Revision, values);
+    }
+
+    /// <summary>Reads the root key at the children's revision, so that a transaction on both is never seen in part.</summary>
+    private async Task ReadRootKeyAsync(long revision, SortedDictionary<string, string> values, CancellationToken cancellationToken)
+    {
+        if (_rootKey is { } key)
+        {
+            var found = await _client.ListAsync(key, new V3RangeOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
+            values.Remove(Root);
+            if (found.Entries is [var entry])
+            {
+                values[Root] = entry.Value.ToString();
+            }
+        }
+    }
+
+    /// <summary>Reports the changes after a listing. Returns when a connection attempt has failed, or the root key has changed.</summary>
     private async Task FollowAsync(
-        V3Listing listing, Action<IReadOnlyDictionary<string, string>> onKeys, CancellationToken cancellationToken)
+        long revision,
+        SortedDictionary<string, string> values,
+        Action<IReadOnlyDictionary<string, string>> onKeys,
+        CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var failedAttempt = (_failedAttempt = NewSignal()).Task;
-        var applying = ApplyChangesAsync(listing, onKeys, stop.Token);
-        await Task.WhenAny(applying, failedAttempt).ConfigureAwait(false);
+        var options = new V3WatchOptions { StartRevision = revision + 1 };
+        List<Task> watches = [ApplyChangesAsync(_client.WatchAsync(_children, options, stop.Token), values, onKeys, stop.Token)];
+        if (_rootKey is { } key)
+        {
+            watches.Add(WaitForChangeAsync(_client.WatchAsync(key, options, stop.Token)));
+        }
+
+        await Task.WhenAny([.. watches, failedAttempt]).ConfigureAwait(false);
         await stop.CancelAsync().ConfigureAwait(false);
         try
         {
-            await applying.ConfigureAwait(false);
+            await Task.WhenAll(watches).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
         }
     }
 
-    private async Task ApplyChangesAsync(
-        V3Listing listing, Action<IReadOnlyDictionary<string, string>> onKeys, CancellationToken cancellationToken)
+    private static async Task WaitForChangeAsync(IAsyncEnumerable<V3WatchBatch> watch)
     {
-        var values = ValuesOf(listing);
-        onKeys(values);
-        var watch = _client.WatchAsync(_range, new V3WatchOptions { StartRevision = listing.Revision + 1 }, cancellationToken);
+        await foreach (var batch in watch.ConfigureAwait(false))
+        {
+            if (batch.Changes.Count > 0)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task ApplyChangesAsync(
+        IAsyncEnumerable<V3WatchBatch> watch,
+        SortedDictionary<string, string> values,
+        Action<IReadOnlyDictionary<string, string>> onKeys,
+        CancellationToken cancellationToken)
+    {
         await foreach (var batch in watch.ConfigureAwait(false))
         {
             foreach (var change in batch.Changes)
@@ -125,35 +176,15 @@ internal sealed class V3KeySource : IKeySource
                 }
                 else
                 {
-                    Set(values, change.Entry);
+                    values[change.Entry.Key.ToString()] = change.Entry.Value.ToString();
                 }
             }
 
             if (batch.Changes.Count > 0)
             {
+                await ReadRootKeyAsync(batch.Revision, values, cancellationToken).ConfigureAwait(false);
                 onKeys(values); // A batch has whole revisions, so a transaction is never seen in part.
             }
-        }
-    }
-
-    /// <summary>Sorts the keys, so that two keys for one setting give the same result after a watch as after a listing.</summary>
-    private SortedDictionary<string, string> ValuesOf(V3Listing listing)
-    {
-        var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var entry in listing.Entries)
-        {
-            Set(values, entry);
-        }
-
-        return values;
-    }
-
-    private void Set(SortedDictionary<string, string> values, V3Entry entry)
-    {
-        var key = entry.Key.ToString();
-        if (key == Root || key.StartsWith(_childPrefix, StringComparison.Ordinal))
-        {
-            values[key] = entry.Value.ToString();
         }
     }
 }

@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Primitives;
 using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Transactions;
 using Netcd.Extensions.Configuration;
@@ -137,6 +140,45 @@ public sealed class V3ReloadTests
         await V3Users.GrantAsync(cluster.CreateV3Client(V3Users.AsRoot), "/later/");
 
         await Poll.UntilAsync("the settings are loaded", () => configuration["colour"] == "blue");
+    }
+
+    [Fact]
+    public async Task A_prefix_without_a_slash_needs_permissions_only_for_its_key_and_its_children()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        await cluster.V3Client.PutAsync("/app/colour", "1");
+        await V3Users.EnableAsync(cluster.V3Client);
+        var root = cluster.CreateV3Client(V3Users.AsRoot);
+        await root.Auth.RoleGrantPermissionAsync(new() { Name = V3Users.User, Perm = new() { Key = V3KeyRange.Of("/app").Key } });
+        using var configuration = Build(cluster, "/app", options =>
+            (options.Client, options.Format) = (V3Users.AsUser(options.Client), ValueFormat.Json));
+        var seen = new ConcurrentQueue<string>();
+        using var subscription = ChangeToken.OnChange(configuration.GetReloadToken, () => seen.Enqueue(Describe(configuration)));
+
+        await root.CommitAsync(new V3Transaction().Then(V3Operation.Put("/app", """{"Top":1}"""), V3Operation.Put("/app/colour", "2")));
+        await Poll.UntilAsync("both keys are reloaded", () => !seen.IsEmpty);
+        await root.DeleteAsync("/app");
+        await Poll.UntilAsync("the deletion is reloaded", () => seen.Count > 1);
+
+        Assert.Equal(["Top=1 colour=2", "colour=2"], seen);
+        Assert.Empty(_errors);
+    }
+
+    [Fact]
+    public async Task JSON_may_have_a_byte_order_mark_and_an_invalid_value_fails_startup_unless_it_is_optional()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        await cluster.V3Client.PutAsync("/app/Logging", "\uFEFF{\"Level\": \"Warning\"}\r\n");
+        await cluster.V3Client.PutAsync("/app/Mail", "{");
+
+        var failure = Assert.Throws<InvalidOperationException>(() => Build(cluster, "/app/", options => options.Format = ValueFormat.Json));
+        using var optional = Build(cluster, "/app/", options => (options.Format, options.Optional) = (ValueFormat.Json, true));
+
+        Assert.Contains("the value of /app/Mail is not valid JSON", failure.Message, StringComparison.Ordinal);
+        Assert.Equal("Logging:Level=Warning", Describe(optional));
+        var contract =
+            (JsonTypeInfo<Dictionary<string, string>>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Dictionary<string, string>));
+        Assert.Equal("Warning", (await cluster.V3Client.GetJsonAsync("/app/Logging", contract))?["Level"]);
     }
 
     private static string Describe(ConfigurationRoot configuration) => string.Join(

@@ -9,6 +9,6 @@ public enum ProcessSignal
     /// <summary>SIGINT, or Ctrl-C.</summary>
     Interrupt = 2,
 
-    /// <summary>SIGTERM. On Windows: Ctrl-Break, a closed console, a shutdown, or a request to stop the service.</summary>
+    /// <summary>SIGTERM. On Windows: Ctrl-Break, a closed console, or the stop of the service, also for a shutdown.</summary>
     Terminate = 15,
 }

@@ -78,6 +78,15 @@ internal static class SchannelKeys
             : certificate;
     }
 
+    /// <summary>Removes all keys from the user's store. No TLS handshake succeeds afterwards.</summary>
+    public static void RemoveAll()
+    {
+        foreach (var (copy, _) in Copies)
+        {
+            copy.Dispose();
+        }
+    }
+
     private static X509Certificate2 Import(byte[] pkcs12)
     {
         try
@@ -94,13 +103,7 @@ internal static class SchannelKeys
 
     private static ConditionalWeakTable<X509Certificate2, object?> CreateTable()
     {
-        AppDomain.CurrentDomain.ProcessExit += static (_, _) =>
-        {
-            foreach (var (copy, _) in Copies)
-            {
-                copy.Dispose();
-            }
-        };
+        AppDomain.CurrentDomain.ProcessExit += static (_, _) => RemoveAll();
         return [];
     }
 }

@@ -24,7 +24,10 @@ internal sealed class WindowsProcess : SystemProcess
         return process.HandleCount;
     }
 
-    /// <remarks>.NET maps SIGINT to Ctrl-C, SIGQUIT to Ctrl-Break, SIGHUP to a closed console, and SIGTERM to a shutdown.</remarks>
+    /// <remarks>
+    /// .NET maps SIGINT to Ctrl-C, SIGQUIT to Ctrl-Break, SIGHUP to a closed console, and SIGTERM to the shutdown event. A program in a
+    /// user's console never gets that event: Windows ends it at logoff, before the shutdown.
+    /// </remarks>
     public override IDisposable Handle(ProcessSignal signal, Action handler) => signal switch
     {
         ProcessSignal.Terminate when WindowsService.IsRunning => WindowsService.StopRequested.Register(handler),

@@ -26,7 +26,9 @@ public static unsafe class WindowsService
     private const uint ServiceSpecificError = 1066;
 
     private static readonly CancellationTokenSource StopSource = new();
+    private static readonly Lock ReportGate = new();
     private static Func<int>? _body;
+    private static uint _state;
     private static nint _service;
     private static int _exitCode;
 
@@ -55,6 +57,7 @@ public static unsafe class WindowsService
         _service = Advapi32.RegisterServiceHandler(arguments[0], &HandleControl, context: 0);
         Report(Running);
         _exitCode = _body!(); // Run has set it.
+        SchannelKeys.RemoveAll(); // Windows may end the process as soon as it has reported "stopped", before any exit handler runs.
         Report(Stopped);
     }
 
@@ -70,13 +73,26 @@ public static unsafe class WindowsService
         return control is Stop or Shutdown or Interrogate ? 0 : NotImplemented;
     }
 
-    private static void Report(uint state) => Advapi32.SetServiceStatus(_service, new Advapi32.ServiceStatus
+    /// <summary>Reports nothing after "stopped": that closes the status handle, and a later call can crash the process.</summary>
+    private static void Report(uint state)
     {
-        Type = OwnProcess,
-        State = state,
-        ControlsAccepted = state == Running ? AcceptStopAndShutdown : 0,
-        Win32ExitCode = _exitCode == 0 ? 0 : ServiceSpecificError,
-        ServiceExitCode = _exitCode,
-        WaitHintMs = state == StopPending ? StopWaitHintMs : 0,
-    });
+        lock (ReportGate)
+        {
+            if (_state == Stopped)
+            {
+                return;
+            }
+
+            _state = state;
+            Advapi32.SetServiceStatus(_service, new Advapi32.ServiceStatus
+            {
+                Type = OwnProcess,
+                State = state,
+                ControlsAccepted = state == Running ? AcceptStopAndShutdown : 0,
+                Win32ExitCode = _exitCode == 0 ? 0 : ServiceSpecificError,
+                ServiceExitCode = _exitCode,
+                WaitHintMs = state == StopPending ? StopWaitHintMs : 0,
+            });
+        }
+    }
 }

@@ -2,7 +2,7 @@
 # Plays faults of all kinds against a cluster of real processes under load and checks what its clients were told:
 #   eng/chaos.sh [--seed N] [--members 3|5] [--etcds 0..N] [--seconds N]
 # Default: a new seed, three members, all netcd, 900 seconds. The seed decides the faults; a failure prints the command again.
-# The etcds are 3.5 with an odd seed, and 3.4 with an even one.
+# With an odd seed, v3 authentication is on and the etcds are 3.5. With an even one they are 3.4.
 # NETCD_PROGRAM names another netcd than the one that is built here, such as the file that is installed.
 # As root it also fills disks. What the members log is kept in the directory that NETCD_E2E_LOGS names, if it is set.
 set -eu

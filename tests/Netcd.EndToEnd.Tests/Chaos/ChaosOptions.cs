@@ -20,6 +20,12 @@ internal sealed record ChaosOptions
     /// <summary>Whether those are etcd 3.5 rather than 3.4. Odd seeds choose it.</summary>
     public bool HasEtcd35 => Seed % 2 != 0;
 
+    /// <summary>Whether v3 authentication is on. Odd seeds choose it.</summary>
+    public bool HasUsers => Seed % 2 != 0;
+
+    /// <summary>Whether clients take locks. etcd 3.4 grants one to a waiter whose lease has ended.</summary>
+    public bool HasLocks => Etcds == 0 || HasEtcd35;
+
     /// <summary>How long faults are injected, excluding setup and verification.</summary>
     public TimeSpan Duration { get; } =
         TimeSpan.FromSeconds(ReadInt("NETCD_CHAOS_SECONDS") ?? LongRun.Choose(SecondsInCi, SecondsInLongRun));

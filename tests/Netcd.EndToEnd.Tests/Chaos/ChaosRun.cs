@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Chaos.Faults;
 using Netcd.EndToEnd.Tests.Chaos.Load;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
+using Netcd.EndToEnd.Tests.Cluster.Mixed;
 using Netcd.EndToEnd.Tests.Cluster.Running;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
@@ -33,12 +34,13 @@ internal sealed class ChaosRun : IAsyncDisposable
     private readonly SortedDictionary<string, int> _faultCounts = new(StringComparer.Ordinal);
     private readonly List<string> _faultLog = [];
     private int _etcdExits;
+    private int _faultsUnderNetcd;
 
     private ChaosRun(ChaosOptions options, Action<string> report, SmallDisks disks, ProcessCluster cluster)
     {
         (_options, _report, _disks, _cluster) = (options, report, disks, cluster);
         _random = new Random(options.Seed);
-        _load = new ChaosLoad(cluster, options.Seed);
+        _load = new ChaosLoad(cluster, options);
         _copies = new RestoredCopies(_load.ObservedIndexes.HighestOf);
     }
 
@@ -59,7 +61,14 @@ internal sealed class ChaosRun : IAsyncDisposable
                 HasCuttableLinks = true,
                 SnapshotCount = SnapshotCount,
                 DataDirectoryOf = disks.DirectoryOf,
+                ExtraFlags = options.HasUsers ? ["--enable-v2", "--bcrypt-cost=4"] : [],
             });
+            if (options.HasUsers)
+            {
+                await cluster.Members[0].EnableAuthAsync();
+                await (await cluster.Members[0].AsAsync("root")).CallAsync("auth/role/grant", SecuredCluster.Permission("app", "/", "0"));
+            }
+
             return new ChaosRun(options, report, disks, cluster);
         }
         catch
@@ -72,12 +81,16 @@ internal sealed class ChaosRun : IAsyncDisposable
     /// <summary>Injects faults in sequence, one or two at a time. After each, the cluster must make progress.</summary>
     public async Task InjectFaultsAsync()
     {
-        var source = new ChaosFaultGenerator(_cluster, _disks, _copies, _random, RecoveryTimeout);
+        var source = new ChaosFaultGenerator(_cluster, _disks, _copies, _random, RecoveryTimeout)
+        {
+            Secured = _options.HasUsers ? new SecuredMembership(_cluster, RecoveryTimeout) : null,
+        };
         var clock = Stopwatch.StartNew();
         try
         {
             while (clock.Elapsed < _options.Duration)
             {
+                await AlternateLeadershipAsync();
                 await InjectNextAsync(source);
                 ThrowIfLoadFaulted();
             }
@@ -119,8 +132,8 @@ internal sealed class ChaosRun : IAsyncDisposable
         [
             .. v2History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // etcd expires keys by its own clock.
             .. _copies.All.Select(copy => RestoreChecker.Check(copy, events, v2History.Operations)),
-            .. v3History.Check(MaxHeartbeatDelay),
-            _options.Etcds == 0 ? _load.V3.Locks.Check() : Verdict.Good, // Beside etcds, nobody takes locks.
+            .. v3History.Check(_options.Etcds == 0 ? MaxHeartbeatDelay : null), // A leading etcd that was paused revokes leases early.
+            _options.HasLocks ? _load.V3.Locks.Check() : Verdict.Good,
         ];
         if (verdicts.FirstOrDefault(verdict => verdict.Violation is not null) is { } bad)
         {
@@ -139,6 +152,24 @@ internal sealed class ChaosRun : IAsyncDisposable
         await _cluster.DisposeAsync();
         _copies.Dispose();
         _disks.Dispose();
+    }
+
+    /// <summary>Beside etcds, has a netcd lead before every other fault, and an etcd before the rest.</summary>
+    private async Task AlternateLeadershipAsync()
+    {
+        if (_options.Etcds == 0 || _options.Etcds == _options.Members)
+        {
+            return;
+        }
+
+        var (leader, wantsNetcd) = (await _cluster.LeaderAsync(), _faultLog.Count % 2 == 0);
+        var wanted = _cluster.Members.First(member => member.Program == TestServers.Netcd == wantsNetcd);
+        if (leader.Program != wanted.Program)
+        {
+            await _load.V3.TryMoveLeaderAsync(leader, wanted);
+        }
+
+        _faultsUnderNetcd += (await _cluster.LeaderAsync()).Program == TestServers.Netcd ? 1 : 0;
     }
 
     private async Task InjectNextAsync(ChaosFaultGenerator source)
@@ -250,7 +281,12 @@ internal sealed class ChaosRun : IAsyncDisposable
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
             + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
         _report($"{v2History}; at most {longestMs} ms without an acknowledged write");
-        _report($"v3: {v3History}; {_load.V3.Locks}");
+        _report($"v3: {v3History}; {_load.V3.Locks}; {_load.V3.OddCount} oddly encoded requests; users: {_options.HasUsers}");
+        if (_options.Etcds > 0)
+        {
+            _report($"a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
+        }
+
         _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");
     }
 

@@ -34,6 +34,13 @@ public sealed record RawRequest(string Method, byte[] Bytes)
         return new RawRequest(method, Encoding.Latin1.GetBytes(head.Append("\r\n").Append(body).ToString()));
     }
 
+    /// <summary>Returns this request with one more header.</summary>
+    public RawRequest WithHeader(string name, string value)
+    {
+        var headers = Array.IndexOf(Bytes, (byte)'\n') + 1;
+        return this with { Bytes = [.. Bytes[..headers], .. Encoding.Latin1.GetBytes($"{name}: {value}\r\n"), .. Bytes[headers..]] };
+    }
+
     private static IEnumerable<(string Name, string Value)> WithDefaultHeaders(
         IReadOnlyList<(string Name, string Value)> headers,
         string? body)

@@ -19,6 +19,9 @@ internal sealed class ChaosFaultGenerator(
 
     private static readonly ServerProgram Netcd = TestServers.Netcd;
 
+    /// <summary>Changes the members of a cluster with v3 authentication; null in one without.</summary>
+    public SecuredMembership? Secured { get; init; }
+
     /// <summary>Returns a process, disk or clock fault.</summary>
     public async Task<ChaosFault> NextMemberFaultAsync()
     {
@@ -140,12 +143,12 @@ internal sealed class ChaosFaultGenerator(
         $"{victim.Name} removed, wiped and added again",
         async () =>
         {
-            await cluster.RemoveAsync(victim, timeout);
+            await (Secured?.RemoveAsync(victim) ?? cluster.RemoveAsync(victim, timeout));
             await victim.WaitForExitAsync();
         },
         async () =>
         {
-            await cluster.AddAgainAsync(victim, timeout);
+            await (Secured?.AddAgainAsync(victim) ?? cluster.AddAgainAsync(victim, timeout));
             await WaitUntilJoinedAsync(victim);
         });
 

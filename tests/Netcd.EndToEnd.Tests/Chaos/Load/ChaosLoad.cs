@@ -29,13 +29,14 @@ internal sealed class ChaosLoad : IAsyncDisposable
     private readonly Task _watching;
     private readonly Task _working;
 
-    public ChaosLoad(ProcessCluster cluster, int seed)
+    public ChaosLoad(ProcessCluster cluster, ChaosOptions options)
     {
+        var seed = options.Seed;
         _cluster = cluster;
         _clients = [.. Enumerable.Range(0, ClientCount).Select(number =>
             new V2ChaosClient(cluster, _history, ObservedIndexes, Microseconds, $"c{number}", seed + number))];
         _watchers = [.. cluster.Members.Select(member => new MemberWatcher(member, RootKey))];
-        V3 = new V3ChaosLoad(cluster, seed, Microseconds);
+        V3 = new V3ChaosLoad(cluster, options, Microseconds);
         _watching = Task.WhenAll(
         [
             .. _watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(_stopWatching.Token))),

@@ -57,7 +57,7 @@ internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf)
     /// <summary>Runs a copy as a single-member cluster on its own ports.</summary>
     public async Task RestoreAsync(DirectoryCopy copy)
     {
-        var options = new ServerOptions { Name = copy.Name, DataDir = copy.Path, Extra = ["--force-new-cluster"] };
+        var options = new ServerOptions { Name = copy.Name, DataDir = copy.Path, Extra = ["--force-new-cluster", "--enable-v2"] };
         using (var first = await ServerProcess.StartAsync(TestServers.Netcd, options))
         {
             await RecordContentsAsync(copy, first);
@@ -68,7 +68,7 @@ internal sealed class RestoredCopies(Func<ProcessMember, ulong> observedIndexOf)
 
         // A plain copy keeps its member's IDs, and etcd would contact the old peers before it learns that it is alone.
         var program = copy.IsBackup ? TestServers.Etcd : TestServers.Netcd;
-        using (var second = await ServerProcess.StartAsync(program, options with { Extra = [] }))
+        using (var second = await ServerProcess.StartAsync(program, options with { Extra = ["--enable-v2"] }))
         {
             await RecordContentsAsync(copy, second);
             var marker = await second.GetAsync(MarkerKey);

@@ -147,14 +147,19 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Adds a removed member again, with the same name and URLs and an empty data directory.</summary>
     public async Task AddAgainAsync(ProcessMember removed, TimeSpan deadline)
     {
+        TrackAgain(removed);
+        await AddAsync(removed, deadline);
+    }
+
+    /// <summary>Wipes a removed member, and tracks it as part of the cluster again.</summary>
+    public void TrackAgain(ProcessMember removed)
+    {
         removed.Wipe();
         lock (_members)
         {
             _removed.Remove(removed);
             _members.Add(removed);
         }
-
-        await AddAsync(removed, deadline);
     }
 
     /// <summary>Removes a member through another one. The removed process is left to exit by itself.</summary>

@@ -23,7 +23,13 @@ internal sealed class V3ChaosClient(
     private long _lease;
     private int _count;
 
-    public required bool UsesLeases { get; init; }
+    public required ChaosLogin App { get; init; }
+
+    /// <summary>The user that compacts.</summary>
+    public required ChaosLogin Root { get; init; }
+
+    /// <summary>True beside etcds: one that was paused as the leader revokes leases early.</summary>
+    public required bool MayLoseLeasesEarly { get; init; }
 
     /// <summary>Runs until canceled, starting at most one operation per <paramref name="interval"/>.</summary>
     public async Task RunAsync(TimeSpan interval, CancellationToken stop)
@@ -37,7 +43,7 @@ internal sealed class V3ChaosClient(
                 < 18 => PutAsync(V3ChaosKeys.Pick(_random), lease: 0),
                 < 26 => TransactAsync(),
                 < 30 => DeleteAsync(V3ChaosKeys.Pick(_random)),
-                < 32 when UsesLeases => GrantAsync(),
+                < 32 => GrantAsync(),
                 < 35 when _lease != 0 => RenewAsync(),
                 < 39 when _lease != 0 => PutAsync(V3ChaosKeys.PickWithLease(_random), _lease),
                 _ => CompactAsync(),
@@ -142,7 +148,8 @@ internal sealed class V3ChaosClient(
     private async Task RenewAsync()
     {
         var (sentAt, until) = (now(), leases.GuaranteedUntil(_lease));
-        if (await CallAsync("lease/keepalive", new JsonObject { ["ID"] = _lease }) is not { Response: { } response })
+        if (await CallAsync("lease/keepalive", new JsonObject { ["ID"] = _lease }) is not { Response: { } response }
+            || response["error"] is not null)
         {
             return;
         }
@@ -153,7 +160,7 @@ internal sealed class V3ChaosClient(
             return;
         }
 
-        if (now() < until)
+        if (now() < until && !MayLoseLeasesEarly)
         {
             throw new InvalidDataException(
                 $"Lease {_lease} was said to be over before {now()}, and was to last until {until}: {response.ToJsonString()}");
@@ -173,7 +180,8 @@ internal sealed class V3ChaosClient(
     /// <returns>Whether the request was sent, and the response unless it is an error. After most errors the outcome is unknown.</returns>
     private async Task<(bool IsSent, JsonNode? Response, int Status)> CallAsync(string method, JsonObject message)
     {
-        var (isSent, response) = await _connections.TryExchangeAsync(_connections.Choose(), V3Json.Request(method, message));
+        var login = method == "kv/compaction" ? Root : App;
+        var (isSent, response) = await login.TryExchangeAsync(_connections, _connections.Choose(), V3Json.Request(method, message));
         var json = response?.Status == 200 ? V3Json.Parse(response.Body) : null;
         _revision = Math.Max(_revision, V3Json.RevisionOf(json));
         return (isSent, json, response?.Status ?? 0);

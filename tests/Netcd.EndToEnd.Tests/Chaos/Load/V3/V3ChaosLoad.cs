@@ -9,33 +9,54 @@ namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 
 /// <summary>The v3 workload of a chaos run: clients on all members and a watch on each.</summary>
 /// <param name="cluster">The cluster.</param>
-/// <param name="seed">Determines the clients' operations.</param>
+/// <param name="options">Its seed determines the clients' operations.</param>
 /// <param name="microseconds">Converts a Stopwatch timestamp to the history's time.</param>
-internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, long> microseconds) : IDisposable
+internal sealed class V3ChaosLoad(ProcessCluster cluster, ChaosOptions options, Func<long, long> microseconds) : IDisposable
 {
     private const int ClientCount = 3;
 
     private readonly HistoryRecorder _history = new();
     private readonly LeaseDeadlineTracker _leases = new();
-    private readonly V3ChaosWatcher[] _watchers = [.. cluster.Members.Select(member => new V3ChaosWatcher(member))];
+    private readonly ChaosLogin _app = new(options.HasUsers ? "app" : null);
+    private readonly ChaosLogin _root = new(options.HasUsers ? "root" : null);
+    private V3ChaosWatcher[] _watchers = [];
     private V3ChaosClient[] _clients = [];
+    private OddChaosClient? _odd;
 
     public LockHistory Locks { get; } = new();
 
+    /// <summary>How many oddly encoded requests were accepted.</summary>
+    public int OddCount => _odd?.AcceptedCount ?? 0;
+
     public Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
-        // An etcd that was paused as the leader revokes leases early, and 3.4 grants a lock to a waiter whose lease has ended.
-        var usesLeases = cluster.Members.All(static member => member.Program == TestServers.Netcd);
-        _clients = [.. Enumerable.Range(0, ClientCount).Select(
-            number => new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number) { UsesLeases = usesLeases })];
-        var contenders = Enumerable.Range(ClientCount, usesLeases ? ClientCount : 0).Select(number => Task.Run(
-            () => new V3ChaosLocker(cluster, Locks, seed + number).RunAsync(stop), CancellationToken.None));
-        return Task.WhenAll(
-            _clients.Select(client => Task.Run(() => client.RunAsync(interval, stop), CancellationToken.None)).Concat(contenders));
+        var seed = options.Seed;
+        _odd = new OddChaosClient(cluster, _root, seed);
+        _clients = [.. Enumerable.Range(0, ClientCount).Select(number =>
+            new V3ChaosClient(cluster, _history, _leases, Now, number, seed + number)
+            {
+                App = _app,
+                Root = _root,
+                MayLoseLeasesEarly = options.Etcds > 0,
+            })];
+        IEnumerable<Func<Task>> runs =
+        [
+            .. _clients.Select(client => (Func<Task>)(() => client.RunAsync(interval, stop))),
+            .. Enumerable.Range(ClientCount, options.HasLocks ? ClientCount : 0).Select(
+                number => (Func<Task>)(() => new V3ChaosLocker(cluster, Locks, _app, seed + number).RunAsync(stop))),
+            () => _odd.RunAsync(stop),
+        ];
+        return Task.WhenAll(runs.Select(run => Task.Run(run, CancellationToken.None)));
     }
 
-    public Task WatchAsync(CancellationToken stop) =>
-        Task.WhenAll(_watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(stop), CancellationToken.None)));
+    public Task WatchAsync(CancellationToken stop)
+    {
+        _watchers = [.. cluster.Members.Select(member => new V3ChaosWatcher(member, _app))];
+        return Task.WhenAll(_watchers.Select(watcher => Task.Run(() => watcher.WatchAsync(stop), CancellationToken.None)));
+    }
+
+    public Task TryMoveLeaderAsync(ProcessMember leader, ProcessMember wanted) =>
+        TryCallAsync(leader, V3Json.Request("maintenance/transfer-leadership", new JsonObject { ["targetID"] = $"{wanted.V3Id()}" }));
 
     /// <summary>Returns whether a write that started after the given time has been acknowledged.</summary>
     public bool HasWrittenSince(long time) =>
@@ -62,6 +83,7 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, l
         var revision = V3Json.RevisionOf(responses[0]);
         Assert.All(responses, response => Assert.Equal($"{responses[0]["kvs"]?.ToJsonString()}", $"{response["kvs"]?.ToJsonString()}"));
         await AssertHashesAsync(revision);
+        Assert.NotEqual(0, OddCount);
         return new ObservedHistory
         {
             Operations = [.. _history.ToHistory().Select(_leases.WithLeaseTtl)],
@@ -113,7 +135,7 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, l
         var result = await ChildProcess.RunAsync(
             "/usr/bin/etcdctl",
             ["--endpoints", string.Join(',', cluster.Members.Select(member => member.Options.ClientUrl)), "endpoint",
-                "hashkv", "--rev", $"{revision}", "-w", "json"],
+                "hashkv", "--rev", $"{revision}", "-w", "json", .. options.HasUsers ? ["--user", "root:root"] : (string[])[]],
             new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
         Assert.True(result.Status == 0, result.Output + result.Errors);
         var hashes = JsonNode.Parse(result.Output)!.AsArray(); // Not null, because the command succeeded.
@@ -121,16 +143,11 @@ internal sealed class V3ChaosLoad(ProcessCluster cluster, int seed, Func<long, l
         Assert.Single(hashes.Select(hash => $"{hash?["HashKV"]?["hash"]} compacted at {hash?["HashKV"]?["compact_revision"]}").Distinct());
     }
 
-    private static async Task<JsonNode?> TryCallAsync(ProcessMember member, RawRequest request)
+    private async Task<JsonNode?> TryCallAsync(ProcessMember member, RawRequest request)
     {
-        try
-        {
-            var response = await member.SendAsync(request);
-            return response.Status == 200 ? V3Json.Parse(response.Body) : null;
-        }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
-        {
-            return null;
-        }
+        using var connections = new ClientConnections(cluster, new Random(options.Seed));
+        return await _root.TryExchangeAsync(connections, member, request) is (_, { Status: 200 } response)
+            ? V3Json.Parse(response.Body)
+            : null;
     }
 }

@@ -4,7 +4,7 @@ using Netcd.EndToEnd.Tests.Cluster.Running;
 namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 
 /// <summary>Takes one lock again and again through random members, each time with a new lease, and writes while it holds it.</summary>
-internal sealed class V3ChaosLocker(ProcessCluster cluster, LockHistory history, int seed)
+internal sealed class V3ChaosLocker(ProcessCluster cluster, LockHistory history, ChaosLogin login, int seed)
 {
     private const string Name = "/lock";
 
@@ -27,8 +27,8 @@ internal sealed class V3ChaosLocker(ProcessCluster cluster, LockHistory history,
         }
     }
 
-    private static async Task<JsonNode?> CallAsync(ClientConnections connections, string method, JsonObject message) =>
-        await connections.TryExchangeAsync(connections.Choose(), V3Json.Request(method, message)) is (_, { Status: 200 } response)
+    private async Task<JsonNode?> CallAsync(ClientConnections connections, string method, JsonObject message) =>
+        await login.TryExchangeAsync(connections, connections.Choose(), V3Json.Request(method, message)) is (_, { Status: 200 } response)
             ? V3Json.Parse(response.Body)
             : null;
 

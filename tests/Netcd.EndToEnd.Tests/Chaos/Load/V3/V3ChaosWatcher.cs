@@ -10,7 +10,7 @@ namespace Netcd.EndToEnd.Tests.Chaos.Load.V3;
 /// Watches all v3 keys on one member across its restarts, always resuming after the last revision received. If that revision is
 /// compacted, a new segment of events starts.
 /// </summary>
-internal sealed class V3ChaosWatcher(ProcessMember member)
+internal sealed class V3ChaosWatcher(ProcessMember member, ChaosLogin login)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
@@ -62,7 +62,7 @@ internal sealed class V3ChaosWatcher(ProcessMember member)
 
     private async Task FollowAsync(RawConnection connection)
     {
-        await connection.SendAsync(V3Json.WatchAll(_revision + 1).Bytes);
+        await connection.SendAsync(login.Sign(V3Json.WatchAll(_revision + 1)).Bytes);
         if ((await connection.ReadHeadAsync()).Status != 200)
         {
             return; // The member is still starting.
@@ -80,7 +80,13 @@ internal sealed class V3ChaosWatcher(ProcessMember member)
             line = "";
             if (response?["canceled"] is not null)
             {
-                SkipTo(V3Json.RevisionOf(V3Json.Parse((await member.SendAsync(V3Json.ReadAll())).Body)));
+                // Without a compact revision, the token was rejected. The clients renew it.
+                if (response["compact_revision"] is not null
+                    && await member.SendAsync(login.Sign(V3Json.ReadAll())) is { Status: 200 } all)
+                {
+                    SkipTo(V3Json.RevisionOf(V3Json.Parse(all.Body)));
+                }
+
                 return;
             }
 

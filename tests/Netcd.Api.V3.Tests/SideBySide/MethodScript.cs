@@ -37,9 +37,13 @@ internal sealed class MethodScript(V3Server server, RequestCoverage coverage)
     {
         coverage.Record(request);
         var response = await (asJson && request is not HashKVRequest ? server.PostAsync(request) : server.CallAsync(request));
-        // Omit the member list, which is sorted by server-specific IDs.
-        _transcript.Add(
-            $"{request.Descriptor.Name} {request}: {(request is MemberAddRequest ? response.Split("\"members\"")[0] : response)}");
+        if (request is MemberAddRequest)
+        {
+            // Omit the member list, which is sorted by server-specific IDs, and the reason that netcd adds to a refusal.
+            response = response.Split("\"members\"")[0].Split(",\"reason\":")[0].TrimEnd('}');
+        }
+
+        _transcript.Add($"{request.Descriptor.Name} {request}: {response}");
     }
 
     private static IEnumerable<IMessage> Keys()

@@ -13,6 +13,7 @@ public sealed class ReferenceTests
         ["Netcd.Raft"] = ["Netcd.Wire"],
         ["Netcd.GoText"] = [],
         ["Netcd.Platform"] = [],
+        ["Netcd.Srv"] = [],
         ["Netcd.Client"] = [],
         ["Netcd.Client.V3"] = [],
 
@@ -41,7 +42,7 @@ public sealed class ReferenceTests
         ["Netcd.Ctl"] =
         [
             "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk",
-            "Netcd.Server", "Netcd.Platform",
+            "Netcd.Server", "Netcd.Platform", "Netcd.Srv",
         ],
 
         // The v3 API.
@@ -67,6 +68,7 @@ public sealed class ReferenceTests
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
             "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
+            "Netcd.Srv",
         ],
 
         // Its package carries the executable.

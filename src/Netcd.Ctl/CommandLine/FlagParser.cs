@@ -6,59 +6,37 @@ namespace Netcd.Ctl.CommandLine;
 /// <summary>Parses flags as etcdctl does: with Go's flag syntax, and also after the positional arguments.</summary>
 internal static class FlagParser
 {
-    private const string UnknownFlagPrefix = "flag provided but not defined: -";
-
     /// <summary>Parses the arguments into <paramref name="values"/>.</summary>
     /// <returns>The first error, in Go's words; null if there is none.</returns>
     public static string? Parse(IReadOnlyList<string> arguments, ParsedFlags values)
     {
-        var next = 0;
-        while (next < arguments.Count && arguments[next] is { Length: > 1 } argument && argument[0] == '-')
+        var scanner = new GoFlagScanner(arguments);
+        while (scanner.Next() is { } given)
         {
-            next++;
-            if (argument == "--")
+            if (given.SyntaxError is not null || values.Find(given.Name) is not { } flag)
             {
-                break;
+                return given.SyntaxError ?? given.UndefinedError;
             }
 
-            var text = argument[(argument.StartsWith("--", StringComparison.Ordinal) ? 2 : 1)..];
-            if (text[0] is '-' or '=')
+            var isSwitch = flag.Kind == FlagKind.Switch;
+            if (scanner.ReadValue(given, isSwitch) is not { } value)
             {
-                return $"bad flag syntax: {argument}";
+                return given.MissingValueError;
             }
 
-            var equals = text.IndexOf('=', StringComparison.Ordinal);
-            var name = equals < 0 ? text : text[..equals];
-            if (values.Find(name) is not { } flag)
+            if (values.Set(flag, given.Name, value) is { } problem)
             {
-                return UnknownFlagPrefix + name;
-            }
-
-            var value = equals >= 0 ? text[(equals + 1)..]
-                : flag.Kind == FlagKind.Switch ? "true"
-                : next < arguments.Count ? arguments[next++]
-                : null;
-            if (value is null)
-            {
-                return $"flag needs an argument: -{name}";
-            }
-
-            if (values.Set(flag, name, value) is { } problem)
-            {
-                var quoted = GoQuote.Quote(Encoding.UTF8.GetBytes(value));
-                return flag.Kind == FlagKind.Switch
-                    ? $"invalid boolean value {quoted} for -{name}: {problem}"
-                    : $"invalid value {quoted} for flag -{name}: {problem}";
+                return given.InvalidValueError(GoQuote.Quote(Encoding.UTF8.GetBytes(value)), isSwitch, problem);
             }
         }
 
-        values.Arguments = [.. arguments.Skip(next)];
+        values.Arguments = [.. scanner.Rest];
         return null;
     }
 
     /// <summary>Returns the flag name in an unknown-flag error, or null for any other error.</summary>
     public static string? UnknownFlagIn(string error) =>
-        error.StartsWith(UnknownFlagPrefix, StringComparison.Ordinal) ? error[UnknownFlagPrefix.Length..] : null;
+        error.StartsWith(GoFlag.UndefinedPrefix, StringComparison.Ordinal) ? error[GoFlag.UndefinedPrefix.Length..] : null;
 
     /// <summary>Moves a command's flags before its arguments, by the rules of the library that etcdctl uses.</summary>
     /// <remarks>

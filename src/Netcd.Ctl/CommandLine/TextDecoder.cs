@@ -1,40 +1,25 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
+using Netcd.GoText;
 
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>Decodes a user's text without loss: UTF-8, or UTF-16 and UTF-32 with a byte order mark.</summary>
 internal static class TextDecoder
 {
-    /// <summary>UTF-32 comes first: its little-endian mark starts with that of UTF-16.</summary>
-    private static readonly Encoding[] MarkedEncodings =
-    [
-        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-    ];
-
     /// <exception cref="FormatException">
     /// The text is in another encoding. The message names the encoding and never quotes the text.
     /// </exception>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
-        foreach (var encoding in MarkedEncodings)
+        var (encoding, markBytes) = TextEncoding.Detect(bytes);
+        if (encoding is not UTF8Encoding)
         {
-            if (bytes.StartsWith(encoding.Preamble))
-            {
-                return Decode(bytes[encoding.Preamble.Length..], encoding);
-            }
+            return markBytes > 0 ? Decode(bytes[markBytes..], encoding) : throw NotUtf8("it", bytes[0] == 0 ? "UTF-16BE" : "UTF-16LE");
         }
 
-        if (bytes is [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..])
-        {
-            throw NotUtf8("it", bytes[0] == 0 ? "UTF-16BE" : "UTF-16LE");
-        }
-
-        var utf8 = bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
+        var utf8 = bytes[markBytes..];
         var text = new char[utf8.Length];
         return Utf8.ToUtf16(utf8, text, out var read, out var written, replaceInvalidSequences: false) == OperationStatus.Done
             ? new string(text, 0, written)
@@ -67,7 +52,8 @@ internal static class TextDecoder
     {
         try
         {
-            return encoding.GetString(bytes);
+            return Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
+                .GetString(bytes);
         }
         catch (DecoderFallbackException)
         {

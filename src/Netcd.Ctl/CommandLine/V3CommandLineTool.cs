@@ -1,6 +1,7 @@
 using Netcd.Client.V3;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.GoText;
 
 namespace Netcd.Ctl.CommandLine;
 
@@ -92,23 +93,7 @@ internal sealed class V3CommandLineTool(Command root)
     {
         var similar = root.Subcommands.Where(command => !ReferenceEquals(command, HelpCommand)).Select(command => command.Name).Where(
             name => name.StartsWith(word, StringComparison.OrdinalIgnoreCase)
-                || EditDistance(name, word.ToLowerInvariant()) <= SuggestionDistanceMax);
+                || EditDistance.Between(name, word.ToLowerInvariant(), swapIsOneEdit: false) <= SuggestionDistanceMax);
         return string.Concat(similar.Select(name => $"\t{name}\n")) is { Length: > 0 } list ? $"\n\nDid you mean this?\n{list}" : "";
-    }
-
-    private static int EditDistance(string left, string right)
-    {
-        var row = Enumerable.Range(0, right.Length + 1).ToArray();
-        foreach (var letter in left)
-        {
-            var diagonal = row[0]++;
-            for (var column = 1; column < row.Length; column++)
-            {
-                var replaced = diagonal + (letter == right[column - 1] ? 0 : 1);
-                (diagonal, row[column]) = (row[column], Math.Min(replaced, Math.Min(row[column], row[column - 1]) + 1));
-            }
-        }
-
-        return row[^1];
     }
 }

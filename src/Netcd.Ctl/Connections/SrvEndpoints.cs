@@ -1,6 +1,6 @@
-using System.Net;
 using DnsClient;
 using Netcd.Ctl.CommandLine;
+using Netcd.Srv;
 
 namespace Netcd.Ctl.Connections;
 
@@ -9,11 +9,7 @@ internal static class SrvEndpoints
 {
     private const string NameVariable = "ETCDCTL_DISCOVERY_SRV_NAME";
 
-    /// <summary>
-    /// Creates a resolver that uses this machine's name servers. Without an explicit list, DnsClient may query public ones.
-    /// </summary>
-    public static ILookupClient Resolver() => new LookupClient(new LookupClientOptions(
-        NameServer.ResolveNameServersNative() is { Count: > 0 } listed ? [.. listed] : [new NameServer(IPAddress.Loopback)]));
+    public static ILookupClient Resolver() => SrvLookup.CreateDnsClient();
 
     /// <summary>Returns the discovery domain; empty if none is specified.</summary>
     public static string DomainOf(Invocation call) =>
@@ -38,11 +34,10 @@ internal static class SrvEndpoints
             return [];
         }
 
-        var name = serviceName.Length > 0 ? $"-{serviceName}" : "";
-        var dns = resolver();
+        var lookup = new SrvLookup(resolver(), domain, serviceName);
         var problems = new List<string>();
-        var secure = Lookup(dns, $"_etcd-client-ssl{name}._tcp.{domain}", "https", problems);
-        var insecure = Lookup(dns, $"_etcd-client{name}._tcp.{domain}", "http", problems);
+        var secure = Query(lookup, isSecure: true, problems);
+        var insecure = Query(lookup, isSecure: false, problems);
         if (secure.Length + insecure.Length == 0)
         {
             throw new CommandException(
@@ -65,27 +60,15 @@ internal static class SrvEndpoints
                 ExitCode.BadArguments, $"{domain} has records for http only; --insecure-discovery accepts them.");
     }
 
-    private static Uri[] Lookup(ILookupClient dns, string name, string scheme, List<string> problems)
+    private static Uri[] Query(SrvLookup lookup, bool isSecure, List<string> problems)
     {
-        try
+        // Blocking is harmless: the command has not started anything yet.
+        var result = lookup.QueryAsync("etcd-client", isSecure, CancellationToken.None).GetAwaiter().GetResult();
+        if (result.Problem is { } problem)
         {
-            var response = dns.Query(name, QueryType.SRV);
-            Uri[] urls =
-            [
-                .. response.Answers.SrvRecords().OrderBy(record => record.Priority).ThenByDescending(record => record.Weight)
-                    .Select(record => new Uri($"{scheme}://{record.Target.Value.TrimEnd('.')}:{record.Port}")),
-            ];
-            if (urls.Length == 0)
-            {
-                problems.Add($"lookup {name}: {(response.HasError ? response.ErrorMessage : "no such record")}");
-            }
+            problems.Add($"lookup {result.Name}: {problem}");
+        }
 
-            return urls;
-        }
-        catch (DnsResponseException problem)
-        {
-            problems.Add($"lookup {name}: {problem.Message}");
-            return [];
-        }
+        return [.. result.Targets.Select(target => new Uri($"{(isSecure ? "https" : "http")}://{target.Host}:{target.Port}"))];
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Server;
+using Netcd.Srv;
 
 namespace Netcd.Discovery;
 
@@ -58,5 +59,5 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
     }
 
     private SrvDiscovery CreateSrvDiscovery() =>
-        new(new SrvResolver(SrvResolver.CreateDnsClient(), settings.Domain, settings.ServiceName, logger));
+        new(new SrvResolver(SrvLookup.CreateDnsClient(), settings.Domain, settings.ServiceName, logger));
 }

@@ -1,25 +1,19 @@
-using System.Net;
 using DnsClient;
 using Microsoft.Extensions.Logging;
 using Netcd.Host.Ports;
+using Netcd.Srv;
 
 namespace Netcd.Discovery;
 
-/// <summary>Looks up a cluster in the DNS SRV records (RFC 2782) of a domain.</summary>
+/// <summary>Turns the SRV records of a domain into URLs, and logs them.</summary>
 /// <param name="dns">The DNS client.</param>
 /// <param name="domain">The domain to query.</param>
 /// <param name="name">The service name suffix that distinguishes clusters in one domain; empty for none.</param>
 /// <param name="logger">Logs the records found.</param>
 internal sealed class SrvResolver(IDnsQuery dns, string domain, string name, ILogger logger)
 {
-    private readonly string _suffix = name.Length > 0 ? $"-{name}" : "";
-
-    /// <summary>
-    /// Creates a client for this machine's name servers. Without an explicit list, DnsClient may query public servers and leak the
-    /// domain.
-    /// </summary>
-    public static LookupClient CreateDnsClient() => new(new LookupClientOptions(
-        NameServer.ResolveNameServersNative() is { Count: > 0 } listed ? [.. listed] : [new NameServer(IPAddress.Loopback)]));
+    private readonly SrvLookup _lookup = new(dns, domain, name);
+    private readonly string _domain = domain;
 
     /// <summary>Returns the URLs of a service, https first. An address that has both kinds of record counts as https.</summary>
     /// <param name="service">"etcd-server" for peer URLs, "etcd-client" for client URLs.</param>
@@ -28,37 +22,29 @@ internal sealed class SrvResolver(IDnsQuery dns, string domain, string name, ILo
     {
         HostUrl[] found =
         [
-            .. await QueryAsync($"_{service}-ssl{_suffix}._tcp.{domain}", "https", cancellationToken),
-            .. await QueryAsync($"_{service}{_suffix}._tcp.{domain}", "http", cancellationToken),
+            .. UrlsOf(await _lookup.QueryAsync(service, isSecure: true, cancellationToken), "https"),
+            .. UrlsOf(await _lookup.QueryAsync(service, isSecure: false, cancellationToken), "http"),
         ];
         return [.. found.DistinctBy(url => url.Authority)];
     }
 
     /// <summary>Returns the error text for a lookup that found no records.</summary>
     public string DescribeNotFound(string service) =>
-        $"{domain} has no SRV record for _{service}{_suffix}._tcp or _{service}-ssl{_suffix}._tcp";
+        $"{_domain} has no SRV record for {_lookup.NameOf(service, isSecure: false)} or {_lookup.NameOf(service, isSecure: true)}";
 
-    private async Task<HostUrl[]> QueryAsync(string record, string scheme, CancellationToken cancellationToken)
+    private HostUrl[] UrlsOf(SrvResult result, string scheme)
     {
-        try
+        if (result is { HasFailed: true, Problem: { } problem })
         {
-            var response = await dns.QueryAsync(record, QueryType.SRV, cancellationToken: cancellationToken);
-            HostUrl[] urls =
-            [
-                .. response.Answers.SrvRecords().OrderBy(one => one.Priority).ThenByDescending(one => one.Weight)
-                    .Select(one => new HostUrl(scheme, one.Target.Value.TrimEnd('.'), one.Port)),
-            ];
-            foreach (var url in urls)
-            {
-                HostLog.SrvFound(logger, record, url);
-            }
+            HostLog.SrvFailed(logger, result.Name, problem);
+        }
 
-            return urls;
-        }
-        catch (DnsResponseException failure)
+        HostUrl[] urls = [.. result.Targets.Select(target => new HostUrl(scheme, target.Host, target.Port))];
+        foreach (var url in urls)
         {
-            HostLog.SrvFailed(logger, record, failure.Message);
-            return [];
+            HostLog.SrvFound(logger, result.Name, url);
         }
+
+        return urls;
     }
 }

@@ -1,3 +1,5 @@
+using Netcd.GoText;
+
 namespace Netcd.Flags;
 
 /// <summary>Suggests the closest name for a typo.</summary>
@@ -11,35 +13,10 @@ internal static class NearestName
     {
         var text = typed.ToLowerInvariant();
         var limit = Math.Min(EditsMax, text.Length / LettersPerEditMin);
-        return names.Select(name => (Name: name, Edits: EditDistance(text, name)))
+        return names.Select(name => (Name: name, Edits: EditDistance.Between(text, name, swapIsOneEdit: true)))
             .Where(candidate => candidate.Edits <= limit)
             .OrderBy(candidate => candidate.Edits)
             .Select(candidate => candidate.Name)
             .FirstOrDefault();
-    }
-
-    /// <summary>Computes the Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent transpositions.</summary>
-    private static int EditDistance(string from, string to)
-    {
-        int[] beforeLast = [];
-        int[] last = [.. Enumerable.Range(0, to.Length + 1)];
-        for (var i = 1; i <= from.Length; i++)
-        {
-            var row = new int[to.Length + 1];
-            row[0] = i;
-            for (var j = 1; j <= to.Length; j++)
-            {
-                var change = last[j - 1] + (from[i - 1] == to[j - 1] ? 0 : 1);
-                row[j] = Math.Min(change, 1 + Math.Min(last[j], row[j - 1]));
-                if (i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1])
-                {
-                    row[j] = Math.Min(row[j], 1 + beforeLast[j - 2]);
-                }
-            }
-
-            (beforeLast, last) = (last, row);
-        }
-
-        return last[to.Length];
     }
 }

@@ -9,6 +9,7 @@ using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Platform;
+using Netcd.Srv;
 using Netcd.Tls;
 
 namespace Netcd.Gateway;
@@ -91,7 +92,7 @@ internal static class GatewayCommand
         var trustedCas = flags.Get(GatewayFlags.TrustedCaFile) is { Length: > 0 } file
             ? CertificateFile.Read(GatewayFlags.TrustedCaFile.ToString(), file)
             : [];
-        var resolver = new SrvResolver(SrvResolver.CreateDnsClient(), domain, flags.Get(GatewayFlags.ServiceName), logger);
+        var resolver = new SrvResolver(SrvLookup.CreateDnsClient(), domain, flags.Get(GatewayFlags.ServiceName), logger);
         var found = await new GatewayDiscovery(resolver, domain, trustedCas, logger)
             .FindAsync(isInsecure: flags.Get(GatewayFlags.InsecureDiscovery));
         if (found.Length > 0)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
+using Netcd.GoText;
 using Netcd.Platform;
 using Netcd.Tls;
 
@@ -15,7 +16,7 @@ internal sealed record LoginFile(string Credentials, string? Warning)
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {
-        var text = TextFileEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan();
+        var text = TextEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan();
         var line = text.TrimStart("\r\n"u8);
         var end = line.IndexOfAny((byte)'\r', (byte)'\n');
         line = end < 0 ? line : line[..end];

@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Text;
+using Netcd.GoText;
 
 namespace Netcd.Tls;
 
@@ -15,7 +16,7 @@ internal sealed record PemBlock(string Label, byte[]? Data, bool IsEncrypted = f
 
     /// <summary>Reads all blocks, in order. Ignores any text around them.</summary>
     /// <exception cref="TlsFileException">The file cannot be read.</exception>
-    public static IReadOnlyList<PemBlock> Read(string flag, string file) => Read(TextFileEncoding.ToUtf8(TlsFile.Read(flag, file)));
+    public static IReadOnlyList<PemBlock> Read(string flag, string file) => Read(TextEncoding.ToUtf8(TlsFile.Read(flag, file)));
 
     private static List<PemBlock> Read(byte[] bytes)
     {

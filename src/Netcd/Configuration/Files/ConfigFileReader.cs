@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Flags;
+using Netcd.GoText;
 using Netcd.Tls;
 
 namespace Netcd.Configuration.Files;
@@ -32,7 +33,7 @@ internal sealed class ConfigFileReader
 
         try
         {
-            reader.ReadText(Encoding.UTF8.GetString(TextFileEncoding.ToUtf8(TlsFile.Read(flag, path))));
+            reader.ReadText(Encoding.UTF8.GetString(TextEncoding.ToUtf8(TlsFile.Read(flag, path))));
         }
         catch (TlsFileException failure)
         {

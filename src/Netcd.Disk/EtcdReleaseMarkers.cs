@@ -9,6 +9,7 @@ namespace Netcd.Disk;
 public sealed class EtcdReleaseMarkers
 {
     private const string Prefix = "etcd";
+    private const string ChangesPrefix = "member-changes-by-release-";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -41,6 +42,18 @@ public sealed class EtcdReleaseMarkers
         found.Sort();
         return found;
     }
+
+    /// <summary>Reads the index from which membership changes follow the release too; null if none do.</summary>
+    public ulong? ReadChangesFrom() => _fileSystem.List(_directory)
+        .Select(static name => name.StartsWith(ChangesPrefix, StringComparison.Ordinal)
+            && ulong.TryParse(name[ChangesPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var from)
+                ? from
+                : (ulong?)null)
+        .Min();
+
+    /// <summary>Records the index from which membership changes follow the release too. Durable on return.</summary>
+    public void SetChangesFrom(ulong from) =>
+        new MarkerFile(_fileSystem, _directory, string.Create(CultureInfo.InvariantCulture, $"{ChangesPrefix}{from}")).Set(value: true);
 
     /// <summary>Adds a marker, and removes those that it supersedes. Durable on return.</summary>
     public void Add(ulong from, Version release)

@@ -1,5 +1,6 @@
 using Netcd.Disk;
 using Netcd.Mvcc.Commands;
+using Netcd.Server.Membership;
 
 namespace Netcd.Server.Apply;
 
@@ -11,6 +12,7 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
 {
     private volatile IReadOnlyList<(ulong From, Version Release)> _history = markers.Read();
     private volatile bool _haveLeft = markers.HaveLeft;
+    private ulong? _changesFrom = markers.ReadChangesFrom(); // Driver thread only.
 
     /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? Latest => _history is [.., var last] ? last.Release : null;
@@ -25,7 +27,8 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
         .LastOrDefault()?.Max();
 
     /// <summary>Returns the release that holds for a membership change. Those from before a take-over are replayed too.</summary>
-    public Version? ReleaseOfChangeAt(ulong index) => ReleaseAt(index) ?? (_history is [var first, ..] ? first.Release : null);
+    public Version? ReleaseOfChangeAt(ulong index) =>
+        index >= _changesFrom && _history is [var first, ..] ? ReleaseAt(index) ?? first.Release : null;
 
     /// <summary>Returns the release that holds for an entry, or null if no etcd has shared the log up to there.</summary>
     public Version? ReleaseAt(ulong index)
@@ -46,10 +49,24 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     public void Follow(ulong from, Version release)
     {
         _haveLeft = markers.HaveLeft = false;
+        FollowInChanges(Latest is null ? 1 : from, release);
         if (release != Latest)
         {
             markers.Add(from, release);
             _history = markers.Read();
+        }
+    }
+
+    /// <summary>
+    /// Applies membership changes by the release from an entry on, if that makes a difference and has not begun. An older netcd applied
+    /// them alike beside all releases, and a replay of what it applied must have the same result. Durable on return.
+    /// </summary>
+    public void FollowInChanges(ulong from, Version? release)
+    {
+        if (_changesFrom is null && MembershipRules.UpdatesOnlyUrls(release))
+        {
+            markers.SetChangesFrom(from);
+            _changesFrom = from;
         }
     }
 

@@ -65,7 +65,8 @@ internal sealed class StartupStateLoader(
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
             : state.Entries;
         V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
-        var recovered = RecoveredMembership.Of(state, applied.Keys, new EtcdReleaseHistory(directory.EtcdReleases).ReleaseOfChangeAt);
+        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
+        var recovered = RecoveredMembership.Of(state, applied.Keys, releases.ReleaseOfChangeAt);
         foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
         {
             VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
@@ -82,6 +83,7 @@ internal sealed class StartupStateLoader(
         }
 
         directory.BeginWriting(); // Every check has passed.
+        releases.FollowInChanges(from: state.Snapshot.Index + (ulong)state.Entries.Count + 1, releases.Latest);
         if (directory.IsFromEtcd)
         {
             // The directory does not name the etcd's release. Only a running one does.

@@ -17,6 +17,7 @@ namespace Netcd.Disk;
 public sealed class DataDirectory : IDisposable
 {
     internal const string TakenOverMarker = "taken-over";
+    internal const string V3DataMarker = "v3";
 
     private readonly IFileSystem _fileSystem;
     private readonly DataDirectoryOptions _options;
@@ -54,7 +55,7 @@ public sealed class DataDirectory : IDisposable
         _purger = new Purger(fileSystem, layout, options, logger);
         _inspection = new DirectoryInspector(fileSystem, options, layout, _segments, _backend);
         _forced = new MarkerFile(fileSystem, layout.Member, "forced");
-        _hadV3Data = new MarkerFile(fileSystem, layout.Member, "v3");
+        _hadV3Data = new MarkerFile(fileSystem, layout.Member, V3DataMarker);
         _takenOver = new MarkerFile(fileSystem, layout.Member, TakenOverMarker);
         EtcdReleases = new EtcdReleaseMarkers(fileSystem, layout.Member);
     }

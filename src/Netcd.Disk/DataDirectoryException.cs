@@ -32,6 +32,12 @@ public sealed class DataDirectoryException(string path, string problem, string a
             + "restore\". If an etcd was killed here, let it catch up with its cluster once, and stop it cleanly. "
             + "Otherwise a part of the log is lost. Restore a backup.");
 
+    /// <summary>The v3 writes between the <c>db</c> and the start of the log are in neither.</summary>
+    public static DataDirectoryException BackendLost(string path) => new(
+        path,
+        "is missing or older than the snapshot beside it, so its v3 data is lost",
+        "Use another member or an older backup. To copy only the v2 data, give backup or restore --without-v3.");
+
     internal static DataDirectoryException LockedElsewhere(string path, string flag) =>
         new(path, "is locked by another process", AdviceOn(DiskError.Locked, flag));
 

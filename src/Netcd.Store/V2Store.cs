@@ -267,6 +267,10 @@ public sealed class V2Store : V2ExpiryReader
     /// <summary>Returns a point-in-time snapshot that any thread may serialize. Driver thread only. Takes microseconds.</summary>
     public V2StoreSnapshot Freeze() => new(State.Root, State.Index, Hub.CopyHistory(), Statistics);
 
+    /// <summary>Returns these nodes at a later index and without a history, so that older watches start over.</summary>
+    /// <remarks>This store must not be used afterwards.</remarks>
+    public V2Store SkipIndexes(ulong count) => new(new StoreState(State.Root, State.Index + count), Expiries, new EventHistory(), Counters);
+
     /// <summary>Replaces the content with that of a store loaded from a snapshot. Driver thread only.</summary>
     /// <param name="newer">A store of the same cluster at this index or a later one. Must not be used afterwards.</param>
     /// <remarks>

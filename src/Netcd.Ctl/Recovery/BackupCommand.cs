@@ -12,6 +12,8 @@ internal static class BackupCommand
             WalDir = call.Flags.Text("wal-dir"),
             BackupWalDir = call.Flags.Text("backup-wal-dir"),
             WithV3 = call.Flags.Switch("with-v3"),
+            WithoutV3 = call.Flags.Switch("without-v3"),
+            IsEtcdctl = call.IsEtcdctl,
             Dialect = SourceDirectory.DialectOf(call),
         };
         var saved = await DirectoryBackup.RunAsync(options, call.Console).ConfigureAwait(false);

@@ -9,8 +9,13 @@ internal sealed record BackupOptions(string DataDir, string BackupDir)
 
     public string BackupWalDir { get; init; } = "";
 
-    /// <summary>Whether to copy the v3 data of an etcd, which must be stopped. netcd's is always copied.</summary>
+    /// <summary>Whether an etcd must be stopped, as for etcdctl. The v3 data is also copied without this.</summary>
     public bool WithV3 { get; init; }
+
+    public bool WithoutV3 { get; init; }
+
+    /// <summary>Whether to print the log lines of etcdctl. Otherwise a good backup writes nothing to standard error.</summary>
+    public bool IsEtcdctl { get; init; } = true;
 
     /// <summary>Whether to wait for a running etcd to exit, as etcdctl does. etcdutl fails after a second.</summary>
     public bool WaitsForLock { get; init; } = true;

@@ -27,17 +27,20 @@ internal sealed class DataCopy
     private readonly SnapshotMetadata _snapshot;
     private readonly V2StoreSnapshot _v2Store;
     private readonly BackendMembership _cluster;
+    private readonly IReadOnlyList<BucketSource> _v3Buckets;
     private readonly Entry[] _v3Entries;
     private readonly HardState _state;
 
     /// <param name="content">The old snapshot and log.</param>
     /// <param name="initialMembers">The members that replace the old ones; none for a backup.</param>
     /// <param name="dialect">The format of the copy.</param>
-    /// <param name="v3After">The index after which v3 entries are copied; null to drop them.</param>
-    public DataCopy(Disk.RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, ulong? v3After)
+    /// <param name="v3">The v3 data.</param>
+    /// <param name="v2Bump">How much to raise the index of the v2 store.</param>
+    public DataCopy(RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, V3Data v3, ulong v2Bump)
     {
         // Replay first: changing the members advances the store's index, which later writes may compare with.
         var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+        store = v2Bump > 0 ? store.SkipIndexes(v2Bump) : store;
         RestoredMember.ReplaceMembership(store, initialMembers);
         if (dialect == Dialect.Etcd23)
         {
@@ -49,29 +52,14 @@ internal sealed class DataCopy
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
         _cluster = RestoredMember.ClusterOf(store, initialMembers);
+        _v3Buckets = [.. v3.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)]; // A restore must not revive them.
         _v3Entries =
-        [
-            .. content.Entries.Where(entry => entry.Index > v3After && V3Entries.IsV3(entry) && !V3Entries.IsOfOldCluster(entry))
-                .Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } }),
-        ];
+            [.. v3.Entries.Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } })];
         _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);
     }
 
-    /// <summary>The index of the snapshot, and the consistent index of the <c>db</c> beside it.</summary>
-    public ulong SnapshotIndex => _snapshot.Id.Index;
-
     /// <summary>The number of v2 keys, including hidden ones.</summary>
     public int V2Keys { get; }
-
-    /// <summary>The number of copied v3 entries.</summary>
-    public int V3Requests => _v3Entries.Length;
-
-    /// <summary>The v3 data that is not in the copied entries. Tokens are dropped, like logins: a restore must not revive them.</summary>
-    public IReadOnlyList<BucketSource> V3Buckets
-    {
-        get;
-        init => field = [.. value.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];
-    } = [];
 
     /// <summary>A random member or cluster ID, never zero.</summary>
     public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
@@ -79,15 +67,33 @@ internal sealed class DataCopy
     /// <summary>Whether an exception reports an unreadable source or an unwritable target.</summary>
     public static bool IsDataError(Exception error) =>
         error is IOException or WireFormatException or V2StoreFormatException or EntryNotApplicableException or MemberStartException
-            or MvccFormatException;
+            or MvccFormatException or UnauthorizedAccessException;
 
-    /// <summary>Creates a data directory; durable on return.</summary>
-    public void WriteTo(DataDirectoryOptions target, WalMetadata identity, Terminal console)
+    /// <summary>Creates data directories; durable on return. After a failure, none of them has a member.</summary>
+    public void WriteTo(IReadOnlyList<(DataDirectoryOptions Target, WalMetadata Identity)> members, Terminal console)
+    {
+        var staged = members.Select(static member => new StagedDirectory(member.Target)).ToList();
+        try
+        {
+            foreach (var (directory, member) in staged.Zip(members))
+            {
+                Write(directory.Prepare(), member.Identity, console);
+            }
+
+            staged.ForEach(static directory => directory.Publish());
+        }
+        finally
+        {
+            staged.ForEach(static directory => directory.Dispose());
+        }
+    }
+
+    private void Write(DataDirectoryOptions target, WalMetadata identity, Terminal console)
     {
         using var directory = DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance);
         directory.Create(identity);
         directory.MarkSnapshot(_snapshot.Id);
-        directory.SaveSnapshot(_snapshot, _cluster, V3Buckets.Count > 0 ? V3Buckets : null, _v2Store.WriteTo);
+        directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
         using var progress = new ProgressLine(console, _v3Entries.Length);
         var written = 0;
         foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
@@ -97,6 +103,11 @@ internal sealed class DataCopy
         }
 
         directory.Wal.Save(_state, []);
+        if (directory.KeepsV3Data && _v3Entries.Length == 0)
+        {
+            directory.MarkBackendCurrent();
+        }
+
         directory.CloseCleanly();
     }
 

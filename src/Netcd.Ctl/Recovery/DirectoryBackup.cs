@@ -24,18 +24,21 @@ internal static class DirectoryBackup
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, LogLine(problem.Message));
+            throw new CommandException(
+                ExitCode.BadArguments, options.IsEtcdctl ? LogLine(problem.Message) : $"Error:  {problem.Message}");
         }
     }
 
     private static async Task<BackupSummary> CopyAsync(BackupOptions options, Terminal console)
     {
         var from = PathsOf(options.DataDir, "--data-dir", options.WalDir, "--wal-dir");
-        var (dialect, withV3) = (options.Dialect, options.WithV3);
-        if (withV3 && dialect == Dialect.Etcd23)
+        var dialect = options.Dialect;
+        if (options.WithV3 && (options.WithoutV3 || dialect == Dialect.Etcd23))
         {
-            throw new CommandException(
-                ExitCode.BadArguments, "Error:  etcd 2.3 has no v3 keys: leave out --with-v3, or --dialect 2.3. Nothing was copied.");
+            var conflict = options.WithoutV3
+                ? "give --with-v3 or --without-v3, not both"
+                : "etcd 2.3 has no v3 keys: leave out --with-v3, or --dialect 2.3";
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {conflict}. Nothing was copied.");
         }
 
         var to = PathsOf(options.BackupDir, "--backup-dir", options.BackupWalDir, "--backup-wal-dir") with { Dialect = dialect };
@@ -46,52 +49,36 @@ internal static class DirectoryBackup
             throw new IOException($"open {DisplayPath(directory)}: no such file or directory");
         }
 
-        RequireEmpty(target.Snapshots, "snapshot");
-        RequireEmpty(target.Wal, "wal");
-
-        var (stored, found) = source.ReadWithV3Data();
-        using var revisions = found;
-        var content = stored.Content;
-        var v3Start = revisions is null || dialect == Dialect.Etcd23 ? null : V3Entries.FindStart(content, revisions);
-        using var backend = withV3 && v3Start is null
+        RequireEmpty(options, target.Snapshots, "snapshot");
+        RequireEmpty(options, target.Wal, "wal");
+        using var stopped = options.WithV3 && source.Read().IsFromEtcd
             ? await LockBackendAsync(options, console, source.Backend).ConfigureAwait(false)
             : null;
-        var omitsV3 = false;
-        if (backend is not null)
+        return await V3Data.UseAsync(source, options.WithoutV3, (content, found) =>
         {
-            (v3Start, content) = (backend.Index ?? 0, source.Read().Content); // Again: the log must not end before the backend.
-        }
-        else if (v3Start is null && (revisions is null ? File.Exists(source.Backend) : revisions.Buckets.Count > 0))
-        {
-            omitsV3 = true;
-            LogSkipped($"ignoring v3 keys in {DisplayPath(source.Backend)}");
-        }
+            var v3 = dialect == Dialect.Etcd23 ? V3Data.None : found;
+            var copy = new DataCopy(content, initialMembers: [], dialect, v3, v2Bump: 0);
+            copy.WriteTo([(to, new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId())))], console);
+            if (v3.IsEmpty && !found.IsEmpty)
+            {
+                console.Errors.WriteLine(LogLine($"ignoring v3 keys in {DisplayPath(source.Backend)}"));
+            }
 
-        var copy = new DataCopy(content, initialMembers: [], dialect, v3Start)
-        {
-            V3Buckets = v3Start is null ? [] : revisions?.Buckets ?? [],
-        };
-        foreach (var omission in content.Entries.Select(entry => DescribeOmission(entry, withV3: v3Start is not null)).OfType<string>())
-        {
-            LogSkipped(omission);
-        }
+            var omissions = content.Entries.Select(entry => DescribeOmission(entry, withV3: options.WithV3 || !v3.IsEmpty));
+            foreach (var omission in options.IsEtcdctl ? omissions.OfType<string>() : [])
+            {
+                console.Errors.WriteLine(LogLine(omission));
+            }
 
-        copy.WriteTo(to, new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId())), console);
-        if (backend is { Index: not null }) // Without an index, all its data is in the copied entries.
-        {
-            backend.CopyTo(target.Backend, copy.SnapshotIndex);
-        }
-
-        omitsV3 |= v3Start is null && V3Entries.CreateData(content, after: 0);
-        return new BackupSummary(to.Path, copy.V2Keys, ReadV3Contents(target.Backend), copy.V3Requests, omitsV3);
-
-        void LogSkipped(string reason) => console.Errors.WriteLine(LogLine(reason));
+            var omitsV3 = options.WithoutV3 || v3.IsEmpty != found.IsEmpty;
+            return new BackupSummary(to.Path, copy.V2Keys, ReadV3Contents(target.Backend), v3.Entries.Count, omitsV3);
+        }).ConfigureAwait(false);
     }
 
     /// <summary>etcdctl's line for an entry whose effect is not in the backup; null for all others.</summary>
     private static string? DescribeOmission(Entry entry, bool withV3) =>
         entry.Type == EntryType.ConfChange ? "ignoring EntryConfChange raft entry"
-        : V3Entries.IsV3(entry) ? withV3 ? null : "ignoring v3 raft entry"
+        : V3Data.IsV3(entry) ? withV3 ? null : "ignoring v3 raft entry"
         : V2CommandCodec.Decode(entry.Data) is { Method: V2Method.Put } put && ClusterKeys.TryParseAttributes(put.Path, out _)
             ? $"ignoring member attribute update on {put.Path}"
         : null;
@@ -104,13 +91,16 @@ internal static class DirectoryBackup
         WalPathFlag = walFlag,
     };
 
-    private static void RequireEmpty(string directory, string content)
+    private static void RequireEmpty(BackupOptions options, string directory, string content)
     {
         if (Directory.Exists(directory) && SourceDirectory.Files.List(directory) is { Count: > 0 } names)
         {
-            throw new IOException(
-                $"failed creating backup {content} dir {DisplayPath(directory)}: expected \"{DisplayPath(directory)}\" to be empty, "
-                + $"got [{string.Join(' ', names.Select(name => $"\"{name}\""))}]");
+            var path = DisplayPath(directory);
+            throw new IOException(options.IsEtcdctl
+                ? $"failed creating backup {content} dir {path}: expected \"{path}\" to be empty, "
+                    + $"got [{string.Join(' ', names.Select(name => $"\"{name}\""))}]"
+                : $"{path} is already used, by an earlier backup or a member. Nothing was copied. "
+                    + "Give each backup a new directory, such as one with the date in its name.");
         }
     }
 

@@ -7,6 +7,7 @@ internal static class RecoveryCommands
 {
     private static readonly CommandFlag DataDirectory = new(FlagKind.Text, "data-dir", "the data directory of a member, or a backup");
     private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "its WAL directory, if separate");
+    private static readonly CommandFlag WithoutV3 = new(FlagKind.Switch, "without-v3", "omit v3 keys, leases and users");
 
     private static readonly CommandFlag Snapshot =
         new(FlagKind.Text, "snapshot", "a file of \"etcdctl snapshot save\", in place of --data-dir: v3 keys alone");
@@ -29,7 +30,7 @@ internal static class RecoveryCommands
             new(FlagKind.Text, "backup-wal-dir", "Path to the backup wal dir"),
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data"),
         ],
-        ExtraFlags = [Dialect],
+        ExtraFlags = [Dialect, WithoutV3],
         Run = BackupCommand.RunAsync,
     };
 
@@ -47,7 +48,9 @@ internal static class RecoveryCommands
                 Snapshot,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
-                new(FlagKind.Switch, "without-v3", "omit v3 keys"),
+                WithoutV3,
+                new(FlagKind.Unsigned, "bump-revision", "raise the revision and the v2 index by this much, so that they never go back"),
+                new(FlagKind.Switch, "mark-compacted", "make every watcher list again; required with --bump-revision"),
                 Dialect,
             ],
             Run = RestoreCommand.RunAsync,

@@ -1,7 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
-using Netcd.Disk.Backend;
 using Netcd.Raft;
 
 namespace Netcd.Ctl.Recovery;
@@ -12,7 +11,7 @@ namespace Netcd.Ctl.Recovery;
 /// </remarks>
 internal static class RestoreCommand
 {
-    public static Task<int> RunAsync(Invocation call)
+    public static async Task<int> RunAsync(Invocation call)
     {
         var saved = SourceDirectory.Optional(call, "snapshot");
         var source = saved is null ? SourceDirectory.Of(call) : null;
@@ -32,59 +31,73 @@ internal static class RestoreCommand
             RequireEmpty(target);
         }
 
-        var hasStartedWriting = false;
+        var bump = BumpOf(call, dialect);
+        var cluster = new ClusterId(DataCopy.NewId());
+        V3Contents? contents;
         try
         {
             using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
-            var (content, found) = source is null ? (SavedSnapshot.LogFor(members.Count), null) : Read(call, source);
-            using var revisions = found;
             snapshot?.RequireValidHash();
-            var buckets = snapshot?.BucketsToRestore() ?? revisions?.Buckets ?? [];
-            var contents = snapshot is null ? null : V3Contents.Read(buckets);
-            var v3Start = revisions is null ? null : V3Entries.FindStart(content, revisions);
-            if ((v3Start is not null || snapshot is not null) && dialect == Dialect.Etcd23)
+            contents = source is null
+                ? Write(SavedSnapshot.LogFor(members.Count), new V3Data(snapshot?.BucketsToRestore() ?? [], Entries: []))
+                : await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), call.Flags.Switch("without-v3"), Write)
+                    .ConfigureAwait(false);
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}\nNothing was changed.");
+        }
+
+        foreach (var (founder, target) in members.Zip(targets))
+        {
+            ResultPrinter.Print(call, $"{target.Path}: member {founder.Id} of cluster {cluster}", json =>
+            {
+                json.WriteString("directory", target.Path);
+                json.WriteString("name", founder.Name);
+                json.WriteString("member", $"{founder.Id}");
+                json.WriteString("cluster", $"{cluster}");
+                json.WriteTexts("peerURLs", founder.PeerUrls);
+            });
+        }
+
+        if (!call.WantsJson)
+        {
+            PrintNextSteps(call, members, targets);
+            call.Console.Output.WriteLine(bump > 0
+                ? $"Revisions and indexes are raised by {bump}, so every watcher is told to list again."
+                : "Revisions and indexes go back to those of the backup, and a watcher that is still running misses writes without an "
+                    + "error. Restart all clients, or restore again with --bump-revision 1000000000 --mark-compacted.");
+            if (contents is not null)
+            {
+                call.Console.Output.WriteLine($"They have {contents}.");
+                call.Console.Output.WriteLine($"{saved} has no keys of the v2 API; only \"netcdctl backup\" keeps those.");
+            }
+        }
+
+        return ExitCode.Success;
+
+        V3Contents? Write(RecoveredState content, V3Data v3)
+        {
+            if (!v3.IsEmpty && dialect == Dialect.Etcd23)
             {
                 throw Error("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
             }
 
-            var cluster = new ClusterId(DataCopy.NewId());
-            var copy = new DataCopy(content, members, dialect, v3Start) { V3Buckets = buckets };
-            hasStartedWriting = true;
-            foreach (var (founder, target) in members.Zip(targets))
-            {
-                copy.WriteTo(target, new WalMetadata(founder.Id, cluster), call.Console);
-                ResultPrinter.Print(call, $"{target.Path}: member {founder.Id} of cluster {cluster}", json =>
-                {
-                    json.WriteString("directory", target.Path);
-                    json.WriteString("name", founder.Name);
-                    json.WriteString("member", $"{founder.Id}");
-                    json.WriteString("cluster", $"{cluster}");
-                    json.WriteTexts("peerURLs", founder.PeerUrls);
-                });
-            }
-
-            if (!call.WantsJson)
-            {
-                PrintNextSteps(call, members, targets);
-                if (saved is not null)
-                {
-                    call.Console.Output.WriteLine($"They have {contents}.");
-                    call.Console.Output.WriteLine($"{saved} has no keys of the v2 API; only \"netcdctl backup\" keeps those.");
-                }
-            }
-
-            return Task.FromResult(ExitCode.Success);
-        }
-        catch (Exception problem) when (DataCopy.IsDataError(problem))
-        {
-            throw new CommandException(
-                ExitCode.BadArguments,
-                $"Error:  {problem.Message}\n"
-                    + (hasStartedWriting
-                        ? "The new directories are not complete; remove them before the next try."
-                        : "Nothing was changed."));
+            v3 = bump == 0 ? v3 : v3.Bump(bump) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
+            var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
+            new DataCopy(content, members, dialect, v3, v2Bump: bump)
+                .WriteTo([.. targets.Zip(members.Select(founder => new WalMetadata(founder.Id, cluster)))], call.Console);
+            return counted;
         }
     }
+
+    private static ulong BumpOf(Invocation call, Dialect dialect) => call.Flags.Unsigned("bump-revision") switch
+    {
+        var bump when bump > 0 != call.Flags.Switch("mark-compacted") =>
+            throw Error("give both --bump-revision and --mark-compacted, or neither"),
+        > 0 when dialect == Dialect.Etcd23 => throw Error("etcd 2.3 has no revisions: leave out --bump-revision, or --dialect 2.3"),
+        var bump => bump,
+    };
 
     private static void RequireEmpty(DataDirectoryOptions target)
     {
@@ -106,23 +119,6 @@ internal static class RestoreCommand
         SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3")
             ? throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3")
             : SavedSnapshot.Open(saved, call.Console);
-
-    /// <summary>Reads the source directory. Fails rather than silently dropping v3 keys.</summary>
-    private static (Disk.RecoveredState Content, StoredV3Data? Revisions) Read(Invocation call, DataDirectoryOptions source)
-    {
-        var reader = SourceDirectory.ReaderOf(call.Console, source);
-        if (call.Flags.Switch("without-v3"))
-        {
-            return (reader.Read().Content, null);
-        }
-
-        var (stored, revisions) = reader.ReadWithV3Data();
-        return revisions is not null || !(reader.HasV3Keys() || V3Entries.CreateData(stored.Content, after: 0))
-            ? (stored.Content, revisions)
-            : throw Error(
-                $"{source.Path} also has keys of the v3 API, which an etcd wrote and may still be writing. Add --without-v3 to do without "
-                + "them. To keep them, start netcd on a copy of the directory with --force-new-cluster, and let the others join it");
-    }
 
     private static CommandException Error(string reason) =>
         new(ExitCode.BadArguments, $"Error:  {reason}. Nothing was changed.");

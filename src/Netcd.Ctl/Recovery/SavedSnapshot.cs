@@ -29,10 +29,20 @@ internal sealed class SavedSnapshot : IDisposable
     public BoltFile Database => field ??= new BoltFile(_file);
 
     /// <summary>Opens a file. Reading it shows progress on a terminal.</summary>
-    /// <exception cref="IOException">The file cannot be opened.</exception>
-    public static SavedSnapshot Open(string path, Terminal console) => Directory.Exists(path)
-        ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
-        : new(SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe));
+    /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>
+    public static SavedSnapshot Open(string path, Terminal console)
+    {
+        var file = Directory.Exists(path)
+            ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
+            : SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe);
+        if (CompressedFileException.FindFormat(file) is { } format)
+        {
+            file.Dispose();
+            throw new CompressedFileException(path, format);
+        }
+
+        return new SavedSnapshot(file);
+    }
 
     /// <summary>Returns an empty log that starts where etcdutl's does: after one entry per member.</summary>
     public static Disk.RecoveredState LogFor(int members) => new(

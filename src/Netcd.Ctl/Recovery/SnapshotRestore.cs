@@ -1,11 +1,8 @@
-using System.Buffers.Binary;
 using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Disk;
-using Netcd.Disk.Backend;
 using Netcd.GoText;
-using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Server.Membership;
 
@@ -26,7 +23,6 @@ internal static class SnapshotRestore
         var members = await RestoredCluster.ParseAsync(options).ConfigureAwait(false);
         var identity = new WalMetadata(
             members.Single(member => member.Name == options.Name).Id, IdentityHash.OfCluster(members.Select(member => member.Id)));
-        var hasStartedWriting = false;
         try
         {
             var target = TargetOf(options);
@@ -34,27 +30,19 @@ internal static class SnapshotRestore
                 ? SavedSnapshot.Open(options.File, console)
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
-            var buckets = snapshot.BucketsToRestore();
-            var contents = V3Contents.Read(buckets);
-            if (options.BumpRevision > 0)
-            {
-                contents = options.BumpRevision < (ulong)(long.MaxValue - contents.Revision)
-                    ? contents with { Revision = contents.Revision + (long)options.BumpRevision }
-                    : throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
-                buckets = [.. buckets.Select(bucket => Bump(bucket, contents.Revision))];
-            }
-
-            var copy = new DataCopy(SavedSnapshot.LogFor(members.Count), members, Dialect.Etcd34, v3After: null) { V3Buckets = buckets };
-            hasStartedWriting = true;
-            copy.WriteTo(target, identity, console);
+            var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []);
+            v3 = options.BumpRevision == 0 ? v3 : v3.Bump(options.BumpRevision)
+                ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
+            var contents = V3Contents.Read(v3.Buckets);
+            var log = SavedSnapshot.LogFor(members.Count);
+            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0).WriteTo([(target, identity)], console);
             console.Errors.WriteLine(
                 $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
                 + $"{contents}. A snapshot has no v2 keys.");
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw V3Exit.Fail(
-                problem.Message + (hasStartedWriting ? "\nThe new directory is not complete; remove it before the next try." : ""));
+            throw V3Exit.Fail(problem.Message);
         }
     }
 
@@ -87,34 +75,8 @@ internal static class SnapshotRestore
         if (snapshot.Database is { IsUnmodified: true, IsCurrent: false })
         {
             console.Errors.WriteLine(
-                $"Warning: {options.File} is the db of a running or crashed netcd, and may lack its last writes. To keep them, run "
-                + "\"netcdctl restore --data-dir\" on that member's directory.");
+                $"Warning: {options.File} may lack the last v3 writes, which are in the log beside it. To keep them, run "
+                + "\"netcdctl restore --data-dir\" on the whole data directory or backup.");
         }
-    }
-
-    /// <summary>Adds etcdutl's empty pair at the new revision, and a compaction there, so that every watcher lists again.</summary>
-    private static BucketSource Bump(BucketSource bucket, long revision)
-    {
-        var stored = new byte[StoredChange.RevisionBytes];
-        BinaryPrimitives.WriteInt64BigEndian(stored, revision);
-        stored[sizeof(long)] = (byte)'_';
-        return bucket.Name switch
-        {
-            MvccBuckets.Keys => With(stored, []),
-            MvccBuckets.Meta => With("scheduledCompactRev"u8.ToArray(), stored),
-            _ => bucket,
-        };
-
-        BucketSource With(byte[] newKey, byte[] newValue) => new(bucket.Name, visit =>
-        {
-            bucket.Read((key, value) =>
-            {
-                if (!key.SequenceEqual(newKey))
-                {
-                    visit(key, value);
-                }
-            });
-            visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
-        });
     }
 }

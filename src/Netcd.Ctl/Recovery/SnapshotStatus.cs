@@ -23,7 +23,9 @@ internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, l
         try
         {
             using var file = SourceDirectory.Files.Open(path, FileOpenMode.Observe);
-            var database = new BoltFile(file);
+            var database = CompressedFileException.FindFormat(file) is { } format
+                ? throw V3Exit.Fail(new CompressedFileException(path, format).Message)
+                : new BoltFile(file);
             var (revision, pairs) = (0L, 0L);
             foreach (var bucket in database.Buckets)
             {

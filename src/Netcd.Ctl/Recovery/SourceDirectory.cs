@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Recovery;
 /// <summary>The data directory that a command reads, from <c>--data-dir</c> and <c>--wal-dir</c>.</summary>
 internal static class SourceDirectory
 {
-    public static PhysicalFileSystem Files { get; } = new();
+    public static PhysicalFileSystem Files { get; } = new() { IsAlwaysPrivate = true }; // A backup travels without its directory.
 
     /// <exception cref="CommandException">The directory does not exist, or this user may not read it.</exception>
     public static DataDirectoryOptions Of(Invocation call)

@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk;
+using Netcd.Disk.Backend;
 using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
@@ -19,16 +20,17 @@ internal static class VerifyCommand
             + "with an "
         + "empty directory.";
 
-    public static Task<int> RunAsync(Invocation call)
+    public static async Task<int> RunAsync(Invocation call)
     {
         if (SourceDirectory.Optional(call, "snapshot") is { } snapshot)
         {
-            return Task.FromResult(CheckSavedSnapshot(call, snapshot));
+            return CheckSavedSnapshot(call, snapshot);
         }
 
         var options = SourceDirectory.Of(call);
         var reader = SourceDirectory.ReaderOf(call.Console, options);
-        var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var log) + CheckBackend(call, reader, log);
+        var faults = CheckSnapshots(call, reader) + CheckLog(call, reader, options, out var hasLog);
+        faults += await CheckBackendAsync(call, reader, hasLog).ConfigureAwait(false);
         var result = faults == 0
             ? $"{options.Path} is whole."
             : $"{options.Path} has {(faults == 1 ? "a fault" : $"{faults} faults")}. Nothing was changed.";
@@ -37,7 +39,7 @@ internal static class VerifyCommand
             json.WriteString("directory", options.Path);
             json.WriteNumber("faults", faults);
         });
-        return Task.FromResult(faults == 0 ? ExitCode.Success : ExitCode.ClusterNotHealthy);
+        return faults == 0 ? ExitCode.Success : ExitCode.ClusterNotHealthy;
     }
 
     /// <summary>Checks the hash of a snapshot file, and loads it as a member would.</summary>
@@ -66,6 +68,10 @@ internal static class VerifyCommand
                 json.WriteNumber("faults", 0);
             });
             return ExitCode.Success;
+        }
+        catch (CompressedFileException compressed)
+        {
+            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {compressed.Message}");
         }
         catch (DataDirectoryException damage)
         {
@@ -120,21 +126,21 @@ internal static class VerifyCommand
     /// <param name="call">The command invocation, which prints the result.</param>
     /// <param name="reader">Reads the data directory.</param>
     /// <param name="options">The paths of the data directory.</param>
-    /// <param name="log">The snapshot and entries that startup would load; null if they cannot be read.</param>
-    private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out Disk.RecoveredState? log)
+    /// <param name="hasLog">Whether all entries can be read.</param>
+    private static int CheckLog(Invocation call, DirectoryReader reader, DataDirectoryOptions options, out bool hasLog)
     {
-        log = null;
+        hasLog = false;
         try
         {
             var stored = reader.Read();
             var (content, faults) = (stored.Content, 0);
-            log = content;
             var start = content.Snapshot?.Id ?? EntryId.Zero;
             foreach (var entry in content.Entries)
             {
                 faults += CheckEntry(call, reader, entry);
             }
 
+            hasLog = faults == 0;
             if (stored.Torn is { } torn)
             {
                 var wal = options.WalPath is null ? "" : $" --wal-dir {options.WalPath}";
@@ -178,41 +184,41 @@ internal static class VerifyCommand
         }
     }
 
-    private static int CheckBackend(Invocation call, DirectoryReader reader, Disk.RecoveredState? log)
+    /// <summary>Reads the v3 data as a backup does, and decodes every pair.</summary>
+    private static async Task<int> CheckBackendAsync(Invocation call, DirectoryReader reader, bool hasLog)
     {
-        var start = log?.Snapshot?.Id ?? EntryId.Zero;
         try
         {
-            if (reader.CheckBackend() is not { } index)
+            if (!hasLog)
             {
+                using var alone = File.Exists(reader.Backend) ? StoredV3Data.Open(SourceDirectory.Files, reader.Backend) : null;
+                V3Contents.Read(alone?.Buckets ?? []);
                 return 0;
             }
 
-            // Read the log again: a running member may have appended to it and rewritten its db meanwhile.
-            if (index > log?.LastIndex && reader.Read().Content.LastIndex is var last && index > last)
+            return await V3Data.UseAsync(reader, withoutV3: false, (_, v3) =>
             {
-                return Report(call, DataDirectoryException.BackendAheadOfLog(reader.Backend, index, last));
-            }
+                var contents = V3Contents.Read(v3.Buckets);
+                if (v3.Buckets.Count > 0)
+                {
+                    ResultPrinter.Print(call, $"{reader.Backend}: whole, v3 keys up to entry {v3.Index}: {contents}", json =>
+                    {
+                        json.WriteString("file", reader.Backend);
+                        json.WriteNumber("index", v3.Index);
+                        contents.Write(json);
+                    });
+                }
 
-            if (index < start.Index)
-            {
-                return Report(
-                    call, reader.Backend, offset: null,
-                    $"its v3 keys are those of entry {index}, and the log begins behind snapshot {start}, so what was written between "
-                        + $"them is lost",
-                    RestoreOrRejoin);
-            }
-
-            ResultPrinter.Print(call, $"{reader.Backend}: whole, v3 keys up to entry {index}", json =>
-            {
-                json.WriteString("file", reader.Backend);
-                json.WriteNumber("index", index);
-            });
-            return 0;
+                return 0;
+            }).ConfigureAwait(false);
         }
         catch (IOException problem)
         {
             return Report(call, problem);
+        }
+        catch (Exception malformed) when (DataCopy.IsDataError(malformed))
+        {
+            return Report(call, reader.Backend, offset: null, $"the v3 data cannot be read: {malformed.Message}", RestoreOrRejoin);
         }
     }
 

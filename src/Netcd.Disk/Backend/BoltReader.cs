@@ -56,6 +56,23 @@ internal sealed class BoltReader
         }
     }
 
+    /// <summary>Streams the pairs after a key, up to the end of the page in which they reach a number of bytes.</summary>
+    /// <returns>Whether no pair is left.</returns>
+    public bool ReadSlice(string bucket, byte[] after, long bytes, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+        FindBucket(bucket) is not { } root || new BoltTreeWalker(this, _file, visit) { After = after, BytesMax = bytes }.Read(root);
+
+    /// <summary>Returns the greatest key of a bucket; null if it has none.</summary>
+    public byte[]? FindLastKey(string bucket)
+    {
+        var node = HasKeys(bucket) == true && FindBucket(bucket) is { } root ? ReadNode(root) : null;
+        for (var depth = DepthMax; node is { IsLeaf: false, Elements: [.., var last] }; depth = DecrementDepth(depth))
+        {
+            node = ReadNode(Offset(last.ChildPage));
+        }
+
+        return node is null ? null : node.Elements.LastOrDefault()?.Key ?? throw Malformed($"the bucket \"{bucket}\" has an empty page");
+    }
+
     public long Offset(ulong page) => page <= int.MaxValue
         ? (long)page * _pageBytes
         : throw Malformed($"it refers to page {page}");

@@ -8,10 +8,18 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
 {
     private byte[] _node = new byte[reader.PageBytes];
     private long _nodes;
+    private long _bytes;
+
+    /// <summary>If not empty, only greater keys are visited.</summary>
+    public byte[] After { get; init; } = [];
+
+    /// <summary>The walk ends with the page in which the visited pairs reach this size.</summary>
+    public long BytesMax { get; init; } = long.MaxValue;
 
     /// <param name="nodeOffset">The offset of the tree's root.</param>
     /// <param name="depth">The number of pages above it. Limited so that a cycle cannot overflow the stack.</param>
-    public void Read(long nodeOffset, int depth = 0)
+    /// <returns>False if it has ended at <see cref="BytesMax"/>.</returns>
+    public bool Read(long nodeOffset, int depth = 0)
     {
         if (++_nodes > (file.Length / reader.PageBytes) + 1 || depth > BoltReader.DepthMax)
         {
@@ -29,31 +37,36 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
         {
             case BoltLayout.LeafFlag:
                 ReadLeaf(node, count, nodeOffset);
-                break;
+                return _bytes < BytesMax;
             case BoltLayout.BranchFlag:
-                foreach (var page in ChildrenOf(node, count))
-                {
-                    Read(reader.Offset(page), depth + 1); // This overwrites the node buffer.
-                }
-
-                break;
+                return ChildrenOf(node, count).All(page => Read(reader.Offset(page), depth + 1)); // This overwrites the node buffer.
             case var flags:
                 throw reader.Malformed($"the page at byte {nodeOffset} has flags {flags:x}");
         }
     }
 
-    private static ulong[] ChildrenOf(ReadOnlySpan<byte> node, int count)
+    private static int StartOf(int element) => BoltLayout.PageHeaderBytes + (element * BoltLayout.ElementBytes);
+
+    private List<ulong> ChildrenOf(ReadOnlySpan<byte> node, int count)
     {
-        var pages = new ulong[count];
+        var pages = new List<ulong>(count);
         for (var i = 0; i < count; i++)
         {
-            pages[i] = BinaryPrimitives.ReadUInt64LittleEndian(node[(StartOf(i) + 8)..]);
+            var element = node[StartOf(i)..];
+            var start = StartOf(i) + (long)BinaryPrimitives.ReadUInt32LittleEndian(element);
+            var keyBytes = BinaryPrimitives.ReadUInt32LittleEndian(element[4..]);
+            if (start + keyBytes <= node.Length && IsSkipped(node.Slice((int)start, (int)keyBytes)))
+            {
+                pages.Clear(); // The earlier children have only smaller keys.
+            }
+
+            pages.Add(BinaryPrimitives.ReadUInt64LittleEndian(element[8..]));
         }
 
         return pages;
     }
 
-    private static int StartOf(int element) => BoltLayout.PageHeaderBytes + (element * BoltLayout.ElementBytes);
+    private bool IsSkipped(ReadOnlySpan<byte> key) => After.Length > 0 && key.SequenceCompareTo(After) <= 0;
 
     private void ReadLeaf(ReadOnlySpan<byte> node, int count, long nodeOffset)
     {
@@ -68,7 +81,12 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
                 throw reader.Malformed($"element {i} of the page at byte {nodeOffset} passes its end");
             }
 
-            visit(node.Slice((int)start, (int)keyBytes), node.Slice((int)(start + keyBytes), (int)valueBytes));
+            var key = node.Slice((int)start, (int)keyBytes);
+            if (!IsSkipped(key))
+            {
+                _bytes += keyBytes + valueBytes;
+                visit(key, node.Slice((int)(start + keyBytes), (int)valueBytes));
+            }
         }
     }
 

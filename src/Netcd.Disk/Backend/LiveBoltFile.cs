@@ -48,6 +48,20 @@ public sealed class LiveBoltFile(IFile file)
         return (pairs, bytes);
     }
 
+    /// <summary>Runs a function, again if needed, until it has seen a single commit.</summary>
+    /// <exception cref="BackendChangedException">No attempt fits between two commits.</exception>
+    internal T ReadOneCommit<T>(Func<BoltReader, T> read)
+    {
+        try
+        {
+            return ReadBetweenCommits(read);
+        }
+        catch (TimeoutException)
+        {
+            throw new BackendChangedException(file.Path, "it changes too fast");
+        }
+    }
+
     private T ReadBetweenCommits<T>(Func<BoltReader, T> read)
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)

@@ -4,8 +4,8 @@ using Netcd.Disk.Files;
 namespace Netcd.Disk.Backend;
 
 /// <summary>
-/// The v3 data in a <c>db</c>, opened by a reader other than its member. The member may keep running: it never modifies such a file,
-/// and this handle stays valid when the file is replaced.
+/// The v3 data in a <c>db</c> at one point in time, opened by a reader other than its member. The member may keep running: netcd replaces
+/// the file, which leaves this handle valid, and etcd's changes are skipped (<see cref="FrozenKeyBucket"/>).
 /// </summary>
 public sealed class StoredV3Data : IDisposable
 {
@@ -13,79 +13,70 @@ public sealed class StoredV3Data : IDisposable
 
     private StoredV3Data(IFile file, ulong index, IReadOnlyList<BucketSource> buckets) => (_file, Index, Buckets) = (file, index, buckets);
 
-    /// <summary>The index of the last log entry applied to the data.</summary>
+    /// <summary>The index of the last log entry applied to the data; 0 if etcd has not written it yet.</summary>
     public ulong Index { get; }
 
-    /// <summary>All buckets except those of the membership; empty if all data is in the log.</summary>
-    public IReadOnlyList<BucketSource> Buckets { get; }
+    /// <summary>
+    /// All buckets except those of the membership; empty if all data is in the log. Reading one may throw
+    /// <see cref="BackendChangedException"/>.
+    /// </summary>
+    public IReadOnlyList<BucketSource> Buckets { get; private set; }
+
+    internal bool HasKeys { get; private init; }
+
+    private bool HasUsersOfEtcd { get; init; }
 
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Opens a file if netcd can serve its content.</summary>
-    /// <param name="fileSystem">The file system to read from.</param>
-    /// <param name="path">The file.</param>
-    /// <param name="isTakenOver">Whether a netcd has taken the file over, so that no etcd writes to it.</param>
-    /// <returns>Null if it has v3 keys written by an etcd, which may still be writing to it.</returns>
+    /// <summary>Opens a file of netcd or of etcd.</summary>
     /// <exception cref="DataDirectoryException">The file is corrupt.</exception>
-    public static StoredV3Data? TryOpen(IFileSystem fileSystem, string path, bool isTakenOver = false)
+    /// <exception cref="BackendChangedException">A running etcd commits too often.</exception>
+    public static StoredV3Data Open(IFileSystem fileSystem, string path)
     {
         var file = fileSystem.Open(path, FileOpenMode.Observe);
-        StoredV3Data? opened = null;
         try
         {
-            return opened = TryRead(file, isTakenOver);
+            var reader = new BoltReader(file);
+            return reader.IsUnmodified ? ReadNetcds(file, reader) : new LiveBoltFile(file).ReadOneCommit(commit => ReadEtcds(file, commit));
         }
-        finally
+        catch
         {
-            if (opened is null)
-            {
-                file.Dispose();
-            }
+            file.Dispose();
+            throw;
         }
     }
 
-    /// <summary>Opens all data in a file, whichever program wrote it.</summary>
-    internal static StoredV3Data Read(IFile file)
+    /// <summary>Opens all data in a file that nothing writes to, whichever program wrote it.</summary>
+    internal static StoredV3Data Read(IFile file) => new(file, BackendFile.ReadConsistentIndex(file), BucketsOf(new BoltReader(file)));
+
+    /// <summary>Sets the <see cref="UsersMarker"/> if an etcd wrote users, so that a netcd on a copy enforces them too.</summary>
+    internal void EnforceUsersOfEtcd() =>
+        Buckets = HasUsersOfEtcd ? [.. Buckets.Select(static bucket => BackendCheckpoint.WithUsersMarker(bucket, isSet: true))] : Buckets;
+
+    private static StoredV3Data ReadNetcds(IFile file, BoltReader reader)
     {
-        var reader = new BoltReader(file);
-        return new StoredV3Data(file, BackendFile.ReadConsistentIndex(file), BucketsOf(reader));
+        BackendChecksums.Verify(file, reader);
+        var hasData = BackendFile.HasV3Data(file, reader) || BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true);
+        return new StoredV3Data(file, IndexOf(file, reader), hasData ? BucketsOf(reader) : [])
+        {
+            HasKeys = reader.HasKeys(BoltLayout.KeyBucket) == true,
+        };
     }
 
-    private static StoredV3Data? TryRead(IFile file, bool isTakenOver)
+    /// <summary>Copies the small buckets now, because etcd overwrites their pairs.</summary>
+    private static StoredV3Data ReadEtcds(IFile file, BoltReader commit)
     {
-        var reader = new BoltReader(file);
-        try
+        var (keys, hasUsers) = (new FrozenKeyBucket(file, commit), UsersMarker.HasAuthState(file, commit));
+        var hasData = !keys.IsEmpty || hasUsers || BackendFile.HasV3Data(file, commit);
+        var names = hasData ? commit.Buckets.Except(BackendMembership.Buckets) : [];
+        BucketSource[] buckets = [.. names.Select(name => name == BoltLayout.KeyBucket ? new BucketSource(name, keys.Read) : Copy(name))];
+        return new StoredV3Data(file, IndexOf(file, commit), buckets) { HasKeys = !keys.IsEmpty, HasUsersOfEtcd = hasUsers };
+
+        BucketSource Copy(string name)
         {
-            BackendChecksums.Verify(file, reader);
-            var hasV3Data = BackendFile.HasV3Data(file, reader);
-            if (reader.IsUnmodified && BackendFile.IsCheckpoint(file, reader) && hasV3Data)
-            {
-                return Read(file);
-            }
-
-            var hasAuthState = UsersMarker.HasAuthState(file, reader);
-            if (isTakenOver && !reader.IsUnmodified && (hasV3Data || hasAuthState))
-            {
-                var marked = BucketsOf(reader).Select(bucket => BackendCheckpoint.WithUsersMarker(bucket, hasAuthState));
-                return new StoredV3Data(file, IndexOf(file, reader), [.. marked]);
-            }
-
-            if (reader.HasKeys(BoltLayout.KeyBucket) == true)
-            {
-                return null;
-            }
-
-            // Leases, alarms or users without keys. Copy them now: an etcd may be writing to the file.
-            var hasUsers = reader.IsUnmodified && BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true);
-            var buckets = hasV3Data || hasUsers ? reader.ReadBuckets() : [];
-            return new StoredV3Data(
-                file,
-                IndexOf(file, reader),
-                [.. buckets.Where(bucket => !BackendMembership.Buckets.Contains(bucket.Name)).Select(BucketSource.Of)]);
-        }
-        catch (DataDirectoryException) when (!reader.IsUnmodified)
-        {
-            return null; // A running etcd may reuse pages at any time.
+            var pairs = new List<(byte[] Key, byte[] Value)>();
+            commit.ReadPairs(name, (key, value) => pairs.Add((key.ToArray(), value.ToArray())));
+            return BucketSource.Of(new BackendBucket(name, pairs));
         }
     }
 
@@ -95,7 +86,6 @@ public sealed class StoredV3Data : IDisposable
             .Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit))),
     ];
 
-    /// <summary>Reads the consistent index. Returns 0 if etcd has not written it yet.</summary>
     private static ulong IndexOf(IFile file, BoltReader reader)
     {
         Span<byte> index = stackalloc byte[sizeof(ulong)];

@@ -5,6 +5,9 @@ namespace Netcd.Disk.Files;
 /// <summary>The real file system.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
+    /// <summary>Whether <see cref="FileOpenMode.CreateShared"/> creates a private file too.</summary>
+    public bool IsAlwaysPrivate { get; init; }
+
     private static SystemFiles Files => SystemFiles.Current;
 
     public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard<IFile>(path, "open", () => new PhysicalFile(path, use switch
@@ -12,7 +15,7 @@ public sealed class PhysicalFileSystem : IFileSystem
         FileOpenMode.Observe => new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0),
         FileOpenMode.Read => Files.Open(path, FileAccess.Read),
         FileOpenMode.Edit => Files.Open(path, FileAccess.ReadWrite),
-        _ => Files.Create(path, isPrivate: use == FileOpenMode.CreatePrivate),
+        _ => Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate),
     }));
 
     public bool FileExists(string path) => Attributes(path) is { } found && !found.HasFlag(FileAttributes.Directory);

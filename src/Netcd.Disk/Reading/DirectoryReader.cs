@@ -64,45 +64,49 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     }
 
     /// <summary>Like <see cref="Read()"/>, but also opens the stored v3 data, which the caller must dispose of.</summary>
-    /// <returns>The member and its v3 data. That is null if an etcd wrote it or its file is lost.</returns>
-    /// <exception cref="DataDirectoryException">There is no WAL, or the file is corrupt.</exception>
+    /// <returns>The member and its v3 data. That is null if there is no <c>db</c>, and no sign that it had any.</returns>
+    /// <exception cref="DataDirectoryException">There is no WAL, or the file is corrupt or lost.</exception>
+    /// <exception cref="BackendChangedException">A running etcd commits too often.</exception>
     public (StoredMember Member, StoredV3Data? Revisions) ReadWithV3Data()
     {
-        ulong? previousIndex = null;
-        var isTakenOver = new MarkerFile(fileSystem, _layout.Member, DataDirectory.TakenOverMarker).IsSet;
-        while (true)
+        for (var (path, previous) = (Backend, default((ulong?, ulong)?)); ;)
         {
             // Open this first, because the log holds what follows it.
-            var revisions = fileSystem.FileExists(Backend) ? StoredV3Data.TryOpen(fileSystem, Backend, isTakenOver) : null;
+            var revisions = fileSystem.FileExists(path) ? StoredV3Data.Open(fileSystem, path) : null;
             try
             {
                 var member = Read();
-                if (isTakenOver && member.IsFromEtcd) // It was given back.
+                var (index, start, last) = (revisions?.Index, member.Content.Snapshot?.Id.Index ?? 0, member.Content.LastIndex);
+                var isAhead = revisions is { Buckets.Count: > 0 } && index > last;
+                var isBehind = (index ?? 0) < start;
+
+                // A running member may be in the middle of a snapshot, and an etcd applies an entry while it still saves it.
+                if ((isAhead || isBehind) && previous != (index, start))
                 {
+                    var received = new BackendFile(fileSystem, _layout.Snapshots, NullLogger.Instance).PathOfReceived(start);
+                    (path, previous) = (isBehind && fileSystem.FileExists(received) ? received : Backend, (index, start));
                     revisions?.Dispose();
-                    isTakenOver = false;
                     continue;
                 }
 
-                if (revisions is { Buckets.Count: > 0 } && revisions.Index > member.Content.LastIndex)
+                if (isAhead)
                 {
-                    throw DataDirectoryException.BackendAheadOfLog(Backend, revisions.Index, member.Content.LastIndex);
+                    throw DataDirectoryException.BackendAheadOfLog(Backend, index ?? 0, last);
                 }
 
-                var isSame = revisions?.Index == previousIndex; // If the index has changed, the member has just taken a snapshot.
-                if (revisions is null || revisions.Index >= (member.Content.Snapshot?.Id.Index ?? 0)
-                    || (isSame && revisions.Buckets.Count == 0)) // etcd may omit the index if it has only v2 keys.
+                // etcd may omit the index if it has only v2 keys.
+                if (isBehind && (IsMarked(DataDirectory.V3DataMarker) || (revisions?.HasKeys ?? member.IsFromEtcd)))
                 {
-                    return (member, revisions);
+                    throw DataDirectoryException.BackendLost(Backend);
                 }
 
-                revisions.Dispose();
-                if (isSame)
+                // As at a start: only an older netcd on a file without keys has ignored the users.
+                if (revisions is not null && (revisions.HasKeys || member.IsFromEtcd || IsMarked(DataDirectory.TakenOverMarker)))
                 {
-                    return (member, Revisions: null);
+                    revisions.EnforceUsersOfEtcd();
                 }
 
-                previousIndex = revisions.Index;
+                return (member, revisions);
             }
             catch
             {
@@ -110,6 +114,8 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
                 throw;
             }
         }
+
+        bool IsMarked(string name) => new MarkerFile(fileSystem, _layout.Member, name).IsSet;
     }
 
     /// <summary>Opens a snapshot file and verifies its checksum.</summary>
@@ -141,26 +147,6 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             }
         }
     }
-
-    /// <summary>Verifies the whole backend, if there is one, a page at a time.</summary>
-    /// <returns>Its consistent index; null if it has no v3 data written by netcd.</returns>
-    /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
-    public ulong? CheckBackend() => ReadBackend<ulong?>((file, reader) =>
-    {
-        BackendChecksums.Verify(file, reader);
-        foreach (var bucket in reader.Buckets)
-        {
-            reader.ReadPairs(bucket, static (_, _) => { });
-        }
-
-        return BackendFile.IsCheckpoint(file, reader) && BackendFile.HasV3Data(file, reader)
-            ? BackendFile.ReadConsistentIndex(file)
-            : null;
-    });
-
-    /// <summary>Returns whether the backend has v3 keys, or users that netcd has enforced.</summary>
-    /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
-    public bool HasV3Keys() => ReadBackend((_, reader) => reader.HasKeys(BoltLayout.KeyBucket) == true || UsersMarker.IsSet(reader));
 
     /// <summary>Reads buckets of the backend, if there is one.</summary>
     /// <returns>Whether netcd enforces the users in it.</returns>

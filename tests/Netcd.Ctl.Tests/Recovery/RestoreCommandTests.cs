@@ -62,40 +62,6 @@ public sealed class RestoreCommandTests
     }
 
     [Theory]
-    [InlineData(null, false)]
-    [InlineData(null, true)] // Only the log shows that there are v3 keys.
-    [InlineData(10, false)] // Only the backend shows them, because a snapshot has replaced the log.
-    public async Task V3_keys_are_dropped_only_on_request(int? snapshotCount, bool isBackendLost)
-    {
-        using var directory = new TemporaryDirectory();
-        var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = snapshotCount };
-        using (var server = await ServerProcess.StartAsync(ServerProgram.Etcd, options))
-        {
-            await EtcdctlV3.RunAsync(options, "put", "colour", "red");
-            for (var number = 0; number < 2 * snapshotCount; number++)
-            {
-                await server.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/shape", "value=round"));
-            }
-
-            await server.StopAsync();
-        }
-
-        if (isBackendLost)
-        {
-            File.Delete(directory.Child("data/member/snap/db"));
-        }
-
-        string[] call = ["restore", "--data-dir", options.DataDir, "--initial-cluster", "n1=http://127.0.0.1:2380",
-            "--output-dir", directory.Child("new")];
-        var refused = await Netcdctl.RunAsync(call, "");
-
-        Assert.Equal(1, refused.ExitCode);
-        Assert.Contains($"{options.DataDir} also has keys of the v3 API", refused.Errors, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(directory.Child("new")));
-        Assert.Equal(0, (await Netcdctl.RunAsync([.. call, "--without-v3"], "")).ExitCode);
-    }
-
-    [Theory]
     [InlineData("n1", "is not name=URL")]
     [InlineData("n1=10.0.0.1:2380", "is not the peer URL")]
     [InlineData("n1=http://10.0.0.1", "is not the peer URL")]

@@ -31,9 +31,9 @@ public sealed class BackendFuzzTests
         Fuzz(() => BoltMutation.Of(valid, random), file =>
         {
             disk.WriteAll(Path, file);
-            using var stored = StoredV3Data.TryOpen(disk, Path);
+            using var stored = StoredV3Data.Open(disk, Path);
             var loader = new MvccLoader();
-            foreach (var bucket in MvccLoader.Buckets.SelectMany(name => stored?.Buckets.Where(bucket => bucket.Name == name) ?? []))
+            foreach (var bucket in MvccLoader.Buckets.SelectMany(name => stored.Buckets.Where(bucket => bucket.Name == name)))
             {
                 bucket.Read((key, value) => loader.Add(bucket.Name, key, value));
             }
@@ -46,7 +46,7 @@ public sealed class BackendFuzzTests
     public async Task Mutated_records_are_loaded_or_refused()
     {
         var random = new Random(FuzzSeed.Value);
-        using var stored = StoredV3Data.TryOpen(await StoppedDiskAsync(), Path)!;
+        using var stored = StoredV3Data.Open(await StoppedDiskAsync(), Path);
         List<(string Bucket, byte[] Key, byte[] Value)> records = [];
         foreach (var name in MvccLoader.Buckets)
         {

@@ -38,12 +38,11 @@ public sealed class Etcd35FormatTests
     }
 
     [Fact]
-    public async Task A_backup_reads_the_db_of_an_etcd_only_after_a_take_over()
+    public async Task A_backup_reads_the_db_of_an_etcd_with_its_users_after_a_take_over()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.5.30-v3");
         var path = fixture.DataDirectories.Single();
         var reader = new DirectoryReader(new PhysicalFileSystem(), new DataDirectoryOptions { Path = path });
-        Assert.Null(reader.ReadWithV3Data().Revisions);
 
         await using var running = await RunningMember.StartAsync(
             new PhysicalFileSystem(), new MemberOptions { Name = "default", DataDirectory = path });

@@ -75,6 +75,7 @@ internal static class OfflineCommands
                 WalDir = call.Flags.Text("wal-dir"),
                 BackupWalDir = call.Flags.Text("backup-wal-dir"),
                 WithV3 = call.Flags.Switch("with-v3"),
+                WithoutV3 = !call.Flags.Switch("with-v3"),
                 WaitsForLock = false,
             },
             call.Console)),

@@ -1,0 +1,88 @@
+using System.Buffers;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend;
+
+/// <summary>The bucket <c>key</c> as of one commit, in a file that a running etcd goes on writing to.</summary>
+/// <remarks>
+/// A large bucket cannot be read between two commits. But etcd only appends revisions, and only a compaction removes them. So until the
+/// next compaction, every later commit has the same pairs up to this one's last, and each slice of them may come from another commit.
+/// </remarks>
+/// <param name="file">The file.</param>
+/// <param name="commit">The commit. The caller checks that it is still the current one after this constructor.</param>
+internal sealed class FrozenKeyBucket(IFile file, BoltReader commit)
+{
+    private const int SliceBytesMax = 1024 * 1024;
+
+    private readonly BoltReader _commit = commit;
+    private readonly byte[]? _last = commit.FindLastKey(BoltLayout.KeyBucket);
+    private readonly (string Scheduled, string Finished) _compaction = ReadCompaction(commit);
+
+    public bool IsEmpty => _last is null;
+
+    /// <exception cref="BackendChangedException">etcd has compacted the bucket, or commits too often.</exception>
+    public void Read(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    {
+        var (live, data, lengths) = (new LiveBoltFile(file), new ArrayBufferWriter<byte>(), new List<(int Key, int Value)>());
+        var (after, sliceBytes) = (Array.Empty<byte>(), SliceBytesMax);
+        for (var isComplete = IsEmpty; !isComplete; sliceBytes = Math.Min(SliceBytesMax, 4 * sliceBytes))
+        {
+            (isComplete, var isSame) = live.ReadOneCommit(reader =>
+            {
+                sliceBytes = Math.Max(1, sliceBytes / 2); // So that the slices shrink until they fit between two commits.
+                data.ResetWrittenCount();
+                lengths.Clear();
+                return (reader.ReadSlice(BoltLayout.KeyBucket, after, sliceBytes, Add), HasSamePairs(reader));
+            });
+            if (!isSame)
+            {
+                throw new BackendChangedException(file.Path, "a compaction is under way");
+            }
+
+            var rest = data.WrittenSpan;
+            ReadOnlySpan<byte> previous = after;
+            foreach (var (key, value) in lengths)
+            {
+                if (rest[..key].SequenceCompareTo(previous) <= 0)
+                {
+                    throw _commit.Malformed("its revisions are out of order");
+                }
+
+                if (rest[..key].SequenceCompareTo(_last) > 0)
+                {
+                    isComplete = true; // Not a return: in a damaged file, the next pair is out of order.
+                }
+                else
+                {
+                    visit(rest[..key], rest.Slice(key, value));
+                }
+
+                previous = rest[..key];
+                rest = rest[(key + value)..];
+            }
+
+            after = previous.ToArray();
+        }
+
+        void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+        {
+            data.Write(key);
+            data.Write(value);
+            lengths.Add((key.Length, value.Length));
+        }
+    }
+
+    private static (string Scheduled, string Finished) ReadCompaction(BoltReader reader)
+    {
+        var (scheduled, finished) = ("", "");
+        reader.ReadPairs(BoltLayout.MetaBucket, (key, value) =>
+        {
+            scheduled = key.SequenceEqual("scheduledCompactRev"u8) ? Convert.ToHexString(value) : scheduled;
+            finished = key.SequenceEqual("finishedCompactRev"u8) ? Convert.ToHexString(value) : finished;
+        });
+        return (scheduled, finished);
+    }
+
+    private bool HasSamePairs(BoltReader reader) => reader.Transaction == _commit.Transaction
+        || (string.CompareOrdinal(_compaction.Scheduled, _compaction.Finished) <= 0 && ReadCompaction(reader) == _compaction);
+}

@@ -46,7 +46,8 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         var plan = PlanOf(call);
         var source = ClusterSession.OptionsOf(call);
         var target = TargetCluster.OptionsOf(call, sameCluster: source);
-        using var v2 = new NetcdClient(source.RequestTimeout < ListingTimeout ? source with { RequestTimeout = ListingTimeout } : source);
+        using var v2 = new NetcdClient(
+            InvalidUtf8.Marking(source.RequestTimeout < ListingTimeout ? source with { RequestTimeout = ListingTimeout } : source));
         using var v3 = V3Clients.Open(target);
         using var interrupted = new CtrlCHandler { HandlesSigterm = true };
         try

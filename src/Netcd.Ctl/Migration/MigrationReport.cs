@@ -37,14 +37,13 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
             Omit($"the hidden key {path}", "it has changed during this run. If it still exists, run the command again with --hidden");
         }
 
-        foreach (var (path, value) in migrator.Source.Values)
+        foreach (var path in migrator.Source.Unreadable)
         {
-            if (path.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal)
-                || value.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal))
-            {
-                Omit($"invalid UTF-8 in {path}", "the v2 API shows such bytes as U+FFFD, and v3 gets that character");
-            }
+            Omit($"the key {InvalidUtf8.Show(path)}", InvalidUtf8.Reason);
+        }
 
+        foreach (var path in migrator.Source.Values.Keys)
+        {
             if (migrator.Target.Oversized.Count > 0 && migrator.Target.Oversized.Contains(plan.TargetOf(path)))
             {
                 Omit($"the value of {path}", "it exceeds the target's --max-request-bytes");
@@ -61,6 +60,7 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
     public int PrintResult(Migrator migrator, MigratedKey[] differences)
     {
         var (keys, index, revision) = (migrator.Source.Values.Count, migrator.Source.IndexOf(plan.Top), migrator.Target.Revision);
+        string[] unreadable = [.. migrator.Source.Unreadable.Select(path => InvalidUtf8.Show(plan.TargetOf(path).ToStringUtf8()))];
         if (call.WantsJson)
         {
             JsonLine.Print(call.Console.Output, json =>
@@ -68,9 +68,13 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
                 json.WriteNumber("keys", keys);
                 json.WriteNumber("v2Index", index);
                 json.WriteNumber("v3Revision", revision);
-                json.WriteTexts("differences", differences.Select(key => key.Key.ToStringUtf8()));
+                json.WriteTexts("differences", differences.Select(key => key.Key.ToStringUtf8()).Concat(unreadable));
                 json.WriteTexts("notCarried", _omitted);
             });
+        }
+        else if (differences.Length == 0 && unreadable.Length > 0)
+        {
+            Say("v3 has all other keys. Write those with invalid UTF-8 to v3 yourself, or replace them in v2 and run this command again.");
         }
         else if (differences.Length == 0)
         {
@@ -86,7 +90,7 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
                     : "v2 clients still write: stop them, and run this command again."));
         }
 
-        return differences.Length == 0 ? ExitCode.Success : ExitCode.ServerError;
+        return differences.Length + unreadable.Length == 0 ? ExitCode.Success : ExitCode.ServerError;
     }
 
     private SubtreeChange ToChange(Migrator migrator, MigratedKey change)

@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
+using Netcd.Ctl.Subtrees;
 
 namespace Netcd.Ctl.Migration;
 
@@ -28,11 +29,18 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
     /// <summary>The first hidden keys that a watch has shown and no root lists.</summary>
     public HashSet<string> SkippedKeys { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The paths whose name or value the API does not return exactly.</summary>
+    public IEnumerable<string> Unreadable => _values.Where(key => InvalidUtf8.IsIn(key.Key) || InvalidUtf8.IsIn(key.Value))
+        .Select(key => key.Key).Concat(plan.Hidden.Where(InvalidUtf8.IsIn)).Order(StringComparer.Ordinal);
+
     /// <summary>Returns the store index at which a root was last listed.</summary>
     public ulong IndexOf(string root) => _indexes[root];
 
     public MigratedKey Find(string path) => new(
-        plan.TargetOf(path), _values.GetValueOrDefault(path), _expiries.Count == 0 ? null : ExpiryOf(path));
+        plan.TargetOf(path), _values.GetValueOrDefault(path), _expiries.Count == 0 ? null : ExpiryOf(path))
+    {
+        IsUnreadable = InvalidUtf8.IsIn(path) || InvalidUtf8.IsIn(_values.GetValueOrDefault(path)),
+    };
 
     /// <summary>Lists all keys again.</summary>
     public async Task ReadAsync(CancellationToken cancellationToken)

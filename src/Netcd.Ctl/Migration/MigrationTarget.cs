@@ -86,9 +86,9 @@ internal sealed class MigrationTarget(NetcdV3Client client, MigrationPlan plan, 
         ? wanted.Value is not null && key.Value == ByteString.CopyFromUtf8(wanted.Value) && key.Lease == 0 == wanted.Expiry is null
         : wanted.Value is null;
 
-    /// <summary>Like <see cref="HasValue"/>, but also compares when the lease ends.</summary>
+    /// <summary>Returns whether there is nothing to write. Unlike <see cref="HasValue"/>, it compares when the lease ends.</summary>
     public bool IsCurrent(MigratedKey wanted) =>
-        HasValue(wanted) && (wanted.Value is null || _leases.Fits(_keys[wanted.Key].Lease, wanted.Expiry));
+        wanted.IsUnreadable || (HasValue(wanted) && (wanted.Value is null || _leases.Fits(_keys[wanted.Key].Lease, wanted.Expiry)));
 
     /// <summary>Writes the changes in batches, and the state key with each.</summary>
     /// <param name="changes">At most one change per key.</param>

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Recovery;
+using Netcd.Ctl.Subtrees;
 using Netcd.Server.Apply;
 using Netcd.Store;
 using Netcd.Store.Tree;
@@ -42,7 +44,8 @@ internal sealed class StoredV2Data(V2Store store)
                 pending.Push(child);
                 if (child.Path.Name.StartsWith("_"u8))
                 {
-                    yield return child.Path.ToString()[KeySpaces.Client.Span.Length..];
+                    var path = child.Path.ToString()[KeySpaces.Client.Span.Length..];
+                    yield return Utf8.IsValid(child.Path.Span) ? path : path.Replace('\ufffd', InvalidUtf8.Mark);
                 }
             }
         }

@@ -30,7 +30,7 @@ internal static class EditCommand
             throw new CommandException(ExitCode.BadArguments, $"{key}: is a directory");
         }
 
-        if (before?.Value?.Contains(SubtreeEntry.ReplacementChar, StringComparison.Ordinal) == true)
+        if (before?.Value?.Contains('\ufffd', StringComparison.Ordinal) == true)
         {
             throw new CommandException(
                 ExitCode.BadArguments,

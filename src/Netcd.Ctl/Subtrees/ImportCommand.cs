@@ -28,9 +28,20 @@ internal static class ImportCommand
         var clients = ClientsOf(call);
         var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required"), isV3: false).ConfigureAwait(false);
         var top = KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
+        if (wanted.FirstOrDefault(entry => entry.IsUnreadable) is { } marked)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments, $"{InvalidUtf8.Show(marked.Path)} has the noncharacter U+FFFF. Write that key with netcdctl set.");
+        }
+
+        if (top == "/" && wanted.Any(entry => entry is { Path: "", IsDirectory: true, TimeToLive: not null }))
+        {
+            call.Console.Errors.WriteLine("Warning: the exported directory had a TTL, and / cannot have one. Name another directory.");
+        }
+
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
-        var subtree = new Subtree(cluster.Client, top);
-        var existing = await ExportCommand.ReadAsync(call, subtree, cluster.TimeoutToken).ConfigureAwait(false);
+        using var subtree = Subtree.In(cluster, top);
+        var existing = await subtree.ReadAsync(call, cluster.TimeoutToken).ConfigureAwait(false);
         await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true).ConfigureAwait(false);
         var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
         if (call.Flags.Switch("dry-run"))
@@ -126,6 +137,14 @@ internal static class ImportCommand
         using var client = V3Clients.Open(options);
         var subtree = new V3Subtree(client, directory);
         await ApiChoice.NoteV2KeysAsync(call, options, directory).ConfigureAwait(false);
+        SubtreeEntry[] absolute = [.. entries.Where(entry => entry.Path.StartsWith('/'))];
+        if (absolute is [var doubled, ..] && (directory == "/" || (directory.Length > 0 && absolute.Length == entries.Count)))
+        {
+            call.Console.Errors.WriteLine(
+                $"Warning: keys get two slashes, such as {SingleLine.Escape(subtree.Prefix + doubled.Path)}. "
+                    + "For the keys as they are in the file, give the prefix \"\".");
+        }
+
         var changes = V3Subtree.Diff(await subtree.ReadAsync().ConfigureAwait(false), entries, call.Flags.Switch("delete"));
         if (call.Flags.Switch("dry-run"))
         {

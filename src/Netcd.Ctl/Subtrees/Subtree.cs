@@ -1,27 +1,49 @@
 using Netcd.Client;
 using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Subtrees;
 
 /// <summary>A directory in a cluster, with all its descendants.</summary>
-/// <param name="client">The client of the cluster.</param>
+/// <param name="options">The options for the cluster.</param>
 /// <param name="top">The key of the directory.</param>
-internal sealed class Subtree(NetcdClient client, string top)
+internal sealed class Subtree(NetcdClientOptions options, string top) : IDisposable
 {
     public string Top => top;
 
+    /// <summary>A client whose responses show <see cref="InvalidUtf8"/>.</summary>
+    public NetcdClient Client { get; } = new(InvalidUtf8.Marking(options));
+
+    /// <summary>The store index of the last <see cref="ReadAsync"/>.</summary>
+    public ulong Index { get; private set; }
+
+    public static Subtree In(ClusterSession cluster, string top) => new(cluster.Options with { Endpoints = cluster.Client.Endpoints }, top);
+
+    public static CommandException ErrorOf(Invocation call, Exception problem) =>
+        new(ExitCode.ServerError, FailureMessages.Describe(call, problem)) { IsTransient = FailureMessages.IsTransient(problem) };
+
+    public void Dispose() => Client.Dispose();
+
     /// <summary>Reads all entries. Returns an empty list if the directory does not exist.</summary>
-    public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync(CancellationToken cancellationToken)
+    /// <exception cref="CommandException">The read failed.</exception>
+    public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync(Invocation call, CancellationToken cancellationToken)
     {
         try
         {
-            var response = await client.Keys.GetAsync(
+            var response = await Client.Keys.GetAsync(
                 top, new ReadOptions { Recursive = true, Sorted = true, Quorum = true }, cancellationToken).ConfigureAwait(false);
+            Index = response.StoreIndex;
             return SubtreeEntry.Flatten(response.Node);
         }
         catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
         {
+            Index = missing.Index;
             return [];
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            throw ErrorOf(call, problem);
         }
     }
 
@@ -29,7 +51,7 @@ internal sealed class Subtree(NetcdClient client, string top)
     {
         try
         {
-            await client.Keys.GetAsync(top, new ReadOptions { Quorum = true }).ConfigureAwait(false);
+            await Client.Keys.GetAsync(top, new ReadOptions { Quorum = true }).ConfigureAwait(false);
             return true;
         }
         catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
@@ -43,7 +65,7 @@ internal sealed class Subtree(NetcdClient client, string top)
     {
         try
         {
-            return (await client.Keys.GetAsync(top, new ReadOptions { Quorum = true }).ConfigureAwait(false)).StoreIndex;
+            return (await Client.Keys.GetAsync(top, new ReadOptions { Quorum = true }).ConfigureAwait(false)).StoreIndex;
         }
         catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
         {
@@ -53,6 +75,8 @@ internal sealed class Subtree(NetcdClient client, string top)
 
     /// <summary>Returns whether a directory is this one or a descendant of it.</summary>
     public bool Contains(string directory) => $"{directory.TrimEnd('/')}/".StartsWith($"{top.TrimEnd('/')}/", StringComparison.Ordinal);
+
+    public string KeyOf(SubtreeEntry entry) => entry.Path.Length == 0 ? top : $"{top.TrimEnd('/')}/{entry.Path}";
 
     public async Task ApplyAsync(SubtreeChange change, CancellationToken cancellationToken)
     {
@@ -70,10 +94,10 @@ internal sealed class Subtree(NetcdClient client, string top)
         var timeToLive = entry.TimeToLive is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
         if (!entry.IsDirectory)
         {
-            await client.Keys.SetAsync(
+            await Client.Keys.SetAsync(
                 KeyOf(entry), entry.Value!, new WriteOptions { TimeToLive = timeToLive }, cancellationToken).ConfigureAwait(false);
         }
-        else if (entry.Path.Length > 0)
+        else if (KeyOf(entry) != "/") // The root always exists, and cannot expire.
         {
             await SetDirectoryAsync(entry, timeToLive, cancellationToken).ConfigureAwait(false);
         }
@@ -83,13 +107,13 @@ internal sealed class Subtree(NetcdClient client, string top)
     {
         try
         {
-            await client.Keys.SetDirectoryAsync(
+            await Client.Keys.SetDirectoryAsync(
                 KeyOf(entry), new WriteOptions { TimeToLive = timeToLive, PreviousExists = false },
                 cancellationToken).ConfigureAwait(false);
         }
         catch (NetcdException exists) when (exists.ErrorCode == NetcdErrorCode.KeyExists)
         {
-            await client.Keys.SetDirectoryAsync(
+            await Client.Keys.SetDirectoryAsync(
                 KeyOf(entry), new WriteOptions { TimeToLive = timeToLive, PreviousExists = true }, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -98,7 +122,7 @@ internal sealed class Subtree(NetcdClient client, string top)
     {
         try
         {
-            await client.Keys.DeleteAsync(
+            await Client.Keys.DeleteAsync(
                 KeyOf(entry), new DeleteOptions { Directory = entry.IsDirectory }, cancellationToken).ConfigureAwait(false);
         }
         catch (NetcdException hidden) when (hidden.ErrorCode == NetcdErrorCode.DirectoryNotEmpty)
@@ -110,6 +134,4 @@ internal sealed class Subtree(NetcdClient client, string top)
             // The key has expired, or was deleted with its directory.
         }
     }
-
-    private string KeyOf(SubtreeEntry entry) => $"{top.TrimEnd('/')}/{entry.Path}";
 }

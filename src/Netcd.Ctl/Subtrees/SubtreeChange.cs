@@ -25,6 +25,8 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
     public static IReadOnlyList<SubtreeChange> Diff(
         IReadOnlyList<SubtreeEntry> existing, IReadOnlyList<SubtreeEntry> wanted, bool prune)
     {
+        // Such names can be neither told apart nor written.
+        (existing, wanted) = ([.. existing.Where(HasName)], [.. wanted.Where(HasName)]);
         var before = existing.ToDictionary(entry => entry.Path, StringComparer.Ordinal);
         var after = wanted.ToDictionary(entry => entry.Path, StringComparer.Ordinal);
         var removals = prune
@@ -32,9 +34,12 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
                 .Select(entry => new SubtreeChange(entry, After: null))
             : [];
         var writes = wanted
-            .Where(entry => !before.TryGetValue(entry.Path, out var old) || !old.IsSameAs(entry))
+            .Concat(prune ? PermanentParents(wanted, before, after) : [])
+            .Where(entry => !entry.IsUnreadable && before.GetValueOrDefault(entry.Path)?.IsSameAs(entry) != true)
             .Select(entry => new SubtreeChange(before.GetValueOrDefault(entry.Path), entry));
         return [.. removals, .. writes];
+
+        static bool HasName(SubtreeEntry entry) => !InvalidUtf8.IsIn(entry.Path);
     }
 
     /// <summary>Returns the full key, for a subtree rooted at <paramref name="top"/>.</summary>
@@ -66,6 +71,13 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
         var emptied = removed.SelectMany(entry => ParentsOf(entry.Path)).Except(directories).Except(removed.Select(entry => entry.Path));
         return removed.Concat(emptied.Select(path => new SubtreeEntry(path, Value: null, TimeToLive: null)));
     }
+
+    /// <summary>Returns the directories that have a TTL and should have none. Permanent ones with keys have no entry.</summary>
+    private static IEnumerable<SubtreeEntry> PermanentParents(
+        IReadOnlyList<SubtreeEntry> wanted, Dictionary<string, SubtreeEntry> before, Dictionary<string, SubtreeEntry> after) =>
+        wanted.SelectMany(entry => ParentsOf(entry.Path)).Except(after.Keys)
+            .Where(path => before.GetValueOrDefault(path) is { IsDirectory: true, TimeToLive: not null })
+            .Select(path => new SubtreeEntry(path, Value: null, TimeToLive: null));
 
     private static IEnumerable<string> ParentsOf(string path)
     {

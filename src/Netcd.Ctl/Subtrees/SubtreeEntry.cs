@@ -10,10 +10,10 @@ namespace Netcd.Ctl.Subtrees;
 /// <param name="TimeToLive">The remaining TTL in seconds; null if it is permanent.</param>
 internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive)
 {
-    /// <summary>The character that the API returns in place of an invalid UTF-8 byte.</summary>
-    public const char ReplacementChar = '\ufffd';
-
     public bool IsDirectory => Value is null;
+
+    /// <summary>Whether the v2 API has hidden bytes of its name or value.</summary>
+    public bool IsUnreadable => InvalidUtf8.IsIn(Path) || InvalidUtf8.IsIn(Value);
 
     /// <summary>The name in a file. If that is not exact, <see cref="Fields"/> has the bytes.</summary>
     public string Name => RawText.Printable(Path);
@@ -38,20 +38,21 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
     /// <summary>Compares the values and whether both have a TTL. The remaining seconds are ignored.</summary>
     public bool IsSameAs(SubtreeEntry other) => Value == other.Value && TimeToLive is null == other.TimeToLive is null;
 
+    /// <summary>Returns the entry of a node in the directory <paramref name="top"/>, or of that itself.</summary>
+    public static SubtreeEntry Of(KeyNode node, string top) => new(
+        node.Key[Math.Min(node.Key.Length, top.TrimEnd('/').Length)..].TrimStart('/'), node.IsDirectory ? null : node.Value ?? "",
+        node.TimeToLive is { } left ? Math.Max(1, (long)left.TotalSeconds) : null);
+
     /// <summary>Returns all entries under a node, sorted by path.</summary>
     public static IReadOnlyList<SubtreeEntry> Flatten(KeyNode top)
     {
         var entries = new List<SubtreeEntry>();
-        var start = top.Key.TrimEnd('/').Length;
         var pending = new Stack<KeyNode>([top]);
         while (pending.TryPop(out var node))
         {
-            var timeToLive = node.TimeToLive is { } left ? (long?)Math.Max(1, (long)left.TotalSeconds) : null;
-            if (!node.IsDirectory || node.Nodes.Count == 0 || timeToLive is not null)
+            if (!node.IsDirectory || node.Nodes.Count == 0 || node.TimeToLive is not null)
             {
-                entries.Add(new SubtreeEntry(
-                    node.Key.Length > start ? node.Key[start..].TrimStart('/') : "", node.IsDirectory ? null : node.Value ?? "",
-                    timeToLive));
+                entries.Add(Of(node, top.Key));
             }
 
             foreach (var child in node.Nodes)

@@ -2,8 +2,7 @@ using System.Security.Cryptography;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Recovery;
-using Netcd.Platform;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -43,7 +42,7 @@ internal static class SnapshotSaveCommand
         {
             throw Failed(timeout.IsCancellationRequested ? "context deadline exceeded" : "context canceled");
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception failure) when (OutputFile.IsFailure(failure))
         {
             throw Failed($"could not write {path} ({failure.Message})");
         }
@@ -54,39 +53,26 @@ internal static class SnapshotSaveCommand
 
     private static async Task SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
     {
-        var part = $"{path}.part";
-        var file = Create(part);
-        try
+        using var file = Create(path);
+        var size = await client.Maintenance.SnapshotAsync(file.Stream, cancellationToken).ConfigureAwait(false);
+        if (size % SectorBytes != SHA256.HashSizeInBytes)
         {
-            await using (file.ConfigureAwait(false))
-            {
-                var size = await client.Maintenance.SnapshotAsync(file, cancellationToken).ConfigureAwait(false);
-                if (size % SectorBytes != SHA256.HashSizeInBytes)
-                {
-                    throw Failed($"sha256 checksum not found [bytes: {size}]");
-                }
-
-                RequireValidHash(file);
-                SystemFiles.Current.Sync(file.SafeFileHandle);
-            }
-
-            SystemFiles.Current.Rename(part, path);
-            SourceDirectory.Files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
+            throw Failed($"sha256 checksum not found [bytes: {size}]");
         }
-        finally
-        {
-            File.Delete(part);
-        }
+
+        RequireValidHash(file.Stream);
+        file.Commit();
     }
 
-    private static FileStream Create(string part)
+    private static OutputFile Create(string path)
     {
         try
         {
-            return SystemFiles.Current.Create(part, isPrivate: true, isExclusive: true);
+            return OutputFile.Create(path);
         }
         catch (Exception failure) when (failure is DirectoryNotFoundException or FileNotFoundException or UnauthorizedAccessException)
         {
+            var part = path + OutputFile.PartSuffix;
             var reason = failure is UnauthorizedAccessException ? "permission denied" : "no such file or directory";
             throw Failed($"could not open {part} (open {part}: {reason})");
         }

@@ -1,0 +1,92 @@
+using Netcd.Disk.Files;
+using Netcd.Platform;
+
+namespace Netcd.Ctl.Output;
+
+/// <summary>A file that only its owner may read. It replaces an older one only when it is complete and on disk.</summary>
+internal sealed class OutputFile : IDisposable
+{
+    public const string PartSuffix = ".part";
+
+    private readonly string? _path; // Null for a pipe or a device, which must not be replaced.
+
+    private OutputFile(FileStream stream, string? path) => (Stream, _path) = (stream, path);
+
+    public FileStream Stream { get; }
+
+    /// <summary>Whether an exception is a failure of the file. .NET reports one that grows too large as an invalid argument.</summary>
+    public static bool IsFailure(Exception problem) => problem is IOException or UnauthorizedAccessException or ArgumentException;
+
+    /// <summary>Starts a file that is readable and seekable.</summary>
+    public static OutputFile Create(string path)
+    {
+        var part = path + PartSuffix;
+        if (File.Exists(part) && SystemFiles.Current.IsReadableByOthers(part))
+        {
+            File.Delete(part); // It would keep its permissions.
+        }
+
+        return new OutputFile(SystemFiles.Current.Create(part, isPrivate: true, isExclusive: true), path);
+    }
+
+    /// <summary>Like <see cref="Create"/>, but follows a symbolic link, and writes directly to a pipe or a device.</summary>
+    public static OutputFile Open(string path)
+    {
+        try
+        {
+            var existing = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+            if (!IsRegular(existing))
+            {
+                return new OutputFile(existing, path: null);
+            }
+
+            existing.Dispose();
+        }
+        catch (FileNotFoundException)
+        {
+            // The usual case.
+        }
+
+        var file = new FileInfo(path);
+        return Create(file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path);
+    }
+
+    /// <summary>Gives the file its name. Durable on return.</summary>
+    public void Commit()
+    {
+        if (_path is not null)
+        {
+            SystemFiles.Current.Sync(Stream.SafeFileHandle);
+            Stream.Dispose();
+            SystemFiles.Current.Rename(_path + PartSuffix, _path);
+            new PhysicalFileSystem().SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(_path)) ?? "/");
+        }
+    }
+
+    public void Dispose()
+    {
+        Stream.Dispose();
+        if (_path is not null)
+        {
+            File.Delete(_path + PartSuffix);
+        }
+    }
+
+    /// <remarks>.NET does not tell the type of a file. But a device has no length, and cannot be truncated.</remarks>
+    private static bool IsRegular(FileStream file)
+    {
+        try
+        {
+            if (file is { CanSeek: true, Length: 0 })
+            {
+                file.SetLength(0);
+            }
+
+            return file.CanSeek;
+        }
+        catch (Exception problem) when (IsFailure(problem))
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using System.Runtime.Versioning;
+using Netcd.Client.Keys;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+using static Netcd.Ctl.Tests.BothApisFixture;
+
+namespace Netcd.Ctl.Tests.Subtrees;
+
+/// <summary>Tests that a copy is exact, or the command says that it is not.</summary>
+[Trait("Takes", "Long")]
+public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
+{
+    private static readonly WriteOptions ForAnHour = new() { TimeToLive = TimeSpan.FromHours(1) };
+
+    private readonly TemporaryDirectory _directory = new();
+
+    private TestMember Member => members.Netcd;
+
+    private KeysClient Keys => Member.V2.Keys;
+
+    private string ExportFile => _directory.Child("keys.json");
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("migrate")]
+    [InlineData("copy")]
+    [InlineData("export")]
+    public async Task Bytes_that_are_not_UTF8_are_named_and_not_written(string command)
+    {
+        const string Text = "\ufffd \\ufffd";
+        var top = $"/bytes-{command}";
+        await Keys.SetAsync($"{top}/text", Text);
+        foreach (var (key, value) in ((string, string)[])[("value", "%FF"), ("gr%FCn", "1"), ("gr%E4n", "2")])
+        {
+            await Member.Server.SendAsync(RawRequest.WithForm("PUT", $"/v2/keys{top}/{key}", $"value={value}"));
+        }
+
+        var result = await Member.RunAsync(command switch
+        {
+            "migrate" => [command, top, "--once"],
+            "copy" => [command, top, "--once", "--to", Member.Url, "--to-key", $"{top}-copy"],
+            _ => [command, top, ExportFile],
+        });
+
+        Assert.Equal(4, result.ExitCode);
+        Assert.DoesNotContain("the same", result.Output + result.Errors, StringComparison.Ordinal);
+        Assert.All(
+            (string[])["value", "gr\ufffdn"],
+            key => Assert.Contains($"{top}/{key}: it has bytes", result.Errors, StringComparison.Ordinal));
+        Assert.Equal(0, command == "export" ? (await Member.RunAsync("import", ExportFile, $"{top}-copy")).ExitCode : 0);
+        Assert.Equal(
+            $"text={Text}",
+            command == "migrate"
+                ? await Member.ListAsync($"{top}/")
+                : $"text={Assert.Single((await Keys.GetAsync($"{top}-copy")).Node.Nodes).Value}");
+    }
+
+    [Fact]
+    public async Task Directories_get_the_TTL_of_their_source_and_an_empty_one_is_created()
+    {
+        await Keys.SetDirectoryAsync("/ttl", ForAnHour);
+        await Keys.SetAsync("/ttl/sub/k", "v");
+        await Keys.SetDirectoryAsync("/ttl-copy/sub", ForAnHour);
+        await Keys.SetDirectoryAsync("/sub-copy", ForAnHour);
+        await Keys.SetDirectoryAsync("/empty", new WriteOptions());
+
+        await Member.RunAsync("export", "/ttl", ExportFile);
+        await Member.RunAsync("import", ExportFile, "/ttl-import");
+        foreach (var (from, to) in ((string, string)[])[("/ttl", "/ttl-copy"), ("/ttl/sub", "/sub-copy"), ("/empty", "/empty-copy")])
+        {
+            Assert.Equal(0, (await Member.RunAsync("copy", from, "--once", "--to", Member.Url, "--to-key", to)).ExitCode);
+        }
+
+        string[] directories = ["/ttl-import", "/ttl-copy", "/ttl-copy/sub", "/sub-copy", "/empty-copy"];
+        var nodes = await Task.WhenAll(directories.Select(key => Keys.GetAsync(key)));
+        Assert.Equal([true, true, false, false, false], nodes.Select(read => read.Node.TimeToLive is not null));
+    }
+
+    [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public async Task An_export_is_private_and_replaces_the_last_one_only_when_it_is_complete()
+    {
+        var link = _directory.Child("link.json");
+        await Keys.SetAsync("/private/k", "v");
+        await File.WriteAllTextAsync(ExportFile, "old");
+        File.CreateSymbolicLink(link, ExportFile);
+        var obstacle = Directory.CreateDirectory($"{ExportFile}.part");
+
+        Assert.Equal((1, "old"), ((await Member.RunAsync("export", "/private", link)).ExitCode, await File.ReadAllTextAsync(ExportFile)));
+
+        obstacle.Delete();
+        Assert.Equal(0, (await Member.RunAsync("export", "/private", link)).ExitCode);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(ExportFile));
+        Assert.Equal("{\n  \"k\": \"v\"\n}\n", await File.ReadAllTextAsync(ExportFile));
+    }
+
+    [Fact]
+    public async Task An_import_that_would_double_the_slash_of_every_key_names_the_right_prefix()
+    {
+        await File.WriteAllTextAsync(ExportFile, """{"/slash/colour": "red"}""");
+
+        var result = await Member.RunAsync("import", "--api", "3", "--dry-run", ExportFile, "/");
+
+        Assert.Contains(
+            "such as //slash/colour. For the keys as they are in the file, give the prefix \"\"",
+            result.Errors, StringComparison.Ordinal);
+    }
+}

@@ -32,6 +32,17 @@ public sealed partial class MonitoringFilesTests
         await RunPromtoolAsync("check", "rules", rules);
     }
 
+    [Fact]
+    public async Task Each_alert_has_a_summary_and_each_series_of_the_dashboard_is_of_one_cluster()
+    {
+        var alerts = (await File.ReadAllTextAsync(Path.Combine(Folder, "netcd.rules.yml"))).Split("- alert: ").Skip(1);
+        var panels = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(Folder, "dashboard.json")))!["panels"]!.AsArray();
+        var queries = panels.SelectMany(panel => panel!["targets"]!.AsArray()).Select(target => $"{target!["expr"]}");
+
+        Assert.All(alerts, alert => Assert.Contains("summary: ", alert, StringComparison.Ordinal));
+        Assert.All(queries, query => Assert.Equal(Series().Count(query), query.Split("{job=\"$job\",instance=~\"$instance\"").Length - 1));
+    }
+
     [Theory]
     [InlineData("packaging/monitoring/netcd.rules.yml")]
     [InlineData("packaging/monitoring/dashboard.json")]
@@ -46,15 +57,15 @@ public sealed partial class MonitoringFilesTests
         await server.GetAsync("/livez");
         var metrics = (await server.GetAsync("/metrics")).Body;
 
-        // Per-peer series exist only once there is a peer; PeerMetricsTests and PeerHashTests cover them.
+        // Per-peer series exist only once there is a peer; PeerMetricsTests and PeerHashTests cover them. That of certificates needs TLS.
         var wanted = Series().Matches(await File.ReadAllTextAsync(Path.Combine(DocPage.Repository, file)))
-            .Select(match => match.Value).Where(name => !PeerSeries().IsMatch(name)).Distinct();
+            .Select(match => match.Value).Where(name => !OptionalSeries().IsMatch(name)).Distinct();
 
         Assert.All(wanted, name => Assert.Contains($"\n{name}", metrics, StringComparison.Ordinal));
     }
 
-    [GeneratedRegex("^(etcd_network_(peer|active)|netcd_hash_)")]
-    private static partial Regex PeerSeries();
+    [GeneratedRegex("^(etcd_network_(peer|active)|netcd_(hash|certificate)_)")]
+    private static partial Regex OptionalSeries();
 
     private static async Task RunPromtoolAsync(params string[] arguments)
     {

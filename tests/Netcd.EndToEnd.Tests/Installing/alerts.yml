@@ -25,6 +25,8 @@ tests:
   - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '0x30'}
   - {series: 'netcd_mvcc_leases', values: '500x30'}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '9000000x30'}
+  - {series: 'up{job="printer"}', values: '0x30'}
   promql_expr_test:
   - {expr: 'ALERTS', eval_time: 30m, exp_samples: []}
 - name: a cluster in trouble
@@ -53,11 +55,15 @@ tests:
   - {series: 'grpc_server_handling_seconds_bucket{grpc_service="etcdserverpb.KV",le="+Inf"}', values: '0+100x30'}
   - {series: 'etcd_debugging_mvcc_slow_watcher_total', values: '2x30'}
   - {series: 'netcd_mvcc_leases', values: '200000x30'}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '1000000x30'}
+  - {series: 'netcd_certificate_expiry_timestamp_seconds{file="b.pem"}', values: '60x30'}
   promql_expr_test:
   - expr: 'sort(count by (alertname) (ALERTS{alertstate="firing"}))'
     eval_time: 30m
     exp_samples:
     - {labels: '{alertname="NetcdAlarmRaised"}', value: 1}
+    - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}
+    - {labels: '{alertname="NetcdCertificateExpiresSoon"}', value: 1}
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}
     - {labels: '{alertname="NetcdFailedV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdKeysDiffer"}', value: 1}
@@ -72,3 +78,17 @@ tests:
     - {labels: '{alertname="NetcdSlowNetwork"}', value: 1}
     - {labels: '{alertname="NetcdSlowV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdSlowWatchers"}', value: 1}
+- name: a member is down under any job name
+  interval: 1m
+  input_series:
+  - {series: 'up{job="kube-etcd",instance="n1"}', values: '0x30'}
+  - {series: 'up{job="store",instance="n2"}', values: '1 1 0x30'}
+  - {series: 'netcd_build_info{job="store",instance="n2"}', values: '1 1 stale'}
+  alert_rule_test:
+  - eval_time: 30m
+    alertname: NetcdMemberDown
+    exp_alerts:
+    - exp_labels: {job: kube-etcd, instance: n1, severity: warning}
+      exp_annotations: {summary: n1 is down., description: &advice Restart or replace it. The others continue while they have a quorum.}
+    - exp_labels: {job: store, instance: n2, severity: warning}
+      exp_annotations: {summary: n2 is down., description: *advice}

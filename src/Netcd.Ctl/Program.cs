@@ -58,20 +58,20 @@ internal static class Program
         }
     }
 
-    private static Task<int> DispatchAsync(
+    private static async Task<int> DispatchAsync(
         string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
         if (name == "etcdutl")
         {
-            return new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables);
+            return await new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables).ConfigureAwait(false);
         }
 
         Command[] v2 = [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
         var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
-        var (command, isV3) = new ApiSelector(v2, v3).Select(arguments, variables.GetValueOrDefault("ETCDCTL_API", ""));
+        var (command, isV3, notice) = new ApiSelector(v2, v3).Select(arguments, variables);
         if (isV3)
         {
-            return new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
+            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables).ConfigureAwait(false);
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };
@@ -85,8 +85,16 @@ internal static class Program
         {
             Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
             V3Commands = v3.Subcommands,
+            Notice = notice,
         };
-        return tool.RunAsync(arguments, console, variables);
+        try
+        {
+            return await tool.RunAsync(arguments, console, variables).ConfigureAwait(false);
+        }
+        catch (V2NotServedException)
+        {
+            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Merges both tables for shell completion.</summary>

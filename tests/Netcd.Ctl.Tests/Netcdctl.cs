@@ -10,9 +10,9 @@ internal static class Netcdctl
     /// <summary>Timeouts that are long enough for a busy machine.</summary>
     public static readonly string[] TimeoutFlags = ["--timeout", "30s", "--total-timeout", "60s"];
 
-    /// <summary>Runs it under the name etcdctl.</summary>
+    /// <summary>Runs it under the name etcdctl, for the v2 API.</summary>
     public static Task<CtlResult> RunAsync(IEnumerable<string> arguments, string input) =>
-        RunAsync("etcdctl", [.. TimeoutFlags, .. arguments], input);
+        RunAsync("etcdctl", [.. TimeoutFlags, .. arguments], input, new Dictionary<string, string> { ["ETCDCTL_API"] = "2" });
 
     /// <summary>Runs it under its own name against these endpoints.</summary>
     public static Task<CtlResult> RunAtAsync(string endpoints, params string[] arguments) =>

@@ -99,8 +99,9 @@ internal sealed class EndpointChannel : IDisposable
                 : ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken),
 
             // The tunnel to a proxy is HTTP/1.1.
-            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult(
-                context.NegotiatedHttpVersion.Major == 2 ? new HandshakeStream(context.PlaintextStream) : context.PlaintextStream),
+            PlaintextStreamFilter = (context, _) => ValueTask.FromResult(context.NegotiatedHttpVersion.Major == 2
+                ? new HandshakeStream(context.PlaintextStream, usesTls, hasCertificate: certificate is not null)
+                : context.PlaintextStream),
         };
 
         // The TLS server name is that of the URL, unless the request has a Host header.

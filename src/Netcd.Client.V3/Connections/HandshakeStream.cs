@@ -5,8 +5,13 @@ namespace Netcd.Client.V3.Connections;
 /// The kernel accepts connections for a frozen process, and TLS 1.3 refuses a client certificate after the handshake. Without this
 /// delay a write would be sent on such a connection, and could not fail over.
 /// </remarks>
-internal sealed class HandshakeStream(Stream inner) : Stream
+/// <param name="inner">The connection, after TLS.</param>
+/// <param name="usesTls">Whether the endpoint uses TLS.</param>
+/// <param name="hasCertificate">Whether the client has a certificate.</param>
+internal sealed class HandshakeStream(Stream inner, bool usesTls, bool hasCertificate) : Stream
 {
+    private const string Closed = "The connection was closed during the HTTP/2 handshake";
+
     private readonly TaskCompletionSource<IOException?> _firstRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public override bool CanRead => true;
@@ -43,7 +48,7 @@ internal sealed class HandshakeStream(Stream inner) : Stream
     {
         if (disposing)
         {
-            _firstRead.TrySetResult(new IOException("The connection was closed during the HTTP/2 handshake."));
+            _firstRead.TrySetResult(new IOException($"{Closed}."));
             inner.Dispose();
         }
 
@@ -59,7 +64,7 @@ internal sealed class HandshakeStream(Stream inner) : Stream
             {
                 // The first frame is SETTINGS, whose length is small: its first byte is zero.
                 _firstRead.TrySetResult(
-                    count == 0 ? new IOException("The member closed the connection during the HTTP/2 handshake. It may require TLS.")
+                    count == 0 ? Refusal(Closed)
                     : buffer.Span[0] != 0 ? new IOException("The member does not speak HTTP/2 on this port.")
                     : null);
             }
@@ -68,8 +73,9 @@ internal sealed class HandshakeStream(Stream inner) : Stream
         }
         catch (IOException failure)
         {
-            _firstRead.TrySetResult(failure);
-            throw;
+            var refusal = Refusal(failure.GetBaseException().Message);
+            _firstRead.TrySetResult(refusal);
+            throw refusal;
         }
     }
 
@@ -77,7 +83,14 @@ internal sealed class HandshakeStream(Stream inner) : Stream
     {
         if (_firstRead.Task is not { IsCompleted: true, Result: not null })
         {
-            await inner.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await inner.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+            }
+            catch (IOException closed)
+            {
+                _firstRead.TrySetResult(Refusal(closed.GetBaseException().Message));
+            }
         }
 
         if (await _firstRead.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } failure)
@@ -85,4 +98,10 @@ internal sealed class HandshakeStream(Stream inner) : Stream
             throw failure;
         }
     }
+
+    /// <summary>Explains a connection that ends before its first frame. It has no inner exception: callers show the innermost.</summary>
+    private IOException Refusal(string cause) => new($"{cause.TrimEnd('.')}. " + (
+        !usesTls ? "The member may require TLS."
+        : hasCertificate ? "The member may not accept the client certificate: check its issuer and expiry."
+        : "The member probably wants a client certificate: set the option Certificate, or netcdctl's --cert and --key."));
 }

@@ -4,14 +4,17 @@ namespace Netcd.Ctl.CommandLine;
 
 /// <summary>Decides whether a command line is for the v2 or the v3 command table.</summary>
 /// <remarks>
-/// A command that only one table has always runs. For the others <c>ETCDCTL_API</c> decides. Without it they are v2's, unless a flag
-/// is given that only v3 has.
+/// A command that only one table has always runs. For the others <c>ETCDCTL_API</c> decides, except that a line which only v2 can run
+/// is always v2's. Without the variable they are v2's, unless a flag is given that only v3 has.
 /// </remarks>
 internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3Root)
 {
-    /// <summary>Returns the v2 command that the line names, if there is one, and whether the v3 table runs the line.</summary>
+    private static readonly string[] V3CertificateVariables = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];
+
+    /// <summary>Returns the v2 command that the line names, whether the v3 table runs the line, and what to say if v2's does.</summary>
     /// <exception cref="CommandException">The variable decides, and is invalid.</exception>
-    public (Command? V2Command, bool IsV3) Select(IReadOnlyList<string> arguments, string variable)
+    public (Command? V2Command, bool IsV3, V2Notice? Notice) Select(
+        IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> variables)
     {
         var (words, flags) = Split(arguments);
         words = words is ["help" or "h", ..] ? words[1..] : words;
@@ -19,7 +22,7 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         var v3 = words.Count > 0 ? CommandPath.FindSubcommand(v3Root, words[0]) : null;
         if (v2 is not null && v3?.Name != v2.Name)
         {
-            return (v2, IsV3: false);
+            return (v2, IsV3: false, Notice: null);
         }
 
         // An abbreviation of a shared command is no command in v2, and must not run against v3 unasked.
@@ -28,24 +31,49 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         if ((v3 is not null && v3.Name != "help" && v2Commands.All(command => command.Name != v3.Name))
             || (v2 is { Subcommands.Count: > 0 } && v2Leaf is null && v3Leaf is not null))
         {
-            return (v2, IsV3: true);
+            return (v2, IsV3: true, Notice: null);
         }
 
-        return variable switch
+        CommandFlag[] v3Flags = [.. v3Root.Flags, .. v3?.Flags ?? [], .. v3Leaf?.Flags ?? []];
+        var hasV3Flag = flags.Exists(flag => !IsOfV2(flag, v2Leaf ?? v2) && IsIn(v3Flags, flag));
+        var v2Flag = flags.Find(flag => IsV2Only(flag, v2Leaf ?? v2, [.. v3Flags, .. v3Leaf?.ExtraFlags ?? []]));
+        var isV2Subcommand = v2Leaf is not null && v3 is not null && CommandPath.FindSubcommand(v3, v2Leaf.Name) is null;
+        var usesCluster = v2 is { Name: not "completion" };
+        switch (variables.GetValueOrDefault("ETCDCTL_API", ""))
         {
-            "2" or "3" => (v2, variable == "3"),
-            "" => (v2, flags.Exists(flag => IsV3Only(flag, v2Leaf ?? v2, [.. v3?.Flags ?? [], .. v3Leaf?.Flags ?? []]))),
-            _ => throw new CommandException(V3Exit.Failure, $"unsupported API version: {variable}"),
-        };
+            case "2":
+                return (v2, IsV3: false, Notice: null);
+            case "3" when usesCluster && !hasV3Flag && (v2Flag is not null || isV2Subcommand):
+                return (v2, IsV3: false, V2Notice.DespiteVariable(v2Flag?.Text ?? $"{words[0]} {words[1]}"));
+            case "3":
+                return (v2, IsV3: true, Notice: null);
+            case "" when hasV3Flag || !usesCluster || v2Flag is not null || v3Root.Name != "etcdctl":
+                return (v2, hasV3Flag, Notice: null);
+            case "":
+                // etcdctl itself defaults to v3, so whoever uses that name may mean it.
+                return !isV2Subcommand && V3CertificateVariables.Any(name => variables.GetValueOrDefault(name, "").Length > 0)
+                    ? (v2, IsV3: true, null)
+                    : (v2, IsV3: false, V2Notice.OfDefault(yieldsToV3: !isV2Subcommand));
+            case var other:
+                throw new CommandException(V3Exit.Failure, $"unsupported API version: {other}");
+        }
     }
 
-    private bool IsV3Only(GivenFlag flag, Command? v2, IReadOnlyList<CommandFlag> v3Flags)
+    private static bool IsIn(IReadOnlyList<CommandFlag> v3Flags, GivenFlag flag) =>
+        new ParsedFlags(v3Flags).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
+
+    private bool IsOfV2(GivenFlag flag, Command? v2)
     {
         // netcdctl's v2 commands have --cacert, --cert and --key before the command; those of etcdctl do not.
         var extra = v3Root.Name == "netcdctl" && flag.IsBeforeCommand ? GlobalFlags.Extra : [];
-        return new ParsedFlags([.. GlobalFlags.All, .. extra, .. v2?.Flags ?? [], .. v2?.ExtraFlags ?? []]).Find(flag.Name) is null
-            && new ParsedFlags([.. v3Root.Flags, .. v3Flags]).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
+        return new ParsedFlags([.. GlobalFlags.All, .. extra, .. v2?.Flags ?? [], .. v2?.ExtraFlags ?? []]).Find(flag.Name) is not null;
     }
+
+    /// <summary>The v3 commands accept most of v2's global flags under their old names, but not the format <c>extended</c>.</summary>
+    private bool IsV2Only(GivenFlag flag, Command? v2, IReadOnlyList<CommandFlag> v3Flags) =>
+        flag is { Name: "output" or "o", Value: "extended" }
+        || (IsOfV2(flag, v2) && !FlagAliases.OfV3Commands.ContainsKey(flag.Name)
+            && new ParsedFlags([.. v3Flags, .. V3GlobalFlags.Extra]).Find(flag.Name) is null);
 
     /// <summary>Separates the flags from the other words. Skips the values of global flags.</summary>
     private (List<string> Words, List<GivenFlag> Flags) Split(IReadOnlyList<string> arguments)
@@ -65,14 +93,19 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
             }
             else if (word.TrimStart('-').Split('=', count: 2) is [{ Length: > 0 } name, ..] parts)
             {
-                flags.Add(new GivenFlag(name, IsShort: word[1] != '-', IsBeforeCommand: words.Count == 0));
                 var flag = known.Find(name) ?? (words.Count == 0 ? leading.Find(name) : null);
-                index += parts.Length == 1 && flag is { Kind: not FlagKind.Switch } ? 1 : 0;
+                var value = parts.Length == 2 ? parts[1]
+                    : flag is { Kind: not FlagKind.Switch } ? arguments.ElementAtOrDefault(++index)
+                    : null;
+                flags.Add(new GivenFlag(name, value, IsShort: word[1] != '-', IsBeforeCommand: words.Count == 0));
             }
         }
 
         return (words, flags);
     }
 
-    private sealed record GivenFlag(string Name, bool IsShort, bool IsBeforeCommand);
+    private sealed record GivenFlag(string Name, string? Value, bool IsShort, bool IsBeforeCommand)
+    {
+        public string Text => $"{(IsShort ? "-" : "--")}{Name}{(Value == "extended" ? " extended" : "")}";
+    }
 }

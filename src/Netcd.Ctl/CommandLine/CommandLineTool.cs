@@ -26,6 +26,9 @@ internal sealed class CommandLineTool(
     /// <summary>The commands of the v3 table, which netcdctl's help lists too.</summary>
     public IReadOnlyList<Command> V3Commands { get; init; } = [];
 
+    /// <summary>What to say about the choice of the v2 API.</summary>
+    public V2Notice? Notice { get; init; }
+
     private bool IsEtcdctl => name == "etcdctl";
 
     /// <summary>Runs a command line and returns the exit code.</summary>
@@ -53,7 +56,7 @@ internal sealed class CommandLineTool(
             return PrintHelp(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
-        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl };
+        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl, Notice = Notice };
         return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call).ConfigureAwait(false);
     }
 
@@ -137,7 +140,15 @@ internal sealed class CommandLineTool(
             await WarnOfMisplacedFlagsAsync(command, values, call).ConfigureAwait(false);
         }
 
-        return await command.Run(call with { Flags = values }).ConfigureAwait(false);
+        try
+        {
+            return await command.Run(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand }).ConfigureAwait(false);
+        }
+        catch (CommandException failure)
+        {
+            Notice?.Print(call.Console); // The arguments may be those of v3.
+            throw call.PasswordHint.Explain(failure);
+        }
     }
 
     /// <summary>

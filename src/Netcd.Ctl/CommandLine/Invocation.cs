@@ -18,6 +18,18 @@ internal sealed record Invocation(
     /// <summary>Whether the program was invoked as etcdctl, and so must print only what etcdctl prints.</summary>
     public bool IsEtcdctl { get; init; }
 
+    /// <summary>Whether the command is one of etcdctl's v2 commands.</summary>
+    public bool IsEtcdctlCommand { get; init; }
+
+    /// <summary>What to say about the choice of the v2 API; null if there is nothing.</summary>
+    public V2Notice? Notice { get; init; }
+
+    /// <summary>Whether the user asked for the v2 API by name, and so needs no note about v3.</summary>
+    public bool IsV2Requested => Variable("ETCDCTL_API") == "2";
+
+    /// <summary>Explains a refused login.</summary>
+    public PasswordHint PasswordHint { get; } = new();
+
     /// <summary>The clock for <c>--total-timeout</c>.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

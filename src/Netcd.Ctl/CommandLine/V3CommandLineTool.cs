@@ -30,7 +30,7 @@ internal sealed class V3CommandLineTool(Command root)
         }
 
         var global = new ParsedFlags([.. path.InheritedFlags, .. IsEtcdutl ? [] : V3GlobalFlags.Extra]) { Aliases = Aliases };
-        var values = new ParsedFlags(path.OwnFlags) { Global = global };
+        var values = new ParsedFlags([.. path.OwnFlags, .. path.Command.ExtraFlags]) { Global = global };
         if ((PosixFlagParser.Parse(words, values) ?? MissingFlags(path.Command, values)) is { } problem)
         {
             console.Errors.WriteLine($"Error: {problem}");
@@ -44,9 +44,9 @@ internal sealed class V3CommandLineTool(Command root)
             return PrintHelp(path, values, console);
         }
 
+        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
         try
         {
-            var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
             return await path.Command.Run(call).ConfigureAwait(false);
         }
         catch (NetcdV3Exception failure)
@@ -56,7 +56,11 @@ internal sealed class V3CommandLineTool(Command root)
                 console.Errors.WriteLine($"Reason: {reason}"); // Before the error, since scripts read the last line.
             }
 
-            throw V3Exit.Error(V3Exit.Failure, V3Session.Describe(failure));
+            throw V3Exit.Error(V3Exit.Failure, call.PasswordHint.Explain(V3Session.Describe(failure)));
+        }
+        catch (CommandException failure)
+        {
+            throw call.PasswordHint.Explain(failure);
         }
     }
 

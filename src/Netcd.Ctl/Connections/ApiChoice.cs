@@ -42,7 +42,7 @@ internal static class ApiChoice
         V3KeyRange[] ranges = !isRecursive ? [exact] : path == "/" ? [V3KeyRange.All] : [exact, V3KeyRange.Prefix($"{path}/")];
         try
         {
-            var counts = await V3Probe.SendAsync(cluster.Options with { Endpoints = cluster.Client.Endpoints }, async (client, stop) =>
+            var counts = await V3Probe.SendAsync(cluster.V3Options, async (client, stop) =>
             {
                 var found = new List<long>();
                 foreach (var range in ranges)

@@ -25,6 +25,8 @@ internal static class CertificateFlags
         return Load(options, caFile, FileOf(call, "cert-file", "cert"), FileOf(call, "key-file", "key"));
     }
 
+    public static bool HasCertificate(Invocation call) => FileOf(call, "cert-file", "cert").Length > 0;
+
     /// <summary>Replaces the certificates for which a file is named.</summary>
     /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions Load(NetcdClientOptions options, string caFile, string certificate, string key)

@@ -10,6 +10,7 @@ internal sealed class ClusterSession : IDisposable
 
     private readonly Invocation _call;
     private readonly CancellationTokenSource _totalTimeout;
+    private Uri[]? _grpcEndpoints;
 
     private ClusterSession(Invocation call, NetcdClientOptions options)
     {
@@ -23,6 +24,9 @@ internal sealed class ClusterSession : IDisposable
 
     /// <summary>The options from the flags, for further clients.</summary>
     public NetcdClientOptions Options { get; }
+
+    /// <summary>The options for v3 requests. Their endpoints differ from the client's if HTTP has ports of its own.</summary>
+    public NetcdClientOptions V3Options => Options with { Endpoints = _grpcEndpoints ?? Client.Endpoints };
 
     /// <summary>Canceled when <c>--total-timeout</c> expires.</summary>
     public CancellationToken TimeoutToken => _totalTimeout.Token;
@@ -40,7 +44,12 @@ internal sealed class ClusterSession : IDisposable
             {
                 await cluster.SyncAsync().ConfigureAwait(false);
             }
+            else
+            {
+                await RequireV2OrYieldAsync(call, cluster.Options).ConfigureAwait(false);
+            }
 
+            call.Notice?.Print(call.Console);
             cluster.Debug($"Cluster-Endpoints: {string.Join(", ", cluster.Endpoints)}");
             return cluster;
         }
@@ -48,6 +57,26 @@ internal sealed class ClusterSession : IDisposable
         {
             cluster.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>Checks that v2 is served, if v3 would run the command otherwise.</summary>
+    /// <exception cref="V2NotServedException">The member serves only v3.</exception>
+    public static async Task RequireV2OrYieldAsync(Invocation call, NetcdClientOptions options)
+    {
+        if (call.Notice is not { YieldsToV3: true })
+        {
+            return;
+        }
+
+        try
+        {
+            using var client = new NetcdClient(options);
+            await client.Members.ListAsync().ConfigureAwait(false);
+        }
+        catch (NetcdException problem)
+        {
+            await YieldOrNoteAsync(call, options, problem).ConfigureAwait(false);
         }
     }
 
@@ -110,18 +139,61 @@ internal sealed class ClusterSession : IDisposable
                     "Error:  client: no endpoints available");
             }
 
-            Client.Endpoints = advertised;
+            await SwitchToAsync(advertised).ConfigureAwait(false);
         }
         catch (Exception problem) when (FailureMessages.IsFinal(problem))
         {
             throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(_call, problem));
         }
-        catch (NetcdException)
+        catch (NetcdException problem)
         {
             // A member responded, if only with an error. The command itself will report it.
+            await YieldOrNoteAsync(_call, Options, problem).ConfigureAwait(false);
         }
 
         Debug($"got endpoints({string.Join(',', Endpoints)}) after sync");
+    }
+
+    /// <summary>Switches to the advertised URLs, unless they serve only gRPC.</summary>
+    private async Task SwitchToAsync(Uri[] advertised)
+    {
+        var given = Client.Endpoints;
+        Client.Endpoints = advertised;
+        if (given.Any(endpoint => advertised.Any(url => url.Port == endpoint.Port)))
+        {
+            return; // The usual case costs no request.
+        }
+
+        try
+        {
+            using var client = new NetcdClient(Options with { Endpoints = advertised, Wrap = null });
+            await client.Statistics.GetVersionAsync(TimeoutToken).ConfigureAwait(false);
+        }
+        catch (NetcdException problem)
+        {
+            if (GrpcPort.IsHttpMissing(problem))
+            {
+                (Client.Endpoints, _grpcEndpoints) = (given, advertised);
+            }
+        }
+    }
+
+    /// <summary>Handles a member that serves v3, but no v2 at this port.</summary>
+    private static async Task YieldOrNoteAsync(Invocation call, NetcdClientOptions options, NetcdException problem)
+    {
+        var yields = call.Notice is { YieldsToV3: true };
+        if ((yields || (!call.IsEtcdctl && call.IsEtcdctlCommand))
+            && await GrpcPort.ProbeAsync(options with { UserName = null }, problem).ConfigureAwait(false) is not null)
+        {
+            if (yields)
+            {
+                throw new V2NotServedException();
+            }
+
+            call.Console.Errors.WriteLine(
+                "Note: This command uses the v2 API, but the endpoint serves only v3. Set ETCDCTL_API=3 and use a v3 command. If the "
+                    + "member has --listen-client-http-urls, v2 may be served there.");
+        }
     }
 
     private void Debug(string line)

@@ -14,7 +14,19 @@ internal static class Credentials
         var user = call.Global.Text("username") is { Length: > 0 } flag ? flag : ReadVariable(call, "ETCDCTL_USERNAME");
         return user.Length == 0 ? null
             : call.Global.Text("password") is { Length: > 0 } password ? (user, RequireUtf8(password, "The password"))
-            : Of(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
+            : OfLogin(call, user, call.Global.Text("password-file"), "ETCDCTL_PASSWORD", "Password: ");
+    }
+
+    /// <summary>As <see cref="Of"/>, and remembers what may explain a refusal of the login.</summary>
+    public static (string Name, string Password) OfLogin(Invocation call, string text, string file, string variable, string prompt)
+    {
+        var login = Of(call, text, file, variable, prompt);
+        if (!text.Contains(':', StringComparison.Ordinal) && (file.Length > 0 || call.Variable(variable).Length > 0))
+        {
+            call.PasswordHint.Inspect(login.Password, file.Length > 0 ? $"the file {file}" : variable);
+        }
+
+        return login;
     }
 
     /// <summary>Takes the password from the text, the file, the environment variable or a prompt, in that order.</summary>

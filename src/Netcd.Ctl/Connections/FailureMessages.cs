@@ -25,14 +25,15 @@ internal static class FailureMessages
     /// <summary>Formats the complete error message of a key command.</summary>
     public static string Describe(Invocation call, Exception problem) => problem switch
     {
-        ClusterUnavailableException unavailable => $"Error:  {Summary(unavailable)}\n{Details(unavailable, suffix: "\n")}",
+        ClusterUnavailableException unavailable => $"Error:  {Summary(unavailable)}\n{Details(unavailable, suffix: "\n")}"
+            + CertificateHint(call, unavailable),
         _ => $"Error:  {Format(call, problem)}",
     };
 
     /// <summary>Formats the failure alone, without the prefix of a command's message.</summary>
     public static string Format(Invocation call, Exception problem) => problem switch
     {
-        ClusterUnavailableException unavailable => Summary(unavailable),
+        ClusterUnavailableException unavailable => Summary(unavailable) + CertificateHint(call, unavailable),
         OperationCanceledException { InnerException: ClusterUnavailableException unavailable } =>
             $"context deadline exceeded: the command took more than {call.Global.Text("total-timeout")} (--total-timeout)"
                 + $"\n{Details(unavailable, suffix: "\n")}{UnknownOutcomeNote(unavailable)}".TrimEnd(),
@@ -54,6 +55,15 @@ internal static class FailureMessages
     private static string Summary(ClusterUnavailableException unavailable) =>
         $"client: etcd cluster is unavailable or "
             + $"misconfigured{Details(unavailable, prefix: "; ", suffix: "\n")}{UnknownOutcomeNote(unavailable)}";
+
+    /// <summary>A member refuses a client without a certificate after the handshake, with an alert or without a word.</summary>
+    private static string CertificateHint(Invocation call, ClusterUnavailableException unavailable) =>
+        !call.IsEtcdctl && !CertificateFlags.HasCertificate(call) && unavailable.Failures.Any(failure =>
+            failure.Endpoint.Scheme is "https" or "unixs"
+            && failure.Exception is HttpRequestException { InnerException: IOException } refused
+            && refused.HttpRequestError != HttpRequestError.SecureConnectionError)
+            ? "The member probably wants a client certificate: give --cert-file and --key-file.\n"
+            : "";
 
     private static string UnknownOutcomeNote(ClusterUnavailableException unavailable) =>
         unavailable.MayBeDone ? "The change may have been applied anyway.\n" : "";

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Netcd.Client;
 using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
@@ -15,20 +16,51 @@ internal static class V3Probe
     {
         try
         {
-            return await SendOnceAsync(options with { UserName = null }, send).ConfigureAwait(false);
+            return await SendOnceAsync(options with { UserName = null }, send, CancellationToken.None).ConfigureAwait(false);
         }
         catch (NetcdV3Exception refused) when (options.UserName is not null && IsDenied(refused))
         {
-            return await SendOnceAsync(options, send).ConfigureAwait(false);
+            return await SendOnceAsync(options, send, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
-    public static bool IsDenied(NetcdV3Exception refused) => refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied;
+    /// <summary>Logs in, if the options name a user and v3 authentication is on.</summary>
+    /// <exception cref="NetcdV3Exception">The login is refused.</exception>
+    public static Task LoginAsync(NetcdClientOptions options) => SendOnceAsync(
+        options,
+        async (client, stop) =>
+        {
+            await client.LoginAsync(stop).ConfigureAwait(false);
+            return client.Options;
+        },
+        CancellationToken.None);
 
-    private static async Task<T?> SendOnceAsync<T>(NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send)
+    /// <summary>Asks for a note of a v2 command: within <c>--timeout</c>, and without a login, since failed ones are throttled.</summary>
+    /// <returns>Null if there is no response.</returns>
+    /// <exception cref="NetcdV3Exception">The request requires a login.</exception>
+    public static async Task<T?> PeekAsync<T>(Invocation call, ClusterSession cluster, Func<NetcdV3Client, CancellationToken, Task<T>> send)
         where T : class
     {
-        using var stop = new CancellationTokenSource();
+        using var timeout = new CancellationTokenSource(ClusterSession.TimeoutOf(call), call.Clock);
+        try
+        {
+            return await SendOnceAsync(cluster.V3Options with { UserName = null }, send, timeout.Token).ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure) when (!IsDenied(failure))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns whether a login may help. A user is "not found" if the client certificate names none.</summary>
+    public static bool IsDenied(NetcdV3Exception refused) =>
+        refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied or "etcdserver: user name not found";
+
+    private static async Task<T?> SendOnceAsync<T>(
+        NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
+        where T : class
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var failures = 0;
         using var client = new NetcdV3Client(V3Clients.OptionsOf(options) with
         {

@@ -54,8 +54,12 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
         if (user.Length > 0 && password.Length == 0)
         {
             (user, password) = prefix.Length == 0
-                ? Credentials.Of(call, user, flags.Text("password-file"), variable: "", "Password: ")
+                ? Credentials.OfLogin(call, user, flags.Text("password-file"), variable: "", "Password: ")
                 : Credentials.Of(call, user, file: "", variable: "", "Destination Password: ");
+        }
+        else if (password.Length > 0 && password == call.Variable("ETCDCTL_PASSWORD"))
+        {
+            call.PasswordHint.Inspect(password, "ETCDCTL_PASSWORD");
         }
 
         NetcdClientOptions tls;

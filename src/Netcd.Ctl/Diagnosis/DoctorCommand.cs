@@ -42,7 +42,10 @@ internal static class DoctorCommand
             await CheckMembersAsync(options, seeds, findings).ConfigureAwait(false);
         }
 
-        return DoctorReport.Print(call, findings);
+        return DoctorReport.Print(
+            call, [.. findings.Select(found => found.Level == FindingLevel.Good ? found : Explained(found))]);
+
+        Finding Explained(Finding finding) => finding with { Text = call.PasswordHint.Explain(finding.Text) };
     }
 
     /// <summary>Probes each endpoint for the cluster behind it.</summary>
@@ -86,11 +89,14 @@ internal static class DoctorCommand
         bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
             pair => pair.Second.Response is { IsHealthy: true })];
         findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy)));
-        if (reached.Select(member => member.VersionText).Distinct().Count() > 1)
+
+        // gRPC does not tell which netcd a member is.
+        string[] versions = [.. reached.Where(member => !member.IsGrpcOnly).Select(member => member.VersionText).Distinct()];
+        if (versions.Length > 1)
         {
             findings.Add(new(
                 FindingLevel.Warning,
-                $"The members have different versions: {string.Join(", ", reached.Select(member => member.VersionText).Distinct())}",
+                $"The members have different versions: {string.Join(", ", versions)}",
                 "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
@@ -125,7 +131,7 @@ internal static class DoctorCommand
         {
             try
             {
-                var response = await MemberProbe.ProbeAsync(options, url).ConfigureAwait(false);
+                var response = await MemberProbe.ProbeAsync(options, member, url).ConfigureAwait(false);
                 findings.AddRange(unreachable.Select(finding => finding with { Level = FindingLevel.Warning }));
                 return response;
             }
@@ -147,14 +153,14 @@ internal static class DoctorCommand
             $"Member {MemberDiagnosis.NameOf(member)} responds at {entrance.Url.OriginalString}, but not where it sends "
                 + $"clients: {string.Join(", ", member.ClientUrls)}",
             "Start it with --advertise-client-urls and a URL by which clients reach it."));
-        return await TryProbeAsync(options, entrance.Url).ConfigureAwait(false);
+        return await TryProbeAsync(options, member, entrance.Url).ConfigureAwait(false);
     }
 
-    private static async Task<MemberProbeResult?> TryProbeAsync(NetcdClientOptions options, Uri url)
+    private static async Task<MemberProbeResult?> TryProbeAsync(NetcdClientOptions options, ClusterMember member, Uri url)
     {
         try
         {
-            return await MemberProbe.ProbeAsync(options, url).ConfigureAwait(false);
+            return await MemberProbe.ProbeAsync(options, member, url).ConfigureAwait(false);
         }
         catch (NetcdException)
         {

@@ -25,7 +25,8 @@ internal static class EndpointDiagnosis
         switch (problem)
         {
             case NetcdException { StatusCode: HttpStatusCode.NotFound }:
-                return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL.";
+                return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL. "
+                    + "Without v2, a URL of --listen-client-http-urls is not enough: add one of --listen-client-urls.";
             case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
                 return "Nothing listens there. Start the member, or check its --listen-client-urls.";
             case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:

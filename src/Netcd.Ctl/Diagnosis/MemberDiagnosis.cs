@@ -48,6 +48,14 @@ internal static class MemberDiagnosis
         yield return probe.IsHealthy
             ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
             : ExplainUnhealthy(NameOf(member), probe.Metrics);
+        if (probe.IsGrpcOnly)
+        {
+            yield return new(
+                FindingLevel.Good,
+                $"Member {NameOf(member)} serves only gRPC there, so its clock, disk and quota are not checked",
+                "To check them, add its URL of --listen-client-http-urls to --endpoints.");
+        }
+
         if (probe.HasSpaceAlarm)
         {
             yield return SpaceAlarmFinding(NameOf(member));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Client.V3.Messages;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -42,6 +43,15 @@ internal sealed record MemberHealthMetrics
     public double? V3Watchers { get; private init; }
 
     public bool? IsLeader { get; private init; }
+
+    /// <summary>Returns the few values that gRPC tells.</summary>
+    public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
+    {
+        HasLeader = status.Leader != 0,
+        IsLeader = status.Leader == status.Header.MemberId,
+        IsLearner = status.IsLearner,
+        V3Bytes = status.DbSize,
+    };
 
     /// <param name="metrics">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
     public static MemberHealthMetrics Parse(string metrics)

@@ -1,4 +1,7 @@
 using Netcd.Client;
+using Netcd.Client.Members;
+using Netcd.Client.Statistics;
+using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -6,7 +9,32 @@ namespace Netcd.Ctl.Diagnosis;
 internal static class MemberProbe
 {
     /// <exception cref="NetcdException">The endpoint does not respond like a member.</exception>
-    public static async Task<MemberProbeResult> ProbeAsync(NetcdClientOptions options, Uri url)
+    public static async Task<MemberProbeResult> ProbeAsync(NetcdClientOptions options, ClusterMember member, Uri url)
+    {
+        try
+        {
+            return await ProbeHttpAsync(options, url).ConfigureAwait(false);
+        }
+        catch (NetcdException problem)
+        {
+            if (await GrpcPort.ProbeAsync(options with { Endpoints = [url] }, problem).ConfigureAwait(false) is not { } port)
+            {
+                throw;
+            }
+
+            if (await HttpPort.FindAsync(options, member).ConfigureAwait(false) is { } http)
+            {
+                return await ProbeHttpAsync(options, http).ConfigureAwait(false) with { Url = url };
+            }
+
+            // The v3 checks report the alarms.
+            var version = new VersionAnswer(port.Status?.Version ?? "unknown", Cluster: "");
+            var metrics = MemberHealthMetrics.Of(port.Status);
+            return new(url, version, port.IsHealthy, HasSpaceAlarm: false, ClockSkew: null, metrics) { IsGrpcOnly = true };
+        }
+    }
+
+    private static async Task<MemberProbeResult> ProbeHttpAsync(NetcdClientOptions options, Uri url)
     {
         var clock = default(ClockSkewHandler);
         using var client = new NetcdClient(options with

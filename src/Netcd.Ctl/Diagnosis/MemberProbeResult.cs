@@ -18,7 +18,10 @@ internal sealed record MemberProbeResult(
     /// <summary>Whether v2 authentication is on.</summary>
     public bool HasV2Auth { get; init; }
 
-    public bool ServesV3 => Netcd?.ServesV3 ?? Version.Server is [>= '3', ..];
+    /// <summary>Whether it was reached only over gRPC, which tells less.</summary>
+    public bool IsGrpcOnly { get; init; }
+
+    public bool ServesV3 => IsGrpcOnly || (Netcd?.ServesV3 ?? Version.Server is [>= '3', ..]);
 
     /// <summary>The etcd version that it reports, and which netcd it is.</summary>
     public string VersionText =>

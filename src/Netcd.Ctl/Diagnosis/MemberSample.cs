@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Netcd.Client;
 using Netcd.Client.Members;
+using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -20,21 +21,7 @@ internal sealed record MemberSample(
         {
             try
             {
-                using var client = new NetcdClient(options with { Endpoints = [url] });
-                var clock = Stopwatch.StartNew();
-                var counters = await IfServedAsync(client.Statistics.GetStoreCountersAsync()).ConfigureAwait(false);
-                var time = clock.Elapsed;
-                var metrics = MemberHealthMetrics.Parse(
-                    await IfServedAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
-                return new MemberSample(
-                    DateTimeOffset.UtcNow,
-                    counters is not null ? await LeaderAsync(client).ConfigureAwait(false)
-                        : metrics.IsLeader == true ? member.Id
-                        : metrics.HasLeader == false ? null
-                        : "another",
-                    Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics);
-
-                double? Sum(params string[] names) => counters is null ? null : names.Sum(name => (double)counters.GetValueOrDefault(name));
+                return await ReadAsync(options, member, url).ConfigureAwait(false);
             }
             catch (NetcdException)
             {
@@ -44,6 +31,54 @@ internal sealed record MemberSample(
 
         return null;
     }
+
+    private static async Task<MemberSample> ReadAsync(NetcdClientOptions options, ClusterMember member, Uri url)
+    {
+        try
+        {
+            return await ReadHttpAsync(options, member, url).ConfigureAwait(false);
+        }
+        catch (NetcdException problem) when (GrpcPort.IsHttpMissing(problem))
+        {
+            if (await HttpPort.FindAsync(options, member).ConfigureAwait(false) is { } http)
+            {
+                return await ReadHttpAsync(options, member, http).ConfigureAwait(false);
+            }
+
+            var clock = Stopwatch.StartNew();
+            if (await GrpcPort.ProbeAsync(options with { Endpoints = [url] }, problem).ConfigureAwait(false) is not { } port)
+            {
+                throw;
+            }
+
+            var metrics = MemberHealthMetrics.Of(port.Status);
+            return new(DateTimeOffset.UtcNow, LeaderOf(member, metrics), Writes: null, Reads: null, Watchers: null, clock.Elapsed, metrics);
+        }
+    }
+
+    private static async Task<MemberSample> ReadHttpAsync(NetcdClientOptions options, ClusterMember member, Uri url)
+    {
+        using var client = new NetcdClient(options with { Endpoints = [url] });
+        var clock = Stopwatch.StartNew();
+        var counters = await IfServedAsync(client.Statistics.GetStoreCountersAsync()).ConfigureAwait(false);
+        var time = clock.Elapsed;
+        var metrics = MemberHealthMetrics.Parse(
+            await IfServedAsync(client.Statistics.GetMetricsAsync()).ConfigureAwait(false) ?? "");
+        if (counters is null && metrics.HasLeader is null)
+        {
+            await client.Statistics.GetVersionAsync().ConfigureAwait(false); // Throws if the port serves no HTTP at all.
+        }
+
+        return new MemberSample(
+            DateTimeOffset.UtcNow,
+            counters is not null ? await LeaderAsync(client).ConfigureAwait(false) : LeaderOf(member, metrics),
+            Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics);
+
+        double? Sum(params string[] names) => counters is null ? null : names.Sum(name => (double)counters.GetValueOrDefault(name));
+    }
+
+    private static string? LeaderOf(ClusterMember member, MemberHealthMetrics metrics) =>
+        metrics.IsLeader == true ? member.Id : metrics.HasLeader == false ? null : "another";
 
     private static async Task<T?> IfServedAsync<T>(Task<T> request)
         where T : class

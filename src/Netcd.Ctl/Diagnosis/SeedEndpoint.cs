@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
+using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Diagnosis;
 
@@ -23,7 +24,7 @@ internal sealed record SeedEndpoint(Uri Url, IReadOnlyList<ClusterMember> Member
                 await client.Members.ListLearnersAsync().ConfigureAwait(false),
                 await client.Statistics.GetSelfAsync().ConfigureAwait(false));
         }
-        catch (NetcdException problem) when (V3MemberList.IsMissingV2(problem))
+        catch (NetcdException problem) when (GrpcPort.IsHttpMissing(problem))
         {
             if (await V3MemberList.ReadAsync(options with { Endpoints = [url] }).ConfigureAwait(false) is { } seed)
             {
@@ -35,9 +36,9 @@ internal sealed record SeedEndpoint(Uri Url, IReadOnlyList<ClusterMember> Member
     }
 
     /// <summary>Returns whether both endpoints belong to the same cluster.</summary>
-    /// <remarks>Standalone members started with the same settings have the same ID, so their start times are compared.</remarks>
+    /// <remarks>Standalone members with the same settings have the same ID, so their start times are compared, if known.</remarks>
     public bool IsSameClusterAs(SeedEndpoint other) =>
         Self.Id == other.Self.Id
-            ? Self.StartTime == other.Self.StartTime
+            ? Self.StartTime == other.Self.StartTime || Self.StartTime.Length == 0 || other.Self.StartTime.Length == 0
             : Members.Any(member => member.Id == other.Self.Id) || other.Members.Any(member => member.Id == Self.Id);
 }

@@ -70,7 +70,7 @@ internal static class TopCommand
         }
         catch (NetcdException problem)
         {
-            var seed = V3MemberList.IsMissingV2(problem) ? await V3MemberList.ReadAsync(cluster.Options).ConfigureAwait(false) : null;
+            var seed = GrpcPort.IsHttpMissing(problem) ? await V3MemberList.ReadAsync(cluster.Options).ConfigureAwait(false) : null;
             return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }

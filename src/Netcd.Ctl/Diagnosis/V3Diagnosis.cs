@@ -31,6 +31,11 @@ internal static class V3Diagnosis
         try
         {
             findings.Add(await CheckAccessAsync(cluster, members[0].Probe).ConfigureAwait(false));
+            if (await CheckLoginAsync(cluster, members[0].Probe).ConfigureAwait(false) is { } refused)
+            {
+                return [.. findings, refused]; // The other checks would repeat the login, and failed ones are throttled.
+            }
+
             var alarms = await V3Probe.SendAsync(cluster, (client, stop) => client.Maintenance.AlarmAsync(new AlarmRequest(), stop))
                 .ConfigureAwait(false);
             findings.AddRange(alarms?.Alarms.Where(alarm => alarm.Alarm == AlarmType.Corrupt).Select(CorruptAlarmFinding) ?? []);
@@ -47,7 +52,9 @@ internal static class V3Diagnosis
             findings.Add(new(
                 FindingLevel.Warning,
                 $"The alarms and hashes of v3 are not fully checked: {problem.Message}",
-                problem.IsTransient ? "Run doctor again when the cluster has a leader." : "Run doctor with --username, as v3's root."));
+                problem.IsTransient ? "Run doctor again when the cluster has a leader."
+                : options.UserName is { } user ? $"Run doctor as a v3 user with the role root, which {user} is not."
+                : "Run doctor with --username, as v3's root."));
         }
 
         return findings;
@@ -105,6 +112,24 @@ internal static class V3Diagnosis
         catch (NetcdV3Exception refused) when (V3Probe.IsDenied(refused))
         {
             return new(FindingLevel.Good, "v3 keys require a login");
+        }
+    }
+
+    /// <summary>Logs in even if a certificate or a guest may do all that the other checks need.</summary>
+    private static async Task<Finding?> CheckLoginAsync(NetcdClientOptions cluster, MemberProbeResult probe)
+    {
+        try
+        {
+            await V3Probe.LoginAsync(cluster).ConfigureAwait(false);
+            return null;
+        }
+        catch (NetcdV3Exception refused) when (refused.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal))
+        {
+            // If v2 has users, the name may be one of them.
+            return new(
+                probe.HasV2Auth ? FindingLevel.Warning : FindingLevel.Fault,
+                $"v3 refuses user {cluster.UserName}: the name or the password is wrong",
+                "Give those of v3's root, to check the alarms and hashes too.");
         }
     }
 

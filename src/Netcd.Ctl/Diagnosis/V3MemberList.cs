@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
@@ -13,9 +12,6 @@ namespace Netcd.Ctl.Diagnosis;
 /// <summary>Lists the members of a cluster that serves no v2 API.</summary>
 internal static class V3MemberList
 {
-    public static bool IsMissingV2(NetcdException problem) =>
-        problem is { StatusCode: HttpStatusCode.NotFound, ErrorCode: NetcdErrorCode.None };
-
     /// <returns>Null if it serves no v3 API either.</returns>
     /// <exception cref="CommandException">The list requires a login.</exception>
     public static async Task<SeedEndpoint?> ReadAsync(NetcdClientOptions options)

@@ -49,7 +49,13 @@ internal static class KeyInvocation
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         try
         {
-            return await send(cluster.Client.Keys, cluster.TimeoutToken).ConfigureAwait(false);
+            var response = await send(cluster.Client.Keys, cluster.TimeoutToken).ConfigureAwait(false);
+            if (hintsAtV3)
+            {
+                await V3KeyHint.NoteAsync(call, cluster, isPrefix: false).ConfigureAwait(false);
+            }
+
+            return response;
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {

@@ -1,4 +1,6 @@
+using Google.Protobuf;
 using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -6,32 +8,48 @@ using Netcd.Ctl.V3.Keys;
 
 namespace Netcd.Ctl.Keys;
 
-/// <summary>Explains a v2 <c>get</c> that misses a key which v3 has.</summary>
+/// <summary>Tells the user of v2's <c>get</c> and <c>watch</c> that v3 has the key.</summary>
 internal static class V3KeyHint
 {
-    /// <summary>Returns a line to append to the error; empty if v3 lacks the key, is not served, or requires a login.</summary>
-    public static async Task<string> FindAsync(Invocation call, ClusterSession cluster)
-    {
-        // Do not log in: v2 users are not v3 users, and failed logins are throttled. Try each endpoint only once.
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.TimeoutToken);
-        var (endpoints, failures) = (cluster.Client.Endpoints, 0);
-        using var client = new NetcdV3Client(V3Clients.OptionsOf(cluster.Options) with
+    /// <summary>Returns a line to append to the error of a miss; empty if v3 lacks the key or is not served.</summary>
+    public static async Task<string> FindAsync(Invocation call, ClusterSession cluster) =>
+        await HasKeyAsync(call, cluster, isPrefix: false).ConfigureAwait(false) switch
         {
-            Endpoints = endpoints,
-            UserName = null,
-            RequestTimeout = ClusterSession.TimeoutOf(call),
-            OnTransientFailure = _ => stop.CancelAfter(++failures >= endpoints.Count ? 0 : Timeout.Infinite),
-        });
+            true => $"\nThe v3 API has the key {GoStrings.Quote(call.Arguments[0])}. {Remedy(call)} to read it.",
+            null when !call.IsV2Requested => $"\nThe v3 API may have the key, but requires a login. {Remedy(call)} to look there.",
+            _ => "",
+        };
+
+    /// <summary>Notes that v3 has the key which a command reads in v2. After a migration, v2's is the stale one.</summary>
+    public static async Task NoteAsync(Invocation call, ClusterSession cluster, bool isPrefix)
+    {
+        // A notice has already said which API this is.
+        if (!call.IsV2Requested && !call.IsEtcdctl && call.Notice is null
+            && await HasKeyAsync(call, cluster, isPrefix).ConfigureAwait(false) == true)
+        {
+            call.Console.Errors.WriteLine(
+                $"Note: This command uses the v2 API, and v3 has {(isPrefix ? "keys at" : "the key")} "
+                    + $"{GoStrings.Quote(call.Arguments[0])}. Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.");
+            await call.Console.Errors.FlushAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static string Remedy(Invocation call) => call.Variable("ETCDCTL_API") == "3" ? "Omit the flags of v2" : "Set ETCDCTL_API=3";
+
+    /// <returns>Null if v3 requires a login.</returns>
+    private static async Task<bool?> HasKeyAsync(Invocation call, ClusterSession cluster, bool isPrefix)
+    {
+        var key = V3KeyCommands.BytesOf(call.Arguments[0]);
+        var range = isPrefix ? V3KeyRange.Prefix(key) : new V3KeyRange(key, ByteString.Empty);
+        var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, CountOnly = true, Serializable = true };
         try
         {
-            var request = new RangeRequest { Key = V3KeyCommands.BytesOf(call.Arguments[0]), CountOnly = true, Serializable = true };
-            return (await client.Keys.RangeAsync(request, stop.Token).ConfigureAwait(false)).Count > 0
-                ? $"\nThe v3 API has the key {GoStrings.Quote(call.Arguments[0])}. Set ETCDCTL_API=3 to read it."
-                : "";
+            return (await V3Probe.PeekAsync(call, cluster, (client, stop) => client.Keys.RangeAsync(request, stop)).ConfigureAwait(false))
+                ?.Count > 0;
         }
-        catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException)
+        catch (NetcdV3Exception)
         {
-            return "";
+            return null;
         }
     }
 }

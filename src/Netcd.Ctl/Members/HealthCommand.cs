@@ -33,6 +33,8 @@ internal static class HealthCommand
     private static async Task<int> CheckEndpointsAsync(Invocation call)
     {
         var options = ClusterSession.OptionsOf(call);
+        await ClusterSession.RequireV2OrYieldAsync(call, options).ConfigureAwait(false);
+        call.Notice?.Print(call.Console);
         var results = new List<(string Endpoint, string? Problem)>();
         foreach (var endpoint in EndpointList.IsGiven(call) ? options.Endpoints : options.Endpoints.Take(1))
         {
@@ -63,12 +65,31 @@ internal static class HealthCommand
     {
         try
         {
-            using var client = new NetcdClient(options);
-            return await client.Statistics.IsHealthyAsync().ConfigureAwait(false) ? null : "it does not take writes";
+            return await CheckAsync(options, countsAlarms: false).ConfigureAwait(false) ? null : "it does not take writes";
         }
         catch (NetcdException failure)
         {
             return ReasonOf(failure);
+        }
+    }
+
+    /// <summary>Asks one endpoint for <c>/health</c>, or over gRPC if it serves only that.</summary>
+    private static async Task<bool> CheckAsync(NetcdClientOptions options, bool countsAlarms)
+    {
+        try
+        {
+            using var client = new NetcdClient(options);
+            return await (countsAlarms ? client.Statistics.IsHealthyAndAlarmFreeAsync() : client.Statistics.IsHealthyAsync())
+                .ConfigureAwait(false);
+        }
+        catch (NetcdException problem)
+        {
+            if (await GrpcPort.ProbeAsync(options, problem).ConfigureAwait(false) is not { } port)
+            {
+                throw;
+            }
+
+            return countsAlarms ? port.IsHealthyAndAlarmFree : port.IsHealthy;
         }
     }
 
@@ -168,8 +189,7 @@ internal static class HealthCommand
         {
             try
             {
-                using var client = new NetcdClient(options with { Endpoints = [new Uri(url)] });
-                var isHealthy = await client.Statistics.IsHealthyAndAlarmFreeAsync().ConfigureAwait(false);
+                var isHealthy = await CheckAsync(options with { Endpoints = [new Uri(url)] }, countsAlarms: true).ConfigureAwait(false);
                 PrintText(call, isHealthy
                     ? $"member {member.Id} is healthy: got healthy result from {url}"
                     : $"member {member.Id} is unhealthy: got unhealthy result from {url}");

@@ -19,7 +19,7 @@ internal static class AuthToggleCommands
     private static Task<int> SetEnabledAsync(Invocation call, bool enable)
     {
         AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             await (enable ? client.Auth.EnableAsync(token) : client.Auth.DisableAsync(token)).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, enable ? "Authentication Enabled" : "Authentication Disabled");

@@ -56,7 +56,7 @@ internal static class RoleCommands
     private static Task<int> ListAsync(Invocation call)
     {
         AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             var roles = await client.Auth.ListRolesAsync(token).ConfigureAwait(false);
             if (call.WantsJson)
@@ -75,7 +75,7 @@ internal static class RoleCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             if (await FindAsync(client, name, token).ConfigureAwait(false) is not null)
             {
@@ -102,7 +102,7 @@ internal static class RoleCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             var role = await client.Auth.GetRoleAsync(name, token).ConfigureAwait(false);
             if (call.WantsJson)
@@ -128,7 +128,7 @@ internal static class RoleCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             await client.Auth.DeleteRoleAsync(name, token).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, $"Role {name} removed");
@@ -147,7 +147,7 @@ internal static class RoleCommands
         var name = RoleOf(call);
         var none = new Role(name, Read: [], Write: []);
         var change = new Role(name, read || both ? [path] : [], write || both ? [path] : []);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             var before = await client.Auth.GetRoleAsync(name, token).ConfigureAwait(false);
             await client.Auth.ChangeRoleAsync(name, isGrant ? change : none, isGrant ? none : change, token).ConfigureAwait(false);

@@ -11,8 +11,7 @@ internal static class UserCommands
 {
     private static readonly CommandFlag Roles = new(FlagKind.List, "roles", "List of roles to grant or revoke");
 
-    private static readonly CommandFlag NewPassword =
-        new(FlagKind.Text, "new-password-file", "read the new password from this `file`");
+    public static CommandFlag NewPassword { get; } = new(FlagKind.Text, "new-password-file", "read the new password from this `file`");
 
     public static Command Group { get; } = new("user", "user add, grant and revoke subcommands")
     {
@@ -49,7 +48,7 @@ internal static class UserCommands
     private static Task<int> ListAsync(Invocation call)
     {
         AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             var users = await client.Auth.ListUsersAsync(token).ConfigureAwait(false);
             if (call.WantsJson)
@@ -68,7 +67,7 @@ internal static class UserCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var given = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async cluster =>
+        return V3UserHint.RunAsync(call, async cluster =>
         {
             var (name, password) = cluster.WaitForUser(
                 () => Credentials.Of(call, given, NewPasswordFile(call), variable: "", "New password: "));
@@ -80,7 +79,7 @@ internal static class UserCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             var user = await client.Auth.GetUserAsync(name, token).ConfigureAwait(false);
             if (call.WantsJson)
@@ -103,7 +102,7 @@ internal static class UserCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             await client.Auth.DeleteUserAsync(name, token).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, $"User {name} removed");
@@ -119,7 +118,7 @@ internal static class UserCommands
         }
 
         var name = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async (client, token) =>
+        return V3UserHint.RunAsync(call, async (client, token) =>
         {
             await client.Auth.ChangeUserRolesAsync(name, isGrant ? roles : [], isGrant ? [] : roles, token).ConfigureAwait(false);
             AdminCommandRunner.Confirm(call, $"User {name} updated");
@@ -129,7 +128,7 @@ internal static class UserCommands
     private static Task<int> ChangePasswordAsync(Invocation call)
     {
         var name = UserOf(call);
-        return AdminCommandRunner.RunAsync(call, async cluster =>
+        return V3UserHint.RunAsync(call, async cluster =>
         {
             var password = cluster.WaitForUser(() => Credentials.PasswordFrom(call, NewPasswordFile(call), variable: "", "New password: "));
             await cluster.Client.Auth.ChangePasswordAsync(name, password, cluster.TimeoutToken).ConfigureAwait(false);

@@ -10,7 +10,7 @@ internal static class KeyWatchCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         var key = KeyInvocation.KeyOf(call);
-        await foreach (var response in WatchEventReader.ReadAsync(call, key).ConfigureAwait(false))
+        await foreach (var response in WatchEventReader.ReadAsync(call, key, hintsAtV3: true).ConfigureAwait(false))
         {
             if (response.Node.IsDirectory)
             {

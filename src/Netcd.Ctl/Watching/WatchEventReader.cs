@@ -4,6 +4,7 @@ using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Keys;
 
 namespace Netcd.Ctl.Watching;
 
@@ -16,11 +17,16 @@ internal static class WatchEventReader
 {
     /// <exception cref="CommandException">The cluster is unreachable, or the requested events are no longer in its history.</exception>
     public static async IAsyncEnumerable<KeyAnswer> ReadAsync(
-        Invocation call, string key, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        Invocation call, string key, bool hintsAtV3, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var interrupted = new CtrlCHandler(cancellationToken);
         using var cluster = await ClusterSession.OpenAsync(call).ConfigureAwait(false);
         var currentIndex = await ReadCurrentIndexAsync(call, cluster, key).ConfigureAwait(false);
+        if (hintsAtV3)
+        {
+            await V3KeyHint.NoteAsync(call, cluster, call.Flags.Switch("recursive")).ConfigureAwait(false);
+        }
+
         var options = new WatchOptions
         {
             Recursive = call.Flags.Switch("recursive"),

@@ -12,18 +12,34 @@ namespace Netcd.Ctl.Tests.V3;
 /// <summary>Tests which API a command line goes to, and what the two command tables share.</summary>
 public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
+    private const string Hide = ". Set ETCDCTL_API=2 to hide this.\n";
+    private const string V2Despite = "Note: This command uses the v2 API despite ETCDCTL_API=3, because only v2 has ";
+    private const string V2ByDefault =
+        "Note: This command uses the v2 API. Set ETCDCTL_API=3 for v3, whose keys and users are separate, or ETCDCTL_API=2 to hide this.\n";
+
+    private const string V3HasKey =
+        "Note: This command uses the v2 API, and v3 has the key \"/k\". Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.\n";
+
     [Theory]
-    [InlineData("netcdctl get /k", "two\n")]
-    [InlineData("etcdctl get /k", "two\n")]
+    [InlineData("netcdctl get /k", "two\n" + V3HasKey)]
+    [InlineData("etcdctl get /k", "two\n" + V2ByDefault)]
+    [InlineData("etcdctl get /k --quorum", "two\n")]
+    [InlineData("ETCDCTL_API=2 netcdctl get /k", "two\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl get --quorum /k", "two\n" + V2Despite + "--quorum" + Hide)]
+    [InlineData("ETCDCTL_API=3 etcdctl --no-sync get /k", "two\n" + V2Despite + "--no-sync" + Hide)]
+    [InlineData("ETCDCTL_API=3 netcdctl role remove r", V2Despite + "role remove" + Hide + "auth: Role r doesn't exist.\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl -o simple get /k", "/k\nthree\n")]
+    [InlineData("ETCDCTL_CERT=none etcdctl get /k", "Error: KeyFile and CertFile must both be present[key: , cert: none]\n")]
+    [InlineData("ETCDCTL_CERT=none netcdctl get /k", "KeyFile and CertFile must both be present[key: , cert: none]\n")]
     [InlineData("ETCDCTL_API=2 etcdctl get /k", "two\n")]
     [InlineData("ETCDCTL_API=3 etcdctl get /k", "/k\nthree\n")]
     [InlineData("ETCDCTL_API=3 netcdctl get /k", "/k\nthree\n")]
     [InlineData("netcdctl get /k --prefix", "/k\nthree\n")]
     [InlineData("netcdctl -wsimple get /k", "/k\nthree\n")]
     [InlineData("netcdctl --user a:b get /k", "/k\nthree\n")]
-    [InlineData("netcdctl --password-file --hex get /k", "two\n")] // A value is no flag.
-    [InlineData("netcdctl get /k -- --prefix", "two\n")]
-    [InlineData("netcdctl --cacert= get /k", "two\n")] // netcdctl's v2 commands have this flag; those of etcdctl do not.
+    [InlineData("netcdctl --password-file --hex get /k", "two\n" + V3HasKey)] // A value is no flag.
+    [InlineData("netcdctl get /k -- --prefix", "two\n" + V3HasKey)]
+    [InlineData("netcdctl --cacert= get /k", "two\n" + V3HasKey)] // netcdctl's v2 commands have this flag; those of etcdctl do not.
     [InlineData("etcdctl --cacert= get /k", "Error: empty string is passed to --cacert option\n")]
     [InlineData("ETCDCTL_API=2 etcdctl del /none", "0\n")]
     [InlineData("ETCDCTL_API=2 etcdctl auth status", "Authentication Status: false\nAuthRevision: 1\n")]
@@ -57,11 +73,38 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     {
         await server.RunAsync("netcdctl put only3 x");
 
-        var (found, missing) = (await server.RunAsync("etcdctl get only3"), await server.RunAsync("etcdctl get nowhere"));
+        var (found, missing) = (await server.RunAsync("netcdctl get only3"), await server.RunAsync("netcdctl get nowhere"));
 
         Assert.Equal((4, "", 4), (found.ExitCode, found.Output, missing.ExitCode));
         Assert.Matches("^Error:  100: Key not found .*\nThe v3 API has the key \"only3\". Set ETCDCTL_API=3 to read it.\n$", found.Errors);
         Assert.Matches("^Error:  100: Key not found .*\n$", missing.Errors);
+    }
+
+    [Theory]
+    [InlineData("get /only2/k", "", "the key \"/only2/k\"")]
+    [InlineData("get /only2/ --prefix", "", "keys at \"/only2/\"")]
+    [InlineData("del /only2/k", "0\n", "the key \"/only2/k\"")]
+    public async Task A_v3_command_that_misses_says_that_v2_has_the_key(string line, string output, string found)
+    {
+        await server.RunAsync("netcdctl set /only2/k x");
+
+        var result = await server.RunAsync($"ETCDCTL_API=3 netcdctl {line}");
+
+        Assert.Equal((0, output), (result.ExitCode, result.Output));
+        Assert.Contains($"only v2 has {found}. For v2, set ETCDCTL_API=2", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_watch_says_that_the_other_API_has_the_key()
+    {
+        await server.RunAsync("netcdctl set /watched2 x");
+        await server.RunAsync("netcdctl put /watched3 x");
+
+        using var v2 = NetcdctlProcess.Start(["--endpoints", server.Url, .. Netcdctl.TimeoutFlags, "watch", "/watched3"]);
+        using var v3 = server.Start("--dial-timeout 30s watch /watched2");
+
+        await Poll.UntilAsync("v2's watch says so", () => v2.Errors.Contains("v3 has the key", StringComparison.Ordinal));
+        await Poll.UntilAsync("v3's watch says so", () => v3.Errors.Contains("only v2 has the key", StringComparison.Ordinal));
     }
 
     [Fact]

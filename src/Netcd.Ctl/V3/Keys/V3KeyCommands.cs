@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
@@ -88,7 +89,14 @@ internal static class V3KeyCommands
         Run = call =>
         {
             var request = DeleteRequestOf(call.Flags, call.Console.Errors);
-            return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.DeleteAsync(request), KeyResults.Of);
+            return V3Session.RunAsync(call, waitsForever: false, DeleteAsync, KeyResults.Of);
+
+            async Task<DeleteRangeResponse> DeleteAsync(NetcdV3Client client)
+            {
+                var response = await client.Keys.DeleteAsync(request).ConfigureAwait(false);
+                await NoteMissAsync(call, client, response.Deleted).ConfigureAwait(false);
+                return response;
+            }
         },
     };
 
@@ -201,12 +209,26 @@ internal static class V3KeyCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var request = RangeRequestOf(call.Flags);
-        return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.RangeAsync(request), response =>
+        return V3Session.RunAsync(call, waitsForever: false, ReadAsync, response =>
         {
             var (format, valuesOnly) = (call.Global.Text("write-out"), call.Flags.Switch("print-value-only"));
             V3Exit.Require(!request.CountOnly || format == "fields", "--count-only is only for `--write-out=fields`");
             V3Exit.Require(!valuesOnly || format == "simple", "print-value-only is only for `--write-out=simple`");
             return KeyResults.Of(response, valuesOnly);
         });
+
+        async Task<RangeResponse> ReadAsync(NetcdV3Client client)
+        {
+            var response = await client.Keys.RangeAsync(request).ConfigureAwait(false);
+            if (request.Revision == 0)
+            {
+                await NoteMissAsync(call, client, response.Count).ConfigureAwait(false);
+            }
+
+            return response;
+        }
     }
+
+    private static Task NoteMissAsync(Invocation call, NetcdV3Client client, long found) =>
+        found == 0 && call.Arguments is [var key] ? V2KeyHint.NoteAsync(call, client, key, range: null) : Task.CompletedTask;
 }

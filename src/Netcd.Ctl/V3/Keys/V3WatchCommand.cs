@@ -47,7 +47,10 @@ internal static class V3WatchCommand
             throw V3Exit.Usage(problem);
         }
 
-        await PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None).ConfigureAwait(false);
+        // The hint must not delay the start of the watch.
+        await Task.WhenAll(
+            PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None),
+            V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags))).ConfigureAwait(false);
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }
 
@@ -138,10 +141,15 @@ internal static class V3WatchCommand
     private static string? ProblemOf(string[] keys, ParsedFlags flags) =>
         keys.Length == 0 ? BadCount : keys.Length == 2 && flags.Switch("prefix") ? RangeAndPrefix : null;
 
-    private static ResumingWatch Watch(NetcdV3Client client, string[] keys, ParsedFlags flags)
+    private static V3KeyRange RangeOf(string[] keys, ParsedFlags flags)
     {
         var key = V3KeyCommands.BytesOf(keys[0]);
-        var range = flags.Switch("prefix") ? V3KeyRange.Prefix(key) : new(key, V3KeyCommands.BytesOf(keys is [_, var end] ? end : ""));
+        return flags.Switch("prefix") ? V3KeyRange.Prefix(key) : new(key, V3KeyCommands.BytesOf(keys is [_, var end] ? end : ""));
+    }
+
+    private static ResumingWatch Watch(NetcdV3Client client, string[] keys, ParsedFlags flags)
+    {
+        var range = RangeOf(keys, flags);
         var watch = client.Watch(new WatchCreateRequest
         {
             Key = range.Key,

@@ -1,6 +1,7 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Users;
 using Netcd.Ctl.V3.Printing;
 
 namespace Netcd.Ctl.V3.Users;
@@ -22,6 +23,7 @@ internal static class V3UserCommands
                     new(FlagKind.Text, "new-user-password", "Supply password from the command line flag"),
                     new(FlagKind.Switch, "no-password", "Create a user without password (CN based auth only)"),
                 ],
+                ExtraFlags = [UserCommands.NewPassword],
                 Run = AddAsync,
             },
             new("delete", "Deletes a user") { Arguments = "<user name>", Run = DeleteAsync },
@@ -36,6 +38,7 @@ internal static class V3UserCommands
             {
                 Arguments = "<user name> [options]",
                 Flags = [new(FlagKind.Switch, "interactive", "If true, read password from stdin instead of interactive terminal", "true")],
+                ExtraFlags = [UserCommands.NewPassword],
                 Run = ChangePasswordAsync,
             },
             new("grant-role", "Grants a role to a user") { Arguments = "<user name> <role name>", Run = GrantAsync },
@@ -150,9 +153,16 @@ internal static class V3UserCommands
         ? Credentials.RequireUtf8(name, "The user name")
         : throw V3Exit.Usage($"user {command} command requires user name as its argument");
 
-    /// <summary>Prompts twice, or with <c>--interactive=false</c> reads the first word of the input.</summary>
+    /// <summary>Reads <c>--new-password-file</c>, prompts twice, or with <c>--interactive=false</c> reads the first word of the input.</summary>
     private static string ReadPassword(Invocation call, string name)
     {
+        if (call.Flags.Text(UserCommands.NewPassword.Name) is { Length: > 0 } file)
+        {
+            return Credentials.PasswordFrom(call, file, variable: "", prompt: "") is { Length: > 0 } read
+                ? read
+                : throw V3Exit.Usage($"the password in the file {file} is empty");
+        }
+
         if (!call.Flags.Switch("interactive"))
         {
             return call.Console.ReadInputLine().Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).FirstOrDefault("");

@@ -1,0 +1,37 @@
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.CommandLine;
+
+/// <summary>Says once, on standard error, that a command of both APIs runs on v2 although the user may mean v3.</summary>
+internal sealed class V2Notice
+{
+    private readonly string _text;
+    private bool _isPrinted;
+
+    private V2Notice(string text, bool yieldsToV3) => (_text, YieldsToV3) = (text, yieldsToV3);
+
+    /// <summary>Whether v3 runs the command if the member serves no v2.</summary>
+    public bool YieldsToV3 { get; }
+
+    public static V2Notice OfDefault(bool yieldsToV3) => new(
+        "Note: This command uses the v2 API. Set ETCDCTL_API=3 for v3, whose keys and users are separate, or ETCDCTL_API=2 to hide this.",
+        yieldsToV3);
+
+    /// <param name="cause">The flag or subcommand that only v2 has.</param>
+    public static V2Notice DespiteVariable(string cause) => new(
+        $"Note: This command uses the v2 API despite ETCDCTL_API=3, because only v2 has {cause}. Set ETCDCTL_API=2 to hide this.",
+        yieldsToV3: false);
+
+    public void Print(Terminal console)
+    {
+        if (!_isPrinted)
+        {
+            _isPrinted = true;
+            console.Errors.WriteLine(_text);
+            console.Errors.Flush();
+        }
+    }
+}
+
+/// <summary>Thrown before a command changes anything, if v2 was only the default and the member serves only v3.</summary>
+internal sealed class V2NotServedException() : Exception("The member serves only the v3 API.");

@@ -121,7 +121,7 @@ export function importInto(directory, ondone) {
 }
 
 /** First the questions, then the plan, then what it did: nothing is written before the reader has seen the plan. */
-function planned({ title, first, makePlan, finish, isRenaming = false }) {
+export function planned({ title, first, makePlan, finish, isRenaming = false, writeSteps = carryOut }) {
   let found = null;
   const control = new AbortController();
   const questions = h('div', { class: 'stack', oninput: forget }, first);
@@ -165,7 +165,7 @@ function planned({ title, first, makePlan, finish, isRenaming = false }) {
     };
     questions.inert = true;
     try {
-      await carryOut(made.steps, { onprogress, signal });
+      await writeSteps(made.steps, { onprogress, signal });
       await finish(made, signal);
       tell(t('written', { n: written }));
     } catch (failure) {
@@ -216,8 +216,7 @@ export function exportFrom(path) {
     action: t('export'),
     body: [
       h('p', { class: 'key' }, named(path)),
-      h('fieldset', null, h('legend', null, t('fileForm')),
-        ['json', 'yaml'].map((form, place) => h('label', { class: 'check' }, h('input', { type: 'radio', name: 'form', value: form, checked: place === 0 }), form.toUpperCase()))),
+      formatField(),
       h('p', { class: 'hint' }, t('exportHint')),
     ],
     act: async (data) => {
@@ -230,7 +229,10 @@ export function exportFrom(path) {
   });
 }
 
-function save(name, text) {
+export const formatField = () => h('fieldset', null, h('legend', null, t('fileForm')),
+  ['json', 'yaml'].map((form, place) => h('label', { class: 'check' }, h('input', { type: 'radio', name: 'form', value: form, checked: place === 0 }), form.toUpperCase())));
+
+export function save(name, text) {
   const url = URL.createObjectURL(new Blob([text]));
   h('a', { href: url, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(url), 60_000);

@@ -29,12 +29,15 @@ export function entriesOf(top) {
 const contentOf = ({ value, dir, ttl }) => (dir || ttl ? { ...(dir ? { dir } : { value }), ...(ttl && { ttl }) } : value);
 
 /** The file that `netcdctl export` writes. */
-export async function toFile(entries, isYaml) {
+export const toFile = (entries, isYaml) => formatFile(entries.map((entry) => [entry.path, contentOf(entry)]), isYaml);
+
+/** Writes pairs of a name and its content. */
+export async function formatFile(pairs, isYaml) {
   if (isYaml) {
     const yaml = await import('../vendor/js-yaml.mjs');
-    return yaml.dump(Object.fromEntries(entries.map((entry) => [entry.path, contentOf(entry)])), { lineWidth: -1 });
+    return yaml.dump(Object.fromEntries(pairs), { lineWidth: -1 });
   }
-  const lines = entries.map((entry) => `  ${JSON.stringify(entry.path)}: ${JSON.stringify(contentOf(entry))}`);
+  const lines = pairs.map(([name, content]) => `  ${JSON.stringify(name)}: ${JSON.stringify(content)}`);
   return `{\n${lines.join(',\n')}\n}\n`;
 }
 
@@ -62,30 +65,43 @@ function guessEncoding(bytes) {
   return gbkScore > 0 ? 'GBK' : 'Windows-1252';
 }
 
-/** Reads such a file; JSON is YAML, too. What is wrong with it is told with its place. */
-export async function fromFile(text) {
+/** Reverses `formatFile`; JSON is YAML, too. */
+export async function parseFile(text) {
   const yaml = await import('../vendor/js-yaml.mjs');
   const found = yaml.load(text, { schema: yaml.FAILSAFE_SCHEMA }); // Numbers stay as they are written.
   if (found === null || typeof found !== 'object' || Array.isArray(found)) {
     throw new Error(t('fileNoObject'));
   }
-  return Object.entries(found).map(([name, content]) => {
+  return Object.entries(found);
+}
+
+/** Checks the content of one name in a file. `binaryFields` are those that only v3 has. */
+export function fieldsOf(name, content, binaryFields) {
+  const fields = typeof content === 'string' ? { value: content } : content ?? { value: '' };
+  const known = ['value', 'ttl', 'dir', ...binaryFields];
+  const unknown = Object.keys(fields).find((field) => !known.includes(field) || typeof fields[field] !== 'string');
+  const ttl = fields.ttl === undefined ? undefined : Number(fields.ttl);
+  if (unknown !== undefined || (ttl !== undefined && !(Number.isInteger(ttl) && ttl > 0))) {
+    throw new Error(t('fileBadEntry', { key: name, field: unknown ?? 'ttl' }));
+  }
+  const isDirectory = fields.dir?.toLowerCase() === 'true';
+  const hasValue = (fields.value ?? fields.base64) !== undefined;
+  if (!/^(true|false)$/i.test(fields.dir ?? 'false') || (isDirectory && hasValue)) {
+    throw new Error(t('fileBadEntry', { key: name, field: 'dir' }));
+  }
+  if (!isDirectory && !hasValue) {
+    throw new Error(t(ttl ? 'fileAmbiguousTtl' : 'fileAmbiguous', { key: name }));
+  }
+  return { ...fields, ttl, isDirectory };
+}
+
+/** Reads such a file. What is wrong with it is told with its place. */
+export async function fromFile(text) {
+  return (await parseFile(text)).map(([name, content]) => {
     const path = name.split('/').filter(Boolean).join('/');
     checkPath(path);
-    const fields = typeof content === 'string' ? { value: content } : content ?? { value: '' };
-    const unknown = Object.keys(fields).find((field) => !['value', 'ttl', 'dir'].includes(field) || typeof fields[field] !== 'string');
-    const ttl = fields.ttl === undefined ? undefined : Number(fields.ttl);
-    if (unknown !== undefined || (ttl !== undefined && !(Number.isInteger(ttl) && ttl > 0))) {
-      throw new Error(t('fileBadEntry', { key: name, field: unknown ?? 'ttl' }));
-    }
-    const isDirectory = fields.dir?.toLowerCase() === 'true';
-    if (!/^(true|false)$/i.test(fields.dir ?? 'false') || (isDirectory && fields.value !== undefined)) {
-      throw new Error(t('fileBadEntry', { key: name, field: 'dir' }));
-    }
-    if (!isDirectory && fields.value === undefined) {
-      throw new Error(t(ttl ? 'fileAmbiguousTtl' : 'fileAmbiguous', { key: name }));
-    }
-    return { path, ...(isDirectory ? { dir: true } : { value: fields.value }), ...(ttl && { ttl }) };
+    const { value, ttl, isDirectory } = fieldsOf(name, content, []);
+    return { path, ...(isDirectory ? { dir: true } : { value }), ...(ttl && { ttl }) };
   });
 }
 

@@ -28,9 +28,12 @@ export const hasLostBytes = (value) => value?.includes('\ufffd') ?? false;
 /** A text field has one kind of line ends; a value with the other kind gets it back from `fromEditor`. */
 export const toEditor = (value) => (value ?? '').replace(/\r\n?/g, '\n');
 
+/** Whether all lines end as on Windows. */
+export const hasWindowsLineEnds = (value) => value.includes('\r\n') && !/(?<!\r)\n/.test(value);
+
 /** What was typed, as a value: with the line ends that the key had before. */
 export const fromEditor = (text, before) =>
-  (before?.includes('\r\n') && !/(?<!\r)\n/.test(before) ? text.replaceAll('\n', '\r\n') : text);
+  (hasWindowsLineEnds(before ?? '') ? text.replaceAll('\n', '\r\n') : text);
 
 /**
  * JSON with each field on a line of its own, otherwise as it is written: a long number that goes through JavaScript comes out
@@ -122,7 +125,8 @@ function withLongNumbers(schema, { intCoreTag }) {
 
 const lostBytes = (value) => hasLostBytes(value) && h('p', { class: 'hint' }, t('lostBytes'));
 
-export function inPieces(content, write, piece) {
+export function inPieces(whole, write, piece) {
+  const content = typeof whole === 'string' && hasWindowsLineEnds(whole) ? whole.replaceAll('\r\n', '\n') : whole;
   const shown = h('pre', { tabindex: 0, dir: 'auto' }, write(content.slice(0, piece)));
   if (content.length <= piece) {
     return shown;

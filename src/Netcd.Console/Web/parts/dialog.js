@@ -1,5 +1,5 @@
 // Questions to the reader, and what became of them.
-import { fill, h, readable } from './element.js';
+import { fill, h, readable, readableName } from './element.js';
 import { explain } from '../api/client.js';
 import { t } from './words.js';
 
@@ -52,11 +52,11 @@ export function field(label, input, hint) {
 
 /** What can't be undone waits until the reader has typed the name. */
 export const nameToType = (name) =>
-  field(t('typeName', { name }), h('input', { name: 'name', required: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' }));
+  field(t('typeName', { name: readableName(name) }), h('input', { name: 'name', required: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' }));
 
 /** Signs that no keyboard has may be typed by their number, as they are shown. */
 export function checkName(data, name) {
-  if (![name, readable(name)].includes(data.get('name'))) {
+  if (![name, readable(name), readableName(name)].includes(data.get('name'))) {
     throw new Error(t('otherName'));
   }
 }

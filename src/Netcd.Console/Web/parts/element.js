@@ -45,9 +45,13 @@ export function readable(text) {
 /** Whether `readable` changes something. */
 export const hasSigns = (text) => readable(text) !== text;
 
+/** Also shows the blanks that a page would hide: those at either end of a name or of a part of a path, and repeated ones. */
+export const readableName = (text) => readable(text)
+  .replace(/(?<=^|[/\p{Zs}])\p{Zs}|\p{Zs}(?=$|\/)/gu, (blank) => `\\u${blank.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  .replace(/[\t\n]/g, (blank) => (blank === '\t' ? '\\t' : '\\n'));
+
 /** A name that users gave, as an element: its direction does not touch the rest of the line. */
-export const named = (text, className) =>
-  h('bdi', { class: className }, readable(text).replace(/[\t\n]/g, (blank) => (blank === '\t' ? '\\t' : '\\n')));
+export const named = (text, className) => h('bdi', { class: className }, readableName(text));
 
 /** The beginning of a value, on one line. */
 export const preview = (value) => h('bdi', { class: 'preview' }, readable(value.replace(/\s+/g, ' ')));

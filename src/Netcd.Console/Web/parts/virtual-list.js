@@ -115,7 +115,7 @@ export class VirtualList {
     const page = Math.max(1, Math.floor(this.element.clientHeight / this.rowHeight) - 1);
     const steps = { ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -this.count, End: this.count };
     if (event.key in steps && this.count > 0) {
-      this.activate(this.active < 0 ? 0 : this.active + steps[event.key]);
+      this.activate(this.active < 0 && event.key !== 'End' ? 0 : this.active + steps[event.key]);
       this.onactive(this.active);
     } else if (!this.onkey(event.key, this.active)) {
       return;

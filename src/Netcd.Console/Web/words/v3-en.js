@@ -39,6 +39,15 @@ export default {
   deleteKeys: ['{n} key will be deleted.', '{n} keys will be deleted.'],
   prefixChanged: 'Nothing was deleted: keys were written since they were counted. Check the new count.',
 
+  // Copy, export and import
+  v3CopyHint: 'Existing keys there are overwritten, others stay. A copy shares the lease of its original.',
+  v3ExportHint: 'netcdctl import --api 3 reads this file, too. A leased key is saved with its remaining TTL.',
+  v3IntoHint: 'A folder. Empty: the names in the file are whole keys. A key with a TTL gets a new lease.',
+  tooManyForPage: 'These keys are too many or too large for this page. Use netcdctl export --api 3.',
+  fileBadBytes: 'Key {key} has invalid base64, or half of a surrogate pair.',
+  fileBadKeys: 'The file names a key twice, or an empty key.',
+  planOutdated: 'This key or a later one has changed since the dry run.',
+
   // Values
   form_protobuf: 'Protobuf',
   form_base64: 'Base64',

@@ -38,6 +38,14 @@ export default {
   deleteKeys: '将删除 {n} 个键。',
   prefixChanged: '未删除任何内容：计数之后有键被写入。请确认新的数量。',
 
+  v3CopyHint: '目标处已有的键会被覆盖，其他键保持不变。副本与原键共用同一租约。',
+  v3ExportHint: 'netcdctl import --api 3 也能读取此文件。带租约的键会连同剩余 TTL 一起保存。',
+  v3IntoHint: '一个目录。留空：文件中的名称即完整的键。带 TTL 的键会获得新的租约。',
+  tooManyForPage: '这些键太多或太大，此页面无法处理。请使用 netcdctl export --api 3。',
+  fileBadBytes: '键 {key} 含有无效的 Base64 或不完整的代理对。',
+  fileBadKeys: '文件中有重复的键或空键。',
+  planOutdated: '此键或其后的某个键在试运行之后已被修改。',
+
   form_protobuf: 'Protobuf',
   form_base64: 'Base64',
   binaryValue: '二进制，{size}',

@@ -72,6 +72,23 @@ export async function putIfUnchanged(key, value, modRevision, lease = null) {
   return { succeeded: response.succeeded === true, current: kvs ? parseKeyValue(kvs[0]) : null };
 }
 
+/** Reads keys in one request. A key that does not exist is null. @param {Bytes[]} keys @returns {Promise<(KeyValue | null)[]>} */
+export async function getAll(keys) {
+  /** @type {{ responses: any[] }} */
+  const { responses } = await call('kv/txn', { success: keys.map((key) => ({ request_range: { key: btoa(key) } })) });
+  return responses.map(({ response_range: { kvs } }) => (kvs ? parseKeyValue(kvs[0]) : null));
+}
+
+/**
+ * Writes all keys, or none if one has changed.
+ * @param {{ key: Bytes, value: Bytes, lease: string | null, modRevision: number }[]} puts
+ */
+export async function putAllIfUnchanged(puts) {
+  const compare = puts.map(({ key, modRevision }) => isAt(key, modRevision));
+  const success = puts.map(({ key, value, lease }) => ({ request_put: { key: btoa(key), value: btoa(value), ...(lease && { lease }) } }));
+  return (await write('kv/txn', { compare, success })).succeeded === true;
+}
+
 /** Returns false if the key has changed. @param {KeyValue} kv */
 export const deleteIfUnchanged = ({ key, modRevision }) => deleteIf(isAt(key, modRevision), { key: btoa(key) });
 

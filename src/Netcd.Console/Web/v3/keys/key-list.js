@@ -17,6 +17,8 @@ export class KeyList {
   selected = { key: '', isFolder: true };
   /** @type {RowDetails | null} */
   #details = null;
+  /** Counts the user's inputs, so that the next one ends the way to the last row. */
+  #inputs = 0;
 
   /** @param {(node: KeyNode) => void} onchoose */
   constructor(onchoose) {
@@ -27,6 +29,10 @@ export class KeyList {
       row: (index) => this.#drawRow(index),
       onkey: (key, index) => this.#press(key, index),
     });
+    for (const input of ['keydown', 'pointerdown', 'wheel']) {
+      this.list.element.addEventListener(input, () => this.#inputs++, { passive: true });
+    }
+    this.list.element.addEventListener('keydown', (event) => event.key === 'End' && event.defaultPrevented && this.#goToEnd());
   }
 
   get rows() {
@@ -44,6 +50,18 @@ export class KeyList {
     const index = this.rows.findIndex((row) => row.node === node && !row.isMore);
     if (index >= 0) {
       this.list.activate(index);
+    }
+  }
+
+  /** Reads pages until the last row is no placeholder. */
+  async #goToEnd() {
+    const [inputs, source] = [this.#inputs, this.search ?? this.tree];
+    for (let last = this.rows.at(-1); source && last?.isMore && !last.node.error; last = this.rows.at(-1)) {
+      await source.loadMore(last.node, true);
+      if (inputs !== this.#inputs || source !== (this.search ?? this.tree)) {
+        return;
+      }
+      this.list.activate(this.rows.length - 1);
     }
   }
 

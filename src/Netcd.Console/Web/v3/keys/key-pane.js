@@ -1,5 +1,5 @@
 // Shows one key, now or at a past revision, and follows its changes.
-import { formatKey } from '../../api/v3/bytes.js';
+import { formatKey, prefixRange } from '../../api/v3/bytes.js';
 import { get } from '../../api/v3/kv.js';
 import { formatId } from '../../api/v3/leases.js';
 import { hasSigns } from '../../parts/element.js';
@@ -12,6 +12,7 @@ import { backToTree, breadcrumbs } from './breadcrumbs.js';
 import { askToDelete } from './key-dialogs.js';
 import { KeyEditor } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
+import { askToCopy, askToExport } from './subtree-dialogs.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
 /** @import { KeyValue } from '../../api/v3/kv.js' */
@@ -93,6 +94,7 @@ export class KeyPane {
       return;
     }
     const object = identify(kv.value);
+    const source = { scope: [prefixRange('')], key: this.key, isFolder: false, revision: this.revision };
     refill(this.element, this.#head(),
       object && facts([[t('kind'), named(object.kind)], [t('name'), named(object.name)], [t('apiVersion'), named(object.apiVersion)]]),
       facts([
@@ -103,7 +105,10 @@ export class KeyPane {
         kv.lease && [t('lease'), h('a', { href: addressOf('leases', { lease: formatId(kv.lease) }) }, formatId(kv.lease))],
       ]),
       this.revision === 0 && h('div', { class: 'actions' },
-        button(t('edit'), () => this.#edit(kv), 'primary writes'), button(t('delete'), () => askToDelete(kv), 'danger writes')),
+        button(t('edit'), () => this.#edit(kv), 'primary writes'),
+        button(t('copy'), () => askToCopy(source), 'writes'),
+        button(t('export'), () => askToExport(source)),
+        button(t('delete'), () => askToDelete(kv), 'danger writes')),
       isEncrypted(kv.value) && hint(t('encryptedObject')),
       hasSigns(asText(kv.value)?.replaceAll('\r\n', '\n') ?? '') && hint(t('hasSigns')),
       valueTabs(kv.value, this.#tab, () => (this.#history ??= new KeyHistory(this.#kv ?? kv)).element));

@@ -10,6 +10,9 @@ import { summarize } from '../values/value-text.js';
 
 const pageSize = 200;
 
+/** The size of a page on the way to the end of a folder. */
+const longPageSize = 5000;
+
 /** A page may add only one subfolder. Reading on to this many rows saves waiting for a frame between the pages. */
 const rowsPerLoad = 12;
 
@@ -101,8 +104,8 @@ export class KeyTree {
   }
 
   /** Reads the next rows of a folder. A failure stays with the folder until it is opened again. @param {KeyNode} folder */
-  loadMore(folder) {
-    return folder.loading ??= this.#readRows(folder).catch((error) => { folder.error = error; }).finally(() => {
+  loadMore(folder, isToEnd = false) {
+    return folder.loading ??= this.#readRows(folder, isToEnd ? longPageSize : pageSize).catch((error) => { folder.error = error; }).finally(() => {
       [folder.loading, folder.buffered] = [null, []];
       this.pendingPages--;
       this.#invalidate();
@@ -171,19 +174,19 @@ export class KeyTree {
     }
   }
 
-  /** @param {KeyNode} folder */
-  async #readRows(folder) {
+  /** @param {KeyNode} folder @param {number} limit */
+  async #readRows(folder, limit) {
     this.pendingPages++;
     for (const wanted = folder.children.length + rowsPerLoad; folder.next !== null && folder.children.length < wanted;) {
-      await this.#readPage(folder);
+      await this.#readPage(folder, limit);
     }
   }
 
-  /** @param {KeyNode} folder */
-  async #readPage(folder) {
+  /** @param {KeyNode} folder @param {number} limit */
+  async #readPage(folder, limit) {
     folder.buffered = [];
     const end = prefixEnd(folder.key);
-    const options = { limit: pageSize, revision: this.revision, keysOnly: true };
+    const options = { limit, revision: this.revision, keysOnly: true };
     const page = await readPage(this.scope, { from: folder.next ?? end, end }, options);
     let { next } = page;
     for (const kv of page.kvs) {

@@ -6,6 +6,7 @@ import { addressOf } from '../address.js';
 import { button, facts, fill, h, hint, number, problem, refill, t } from '../ui.js';
 import { backToTree, breadcrumbs } from './breadcrumbs.js';
 import { askToCreate, askToDeletePrefix } from './key-dialogs.js';
+import { askToCopy, askToExport, askToImport } from './subtree-dialogs.js';
 
 /** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
@@ -43,6 +44,7 @@ export class PrefixPane {
     this.#timer = 0;
     const { page, element, scope, prefix, revision } = this;
     const head = [prefix !== '' && backToTree(revision), breadcrumbs('keys', prefix, revision)];
+    const source = { scope, key: prefix, isFolder: true, revision };
     try {
       const counted = await countKeys(scope, prefix, revision);
       if (element.matches(':active')) {
@@ -51,8 +53,12 @@ export class PrefixPane {
       }
       refill(element, head,
         scope.length > 0 && facts([[t('keys'), number(counted.count)], [t('revision'), number(counted.revision)]]),
+        revision !== 0 && counted.count > 0 && h('div', { class: 'actions' }, button(t('export'), () => askToExport(source))),
         revision === 0 && h('div', { class: 'actions' },
           button(t('createTitle'), () => askToCreate(prefix), 'primary writes'),
+          button(t('import'), () => askToImport(prefix), 'writes'),
+          counted.count > 0 && button(t('export'), () => askToExport(source)),
+          prefix !== '' && counted.count > 0 && button(t('copy'), () => askToCopy(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('delete'), () => askToDeletePrefix(prefix), 'danger writes'),
           counted.count > 0 && h('a', { href: addressOf('storage', { prefix }) }, t('whatFillsIt'))),
         revision === 0 && prefix === '' && counted.count === 0 && this.#howToBegin());

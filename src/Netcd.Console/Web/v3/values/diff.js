@@ -1,5 +1,6 @@
 // Shows two values side by side.
 import { align } from '../../keys/merge.js';
+import { hasWindowsLineEnds } from '../../keys/value-forms.js';
 import { h, hint, readable, t } from '../ui.js';
 import { toLines } from './value-text.js';
 
@@ -13,8 +14,11 @@ export function diffTable(titles, left, right) {
   if (left === right) {
     return hint(t('sameValue'));
   }
+  const texts = [toLines(left), toLines(right)];
+  const haveWindowsLineEnds = texts.every((text) => hasWindowsLineEnds(text) || !text.includes('\n')); // Otherwise they are a difference.
+  const [before, after] = texts.map((text) => (haveWindowsLineEnds ? text.replaceAll('\r\n', '\n') : text));
   /** @type {{ one: string | null, other: string | null }[]} */
-  const lines = align(toLines(left), toLines(right));
+  const lines = align(before, after);
   const differs = lines.map(({ one, other }) => one !== other);
   if (!differs.includes(true)) {
     return hint(t('onlyFormatting'));

@@ -83,13 +83,15 @@ public sealed class V3SubtreeTests(BrowserFixture browser)
             await session.ConfirmAsync("Write 7 keys");
             await session.ExpectDialogClosedAsync();
 
-            Assert.Equal(keys.Select(key => key.Value), await Task.WhenAll(keys.Select(key => session.V3.ValueAsync($"{format}/{key.Name}"))));
+            var imported = await Task.WhenAll(keys.Select(key => session.V3.ValueAsync($"{format}/{key.Name}")));
+            Assert.Equal(keys.Select(key => key.Value), imported);
             Assert.NotEqual(0, await session.V3.LeaseOfAsync($"{format}/leased"));
         }
 
         await session.ClickButtonAsync("Import");
+        var damaged = Encoding.UTF8.GetBytes("""{"k":{"base64":"?"}}""");
         await session.Dialog.GetByLabel("File").First.SetInputFilesAsync(
-            new FilePayload { Name = "k.json", MimeType = "application/json", Buffer = Encoding.UTF8.GetBytes("""{"k":{"base64":"?"}}""") });
+            new FilePayload { Name = "k.json", MimeType = "application/json", Buffer = damaged });
         await session.ConfirmAsync("Dry run");
         await session.ExpectTextAsync("Key k has invalid base64");
     });

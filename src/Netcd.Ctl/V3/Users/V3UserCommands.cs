@@ -153,7 +153,7 @@ internal static class V3UserCommands
         ? Credentials.RequireUtf8(name, "The user name")
         : throw V3Exit.Usage($"user {command} command requires user name as its argument");
 
-    /// <summary>Reads <c>--new-password-file</c>, prompts twice, or with <c>--interactive=false</c> reads the first word of the input.</summary>
+    /// <summary>Reads the file, prompts twice, or with <c>--interactive=false</c> reads the first word of the input.</summary>
     private static string ReadPassword(Invocation call, string name)
     {
         if (call.Flags.Text(UserCommands.NewPassword.Name) is { Length: > 0 } file)

@@ -14,6 +14,16 @@ internal static class V3Clients
     /// <summary>Creates a client with the endpoints, credentials and certificates of a v2 client.</summary>
     public static NetcdV3Client Open(NetcdClientOptions v2) => new(OptionsOf(v2));
 
+    /// <summary>Creates a v2 client for the same endpoints. v3 users are no v2 users, and failed logins are throttled.</summary>
+    public static NetcdClient OpenV2AsGuest(NetcdV3Client v3) => new(new NetcdClientOptions
+    {
+        Endpoints = v3.Options.Endpoints,
+        Authorities = v3.Options.Authorities,
+        Certificate = v3.Options.Certificate,
+        Intermediates = v3.Options.Intermediates,
+        Proxy = v3.Options.Proxy,
+    });
+
     public static NetcdV3ClientOptions OptionsOf(Invocation call) => OptionsOf(ClusterSession.OptionsOf(call));
 
     /// <summary>Converts v2 options. The request timeout keeps its default, because in v3 it covers all failover attempts.</summary>

@@ -94,6 +94,19 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
         Assert.Contains($"only v2 has {found}. For v2, set ETCDCTL_API=2", result.Errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("user")]
+    [InlineData("role")]
+    public async Task An_empty_v3_list_says_that_v2_has_users(string group)
+    {
+        await server.RunAsync($"netcdctl user add {group}:p");
+
+        var result = await server.RunAsync($"ETCDCTL_API=3 netcdctl {group} list");
+
+        Assert.Equal((0, ""), (result.ExitCode, result.Output));
+        Assert.Contains("v2 has users", result.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_watch_says_that_the_other_API_has_the_key()
     {

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Keys;
 
 namespace Netcd.Ctl.V3.Keys;
@@ -17,19 +18,10 @@ internal static class V2KeyHint
     /// <param name="range">The range that v3 must lack; null if the command has found it empty.</param>
     public static async Task NoteAsync(Invocation call, NetcdV3Client v3, string key, V3KeyRange? range)
     {
-        // No login: v3 users are not v2 users, and failed logins are throttled.
-        var options = new NetcdClientOptions
-        {
-            Endpoints = v3.Options.Endpoints,
-            Authorities = v3.Options.Authorities,
-            Certificate = v3.Options.Certificate,
-            Intermediates = v3.Options.Intermediates,
-            Proxy = v3.Options.Proxy,
-        };
         using var timeout = new CancellationTokenSource(v3.Options.ConnectTimeout, v3.Options.Time);
         try
         {
-            using var client = new NetcdClient(options);
+            using var client = V3Clients.OpenV2AsGuest(v3);
             var node = (await client.Keys.GetAsync(KeyInvocation.Clean(key), cancellationToken: timeout.Token).ConfigureAwait(false)).Node;
             if ((!node.IsDirectory || node.Nodes.Count > 0)
                 && (range is not { } keys || await IsEmptyAsync(v3, keys, timeout.Token).ConfigureAwait(false)))

@@ -58,6 +58,7 @@ internal static class VerifyCommand
         {
             using var snapshot = SavedSnapshot.Open(path, call.Console);
             snapshot.RequireValidHash();
+            StorageVersion.RequireKnown(SourceDirectory.Files, path);
             var buckets = snapshot.BucketsToRestore();
             V3Contents.Load(buckets, MvccLoader.Buckets);
             var contents = V3Contents.Read(buckets);
@@ -76,6 +77,10 @@ internal static class VerifyCommand
         catch (DataDirectoryException damage)
         {
             Report(call, path, offset: null, $"it {damage.Problem}", Advice);
+        }
+        catch (UnknownFormatException newer)
+        {
+            Report(call, newer);
         }
         catch (Exception damage) when (DataCopy.IsDataError(damage))
         {
@@ -116,7 +121,9 @@ internal static class VerifyCommand
             }
             catch (IOException failure)
             {
-                faults += Report(call, file, offset: null, failure.Message, Advice);
+                faults += failure is UnknownFormatException
+                    ? Report(call, failure)
+                    : Report(call, file, offset: null, failure.Message, Advice);
             }
         }
 

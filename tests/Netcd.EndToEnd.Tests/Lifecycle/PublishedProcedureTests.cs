@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Fixtures;
@@ -111,6 +112,20 @@ public sealed class PublishedProcedureTests : IDisposable
             .. Directory.GetFiles(options.DataDir, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
                 .Select(static file => $"{file} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))}"),
         ];
+    }
+
+    [Fact]
+    public async Task Verify_reports_no_fault_and_gives_no_remedy_for_a_newer_format()
+    {
+        using var fixture = EtcdFixture.Unpack("etcd-3.7.1-v3");
+        var db = Path.Combine(fixture.DataDirectories[0], "member", "snap", "db");
+        var text = await File.ReadAllTextAsync(db, Encoding.Latin1);
+        await File.WriteAllTextAsync(db, text.Replace("Version3.7.0", "Version3.8.0", StringComparison.Ordinal), Encoding.Latin1);
+
+        var verify = await RunAsync(Netcdctl, "verify", "--data-dir", fixture.DataDirectories[0]);
+
+        Assert.Equal((5, ""), (verify.Status, verify.Output));
+        Assert.Contains("has a format that this netcd does not know: it is of etcd 3.8", verify.Errors, StringComparison.Ordinal);
     }
 
     private static Task<ChildProcess.ExitResult> RunAsync(string program, params string[] arguments) =>

@@ -54,6 +54,18 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
         await IdentifyAsync(call, isV3User: false)
             ?? (options.ClientCertAuth && !call.Origin.IsRelayed ? member.AuthRecords.FindFirstUser(call.Origin.CommonNames) : null);
 
+    /// <summary>Counts as a use of the call's simple token, if it has a valid one, so that it does not expire.</summary>
+    public void TouchToken(V3Call call)
+    {
+        var credentials = call.Origin.ReadCredentials();
+        if (credentials.Contains((byte)'.')) // Basic credentials have no dot.
+        {
+            _tokens.Verify(TokenOf(credentials), member.V3.Users);
+        }
+
+        CryptographicOperations.ZeroMemory(credentials);
+    }
+
     /// <summary>Returns the v3 user of a token, by the local state. Null if the token is not valid.</summary>
     public string? FindTokenUser(byte[] credentials)
     {

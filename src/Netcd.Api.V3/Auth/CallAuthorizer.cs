@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Mvcc;
@@ -64,6 +65,33 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     /// <summary>Repeats the last check of a call, after users or roles have changed.</summary>
     public ValueTask RecheckAsync(V3Call call) => RequireAsync(call, call.Check ?? (static a => a.CheckUser()), isCurrent: true);
 
+    /// <summary>Checks a stream that was served while authentication was off.</summary>
+    /// <remarks>Its client may have a password but had no use for it. It logs in when it opens the stream again.</remarks>
+    public async ValueTask RequireOrReconnectAsync(V3Call call, PermissionCheck check)
+    {
+        try
+        {
+            await RequireAsync(call, check, isCurrent: true);
+        }
+        catch (RpcException)
+        {
+            throw RpcErrors.AuthWasEnabled();
+        }
+    }
+
+    /// <summary>Checks a further renewal of a stream. Like a watch, the stream outlives its token.</summary>
+    public ValueTask RequireAgainAsync(V3Call call, PermissionCheck check)
+    {
+        if (call.Identity == default)
+        {
+            return RequireOrReconnectAsync(call, check);
+        }
+
+        call.Principal = call.Principal?.ToLasting();
+        authenticator.TouchToken(call);
+        return RequireAsync(call, check, isCurrent: false);
+    }
+
     private async ValueTask<V3Error?> FindDenialAsync(V3Call call, PermissionCheck check)
     {
         if (!_store.Auth.IsEnabled)
@@ -72,8 +100,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
             return null;
         }
 
-        // A stream outlives its token, so each of its requests is authenticated anew.
-        if (call.Principal is null || call.Method.HasRequestStream)
+        // A stream outlives its token, so each new watch is authenticated anew.
+        if (call.Principal is null || (call.Method.HasRequestStream && !call.Principal.IsLasting))
         {
             await IdentifyAsync(call);
         }

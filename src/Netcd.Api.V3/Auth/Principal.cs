@@ -10,10 +10,20 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>The user's password hash when the credentials were verified. Null if there was no such user.</summary>
     public string? PasswordHash { get; init; }
 
+    /// <summary>Whether it has a JWT from before the last change of users or roles, which may have been that of its password.</summary>
+    public bool HasOldToken { get; private init; }
+
+    /// <summary>Whether it holds beyond the expiry of its token.</summary>
+    public bool IsLasting { get; private init; }
+
     public V3Identity At(V3AuthState auth) => new(User, AuthRevision ?? auth.Revision);
 
     /// <summary>Binds credentials that involve no password to the one that the user has now.</summary>
-    public Principal VerifiedAt(V3AuthState auth) => this with { PasswordHash = PasswordHashAt(auth) };
+    public Principal VerifiedAt(V3AuthState auth) =>
+        this with { PasswordHash = PasswordHashAt(auth), HasOldToken = AuthRevision < auth.Revision };
+
+    /// <summary>Returns the principal of a call that goes on for as long as its user keeps the password and the permission.</summary>
+    public Principal ToLasting() => IsLasting || HasOldToken ? this : this with { AuthRevision = null, IsLasting = true };
 
     /// <summary>Whether the credentials must be verified again, because the user has got a new password or was deleted.</summary>
     public bool IsOutdatedAt(V3AuthState auth) => PasswordHash != PasswordHashAt(auth);

@@ -35,7 +35,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
     {
-        await RequireWriteAsync(request.ID, call);
+        await authorizer.RequireAsync(call, CanWrite(request.ID), isCurrent: false);
         var done = await raft.ProposeAsync<V3Result.Done>(EntryKind.LeaseRevoke, request, call);
         return new LeaseRevokeResponse { Header = headers.At(done.Revision) };
     }
@@ -52,9 +52,12 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
 
         async IAsyncEnumerable<long> ReadLeasesAsync([EnumeratorCancellation] CancellationToken stop = default)
         {
+            var isFirst = true;
             await foreach (var request in call.ReadAllAsync<LeaseKeepAliveRequest>(stop))
             {
-                await RequireWriteAsync(request.ID, call);
+                var check = CanWrite(request.ID);
+                await (isFirst ? authorizer.RequireAsync(call, check, isCurrent: false) : authorizer.RequireAgainAsync(call, check));
+                isFirst = false;
                 yield return request.ID;
             }
         }
@@ -94,12 +97,11 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
         return response;
     }
 
+    private static PermissionCheck CanWrite(long lease) => a => a.CheckUser() ?? a.CheckLease(lease, isWrite: true);
+
     private static V3Error? FirstDenial(IEnumerable<V3Error?> checks) => checks.FirstOrDefault(static denial => denial is not null);
 
     private V3Error? CheckAllLeases(V3Authorizer caller) => caller.CheckRoot() is null
         ? null
         : caller.CheckUser() ?? FirstDenial(member.V3.Revisions.Leases.List().Select(lease => caller.CheckLease(lease.Id, isWrite: false)));
-
-    private ValueTask RequireWriteAsync(long lease, V3Call call) =>
-        authorizer.RequireAsync(call, a => a.CheckUser() ?? a.CheckLease(lease, isWrite: true), isCurrent: false);
 }

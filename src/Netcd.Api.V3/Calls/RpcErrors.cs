@@ -84,6 +84,9 @@ internal static class RpcErrors
     /// <summary>Creates the error for a login while authentication is disabled. Clients then continue without credentials.</summary>
     public static RpcException AuthNotEnabled() => New(StatusCode.FailedPrecondition, "authentication is not enabled");
 
+    public static RpcException AuthWasEnabled() =>
+        New(StatusCode.Unavailable, "authentication was enabled; log in and open the stream again");
+
     public static RpcException LoginFailed() =>
         New(StatusCode.InvalidArgument, "authentication failed, invalid user ID or password");
 

@@ -36,7 +36,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         await authorizer.RequireAsync(call, a => a.CheckRead(Contender.RangeOf(name)), isCurrent);
 
         // Like a watch, a waiting call goes on for as long as its user has the permission, even if a JWT becomes outdated.
-        call.Principal = call.Principal is { AuthRevision: not null } principal ? principal with { AuthRevision = null } : call.Principal;
+        call.Principal = call.Principal?.ToLasting();
     }
 
     /// <summary>Puts the caller's key unless it exists, and waits until it is the first under the name.</summary>

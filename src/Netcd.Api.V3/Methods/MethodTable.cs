@@ -23,7 +23,7 @@ internal sealed class MethodTable
     private static readonly Func<object?, V3Access> CurrentUser = Always(new(V3Right.User) { IsLinearizableWithAuth = true });
     private static readonly Func<object?, V3Access> OwnAuthAccess =
         Always(new(V3Right.User) { NeedsV2Root = true, IsLinearizable = true });
-    private static readonly Func<object?, V3Access> V3RootAtAnyMember = Always(new(V3Right.Root) { AllowsLearner = true });
+    private static readonly Func<object?, V3Access> UserAtAnyMember = Always(new(V3Right.User) { AllowsLearner = true });
     private static readonly Func<object?, V3Access> V3RootLinearizable = Always(new(V3Right.Root) { IsLinearizable = true });
     private static readonly Func<object?, V3Access> Root = Always(new(V3Right.Root) { NeedsV2Root = true });
     private static readonly Func<object?, V3Access> RootLinearizable =
@@ -68,7 +68,7 @@ internal sealed class MethodTable
             Unary<MemberUpdateRequest>("Cluster/MemberUpdate", RootLinearizable, cluster.UpdateAsync, "cluster/member/update"),
             Unary<MemberPromoteRequest>("Cluster/MemberPromote", RootLinearizable, cluster.PromoteAsync, "cluster/member/promote"),
 
-            Unary<StatusRequest>("Maintenance/Status", V3RootAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
+            Unary<StatusRequest>("Maintenance/Status", UserAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
             Unary<AlarmRequest>("Maintenance/Alarm", AlarmAccess, maintenance.AlarmAsync, "maintenance/alarm"),
             Unary<DefragmentRequest>("Maintenance/Defragment", Root, MaintenanceCalls.DefragmentAsync, "maintenance/defragment"),
             Unary<HashRequest>("Maintenance/Hash", Root, maintenance.HashAsync, "maintenance/hash"),

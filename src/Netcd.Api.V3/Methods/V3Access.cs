@@ -25,7 +25,7 @@ internal enum V3Right
     /// <summary>Permissions on the keys of the request, which the handler checks.</summary>
     Keys,
 
-    /// <summary>Any user. The handler may need more, such as permissions on the keys of a lease.</summary>
+    /// <summary>Any credentials. The handler may need more, such as permissions on the keys of a lease.</summary>
     User,
 
     /// <summary>The role root.</summary>

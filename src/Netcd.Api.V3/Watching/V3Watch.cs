@@ -42,8 +42,8 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
     /// <summary>The changes to send next, all from one revision.</summary>
     public List<MvccChange> Changes { get; } = [];
 
-    /// <summary>The user who created the watch; null if authentication was off.</summary>
-    public string? User { get; init; }
+    /// <summary>The user who created the watch; null as long as authentication has been off.</summary>
+    public string? User { get; set; }
 
     /// <summary>The users and roles that the watch was last checked against.</summary>
     public V3AuthState? CheckedAuth { get; set; }

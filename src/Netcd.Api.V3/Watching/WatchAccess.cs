@@ -36,15 +36,29 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, MvccRe
     public bool HasChanged() => Interlocked.Exchange(ref _lastSeen, store.Auth) != _lastSeen;
 
     /// <summary>Whether a watch may get what has been read for it. Once it may not, it never may again: it has missed events.</summary>
-    public bool Allows(V3Watch watch)
+    /// <exception cref="RpcException">Authentication was enabled, and the client must log in. It resumes where the stream ends.</exception>
+    public ValueTask<bool> AllowsAsync(V3Watch watch)
     {
         var auth = store.Auth;
+        if (watch.User is null && auth.IsEnabled)
+        {
+            return AssignUserAsync(watch);
+        }
+
         if (watch.Denial is null && watch.CheckedAuth != auth)
         {
             var identity = watch.User is null ? default : new V3Identity(watch.User, auth.Revision);
             (watch.Denial, watch.CheckedAuth) = (new V3Authorizer(auth, store.Leases, identity).CheckRead(watch.Keys), auth);
         }
 
-        return watch.Denial is null;
+        return new(watch.Denial is null);
+    }
+
+    /// <summary>A caller with a certificate or a password in its metadata needs no login.</summary>
+    private async ValueTask<bool> AssignUserAsync(V3Watch watch)
+    {
+        await authorizer.RequireOrReconnectAsync(call, a => a.CheckRead(watch.Keys));
+        watch.User = User;
+        return true;
     }
 }

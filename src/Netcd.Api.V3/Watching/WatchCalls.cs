@@ -32,7 +32,7 @@ internal sealed class WatchCalls(Member member, ResponseHeaders headers, CallAut
                 new WatchAccess(call, authorizer, member.V3.Revisions),
                 new WatchResponseSender(headers, member.V3.MvccCounters, watches, call, options.MessageBytesMax),
                 options,
-                member.Clock)
+                member)
                 .RunAsync(queue.Reader, cancellation.Token);
         }
         finally

@@ -5,6 +5,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
+using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Watching;
 
@@ -15,10 +16,10 @@ namespace Netcd.Api.V3.Watching;
 /// </remarks>
 internal sealed class WatchStream(
     WatchSet watches, MvccReader revisions, WatchHistoryReader historyReader, WatchAccess access, WatchResponseSender sender,
-    V3Options options, TimeProvider time)
+    V3Options options, Member member)
 {
     private const int RequestsPerIterationMax = 128; // A client that keeps sending requests must still receive events.
-    private const long NoCompaction = -1; // In etcd, this start revision means "from now on".
+    private const long NoCompaction = -1; // In etcd 3.4, this start revision means "from now on".
 
     private static readonly ReadOnlyMemory<byte> FirstKey = new byte[] { 0 }; // As a range end, it means "no upper bound".
 
@@ -35,7 +36,7 @@ internal sealed class WatchStream(
     {
         var requestReady = requests.WaitToReadAsync(cancellationToken).AsTask();
         // Share one timer among all waits, because a timer may stay alive until it fires.
-        var interval = Task.Delay(options.ProgressInterval, time, cancellationToken);
+        var interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
         while (true)
         {
             var changed = watches.Changed; // Read this before taking the changes, or a wake-up could be lost.
@@ -74,7 +75,7 @@ internal sealed class WatchStream(
 
             if (interval.IsCompleted)
             {
-                interval = Task.Delay(options.ProgressInterval, time, cancellationToken);
+                interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
                 await SendPeriodicProgressAsync();
             }
 
@@ -109,6 +110,12 @@ internal sealed class WatchStream(
     private async Task CreateAsync(WatchCreateRequest request)
     {
         var current = revisions.CurrentRevision;
+        if (request.StartRevision < 0 && member.Cluster.IsEtcd35)
+        {
+            await sender.SendRejectedAsync(RpcErrors.Of(V3Error.Compacted).Status.Detail, current);
+            return;
+        }
+
         var keys = new KeyRange(request.Key.IsEmpty ? FirstKey : request.Key.Memory, request.RangeEnd.Memory);
         if (await access.FindDenialAsync(keys) is { } denial)
         {
@@ -193,7 +200,7 @@ internal sealed class WatchStream(
             watches.MarkSynced(watch);
         }
 
-        if (changes.Count > 0 && access.Allows(watch))
+        if (changes.Count > 0 && await access.AllowsAsync(watch))
         {
             await sender.SendEventsAsync(watch, changes, history.Revision);
         }
@@ -215,7 +222,7 @@ internal sealed class WatchStream(
 
             foreach (var watch in _withChanges)
             {
-                if (access.Allows(watch))
+                if (await access.AllowsAsync(watch))
                 {
                     await sender.SendEventsAsync(watch, watch.Changes, revision);
                 }
@@ -260,8 +267,13 @@ internal sealed class WatchStream(
     /// <summary>Cancels the watches whose user has lost the permission.</summary>
     private async Task CancelDeniedAsync()
     {
-        foreach (var watch in watches.All.Where(watch => !access.Allows(watch)).ToList())
+        foreach (var watch in watches.All.ToList())
         {
+            if (await access.AllowsAsync(watch))
+            {
+                continue;
+            }
+
             watches.TryRemove(watch.Id, out _);
             var status = RpcErrors.Of(watch.Denial.GetValueOrDefault()).Status;
             await sender.SendCanceledAsync(watch.Id, revisions.CurrentRevision, WatchAccess.ReasonOf(status));

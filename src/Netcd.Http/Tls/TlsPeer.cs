@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Netcd.Http.Tls;
@@ -20,14 +21,36 @@ public sealed record TlsPeer(ImmutableArray<string> CommonNames)
     {
         ArgumentNullException.ThrowIfNull(certificate);
         string? name = null;
-        foreach (var part in certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false))
+        foreach (var part in certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false).SelectMany(Split))
         {
-            if (!part.HasMultipleElements && part.GetSingleElementType().Value == CommonNameOid)
+            if (part.GetSingleElementType().Value == CommonNameOid)
             {
                 name = part.GetSingleElementValue();
             }
         }
 
         return name;
+    }
+
+    /// <summary>Gives each attribute of a part such as <c>CN=root+O=team</c> a part of its own, as .NET reads only those.</summary>
+    private static IEnumerable<X500RelativeDistinguishedName> Split(X500RelativeDistinguishedName part)
+    {
+        if (!part.HasMultipleElements)
+        {
+            return [part];
+        }
+
+        var attributes = new AsnReader(part.RawData, AsnEncodingRules.DER).ReadSetOf(skipSortOrderValidation: true);
+        var name = new AsnWriter(AsnEncodingRules.DER);
+        using (name.PushSequence())
+        {
+            while (attributes.HasData)
+            {
+                using var single = name.PushSetOf();
+                name.WriteEncodedValue(attributes.ReadEncodedValue().Span);
+            }
+        }
+
+        return new X500DistinguishedName(name.Encode()).EnumerateRelativeDistinguishedNames(reversed: false);
     }
 }

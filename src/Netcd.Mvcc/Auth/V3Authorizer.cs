@@ -8,12 +8,8 @@ namespace Netcd.Mvcc.Auth;
 /// <remarks>The same checks run before a proposal and when its entry is applied. While authentication is off, all of them pass.</remarks>
 public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Identity caller, ApplyRules rules = default)
 {
-    /// <summary>Requires an authenticated caller.</summary>
-    public V3Error? CheckUser() =>
-        !auth.IsEnabled ? null
-        : string.IsNullOrEmpty(caller.User) ? V3Error.UserNameEmpty
-        : auth.PermissionsOf(caller.User) is null ? V3Error.PermissionDenied
-        : null;
+    /// <summary>Requires credentials. As in etcd, the name in a certificate need not be a user's.</summary>
+    public V3Error? CheckUser() => auth.IsEnabled && caller.User is null ? V3Error.UserNameEmpty : null;
 
     /// <summary>Requires the role root. As in etcd, the caller's auth revision does not matter.</summary>
     public V3Error? CheckRoot() =>

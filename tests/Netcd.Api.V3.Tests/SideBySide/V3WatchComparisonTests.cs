@@ -49,6 +49,21 @@ public sealed partial class V3WatchComparisonTests
         Assert.DoesNotContain("\"version\": \"1\"", received, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task At_version_35_a_negative_start_revision_is_rejected()
+    {
+        using var directory = new TemporaryDirectory();
+        using var server = await V3Server.StartNetcdAsync(directory.Child("data"), snapshotCount: 100, "--dialect=3.5");
+        await server.CallAsync(Put("a", "1"));
+        using var watch = server.Watch();
+
+        await watch.CreateAsync(new WatchCreateRequest { Key = Text("a"), StartRevision = -1 });
+
+        Assert.Matches(
+            """watch_?[iI]d": "-1", "created": true, "canceled": true, .*"etcdserver: mvcc: required revision has been compacted""",
+            await watch.NextAsync());
+    }
+
     /// <summary>Watches that run at the end of the script, each on its own stream. Their first responses are compared.</summary>
     private static readonly WatchCreateRequest[] OtherWatches =
     [

@@ -100,7 +100,7 @@ internal static class PermissionCases
         new(Roots, new MemberUpdateRequest { ID = 5, PeerURLs = { peerUrl } }) { Error = NoMember },
         new(Roots, new MemberRemoveRequest { ID = 5 }) { Error = NoMember },
         new(Roots, new MemberPromoteRequest { ID = 5 }) { Error = NoMember },
-        new(Roots, new StatusRequest()),
+        new(AllUsers, new StatusRequest()) { EtcdDiffers = "From 3.5.28 to 3.5.31, it needs root." },
         new(AllUsers, new AlarmRequest()),
         new(Roots, new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate }),
         new(Roots, new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, Alarm = AlarmType.Nospace }),

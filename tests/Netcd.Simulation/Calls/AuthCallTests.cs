@@ -2,6 +2,7 @@ using System.Text;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
@@ -9,6 +10,7 @@ using Netcd.Server;
 using Netcd.Server.Tests;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.Simulation.Calls;
 
@@ -142,20 +144,93 @@ public sealed class AuthCallTests : IAsyncLifetime
         Assert.Equal(["1 created", "2 created", $"-1 {Denied}", "2 event", $"1 {Denied}"], responses);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("no user")]
+    public async Task Streams_end_as_unavailable_when_authentication_is_enabled_so_that_their_client_logs_in(string? certificate)
+    {
+        await AsRootAsync(new LeaseGrantRequest { ID = 1, TTL = 3600 });
+        await AsRootAsync(new PutRequest { Key = Text("a"), Lease = 1 });
+        var caller = new InProcessV3Api(_running.Member, certificate);
+        Watch("a", id: 1);
+
+        foreach (var run in (Func<Task>[])
+        [
+            () => caller.Watch(_ => EnableAsync()).RunAsync(_requests.Reader, CancellationToken.None),
+            () => caller.KeepAliveAsync(lease: 1, token: "", EnableAsync),
+        ])
+        {
+            _root = await LogInAsync("root");
+            await AsRootAsync(new AuthDisableRequest());
+            Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(run).WaitAsync(Poll.Deadline)).StatusCode);
+        }
+    }
+
     [Fact]
-    public async Task An_anonymous_watch_ends_when_authentication_is_enabled()
+    public async Task A_watch_with_the_certificate_of_a_reader_goes_on_when_authentication_is_enabled()
     {
         await AsRootAsync(new AuthDisableRequest());
         Watch("a", id: 1);
 
-        var responses = await ReadWatchAsync(token: "", count: 2, () => AsRootAsync(new AuthEnableRequest()));
+        var responses = await ReadWatchAsync("", count: 2, certificate: "u", changeAsync: async () =>
+        {
+            await EnableAsync();
+            _root = await LogInAsync("root");
+            await PutAsync("a");
+        });
 
-        Assert.Equal(["1 created", "1 rpc error: code = InvalidArgument desc = etcdserver: user name is empty"], responses);
+        Assert.Equal(["1 created", "1 event"], responses);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Renewals_outlive_their_token_and_a_change_of_roles_but_not_the_password(bool isJwt)
+    {
+        var jwtKey = isJwt ? new JwtKey("HS256", new byte[32]) : null;
+        _api = new InProcessV3Api(_running.Member, user: null, InProcessV3Api.Options with { JwtKey = jwtKey });
+        var root = new InProcessV3Api(_running.Member, user: "root");
+        await AsRootAsync(new AuthRoleGrantPermissionRequest
+        {
+            Name = "u",
+            Perm = new() { Key = Text("c"), PermType = Permission.Types.Type.Write },
+        });
+        await AsRootAsync(new LeaseGrantRequest { ID = 1, TTL = 3600 });
+        await AsRootAsync(new PutRequest { Key = Text("c"), Lease = 1 });
+        var (token, hasNewPassword) = (await LogInAsync("u"), false);
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => _api.KeepAliveAsync(
+            lease: 1,
+            token,
+            () => AdvanceAsync(2 * Ttl),
+            () => root.CallAsync<IMessage>(new AuthRoleAddRequest { Name = "r" }, CancellationToken.None),
+            () =>
+            {
+                hasNewPassword = true;
+                return root.CallAsync<IMessage>(new AuthUserChangePasswordRequest { Name = "u", Password = "q" }, CancellationToken.None);
+            }));
+
+        Assert.Equal((true, InvalidToken), (hasNewPassword, failure.Status.Detail));
+    }
+
+    [Fact]
+    public async Task A_certificate_of_no_user_may_probe_but_not_write()
+    {
+        var probe = new InProcessV3Api(_running.Member, user: "probe");
+        foreach (var request in (IMessage[])[new MemberListRequest(), new AlarmRequest(), new StatusRequest()])
+        {
+            await probe.CallAsync<IMessage>(request, CancellationToken.None);
+        }
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => probe.PutAsync(new() { Key = Text("a") }, CancellationToken.None));
+        Assert.Equal(StatusCode.PermissionDenied, failure.StatusCode);
     }
 
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 
     private Task<IMessage> AsRootAsync(IMessage request) => _api.CallAsync<IMessage>(request, _root, CancellationToken.None);
+
+    private Task<IMessage> EnableAsync() => AsRootAsync(new AuthEnableRequest());
 
     private Task<IMessage> PutAsync(string key) => AsRootAsync(new PutRequest { Key = Text(key) });
 
@@ -182,10 +257,10 @@ public sealed class AuthCallTests : IAsyncLifetime
         _requests.Writer.TryWrite(new WatchRequest { CreateRequest = new() { Key = Text(key), WatchId = id } });
 
     /// <summary>Reads responses. The stream pauses for <paramref name="changeAsync"/> once it has handled all requests.</summary>
-    private async Task<List<string>> ReadWatchAsync(string token, int count, Func<Task> changeAsync)
+    private async Task<List<string>> ReadWatchAsync(string token, int count, Func<Task> changeAsync, string? certificate = null)
     {
         var (responses, requestCount) = (new List<string>(), _requests.Reader.Count);
-        var stream = _api.Watch(
+        var stream = new InProcessV3Api(_running.Member, certificate).Watch(
             response =>
             {
                 responses.Add($"{response.WatchId} {(response.Canceled ? response.CancelReason : response.Created ? "created" : "event")}");

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Responses;
 
@@ -6,12 +7,17 @@ namespace Netcd.Simulation.Clients.V3;
 /// <summary>Carries one call without a connection.</summary>
 /// <param name="requests">The encoded requests.</param>
 /// <param name="receiveAsync">Gets each response, encoded whole.</param>
-internal sealed class InMemoryTransport(IEnumerable<byte[]> requests, Func<byte[], Task> receiveAsync) : ICallTransport
+internal sealed class InMemoryTransport(ChannelReader<byte[]> requests, Func<byte[], Task> receiveAsync) : ICallTransport
 {
-    private readonly Queue<byte[]> _requests = new(requests);
+    public InMemoryTransport(IEnumerable<byte[]> requests, Func<byte[], Task> receiveAsync)
+        : this(Queue(requests), receiveAsync)
+    {
+    }
 
-    public ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken) =>
-        _requests.TryDequeue(out var request) ? new(request.AsMemory()) : default;
+    public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken) =>
+        requests.TryRead(out var request) || (await requests.WaitToReadAsync(cancellationToken) && requests.TryRead(out request))
+            ? request.AsMemory()
+            : default(ReadOnlyMemory<byte>?);
 
     public ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
@@ -25,4 +31,16 @@ internal sealed class InMemoryTransport(IEnumerable<byte[]> requests, Func<byte[
     }
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static ChannelReader<byte[]> Queue(IEnumerable<byte[]> requests)
+    {
+        var queue = Channel.CreateUnbounded<byte[]>();
+        foreach (var request in requests)
+        {
+            queue.Writer.TryWrite(request);
+        }
+
+        queue.Writer.Complete();
+        return queue.Reader;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Threading.Channels;
 using Google.Protobuf;
 using Netcd.Api.V3;
 using Netcd.Api.V3.Auth;
@@ -88,7 +89,28 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
             new WatchAccess(call, authorizer, member.V3.Revisions),
             new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
             Options,
-            member.Clock);
+            member);
+    }
+
+    /// <summary>Renews a lease on one stream. The next renewal is sent when the task of a response has completed.</summary>
+    public async Task KeepAliveAsync(long lease, string token, params Func<Task>[] afterResponses)
+    {
+        var (responses, method) = (0, _api.Methods.Find("/etcdserverpb.Lease/LeaseKeepAlive")!);
+        var requests = Channel.CreateUnbounded<byte[]>();
+        var request = new LeaseKeepAliveRequest { ID = lease }.ToByteArray();
+        requests.Writer.TryWrite(request);
+        var transport = new InMemoryTransport(requests.Reader, async _ =>
+        {
+            if (responses == afterResponses.Length)
+            {
+                requests.Writer.Complete();
+                return;
+            }
+
+            await afterResponses[responses++]();
+            requests.Writer.TryWrite(request);
+        });
+        await _api.Dispatcher.RunAsync(new V3Call(method, MetadataOf(token), transport, CancellationToken.None));
     }
 
     /// <summary>Observes an election until the member ends the call.</summary>

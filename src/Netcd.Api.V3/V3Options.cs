@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Netcd.Api.V3.Auth;
 using Netcd.Server.Auth;
 
@@ -49,6 +50,13 @@ public sealed record V3Options
     /// (<c>--client-cert-auth</c>).
     /// </summary>
     public bool ClientCertAuth { get; init; }
+
+    /// <summary>The calls that <see cref="OpenCalls"/> may name. Older releases of etcd serve them to anybody.</summary>
+    public static ImmutableArray<string> OpenableCalls { get; } =
+        ["MemberList", "Status", "LeaseKeepAlive", "LeaseGrant", "LeaseTimeToLive", "LeaseLeases", "Alarm", "Compact", "MoveLeader"];
+
+    /// <summary>The calls that ignore credentials while authentication is on. Default none (<c>--auth-open-calls</c>).</summary>
+    public ImmutableArray<string> OpenCalls { get; init; } = [];
 
     /// <summary>How long a simple token stays valid without use. Default 5 min, as in etcd (<c>--auth-token-ttl</c>).</summary>
     public TimeSpan TokenTtl { get; init; } = TimeSpan.FromMinutes(5);

@@ -29,7 +29,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
             throw RpcErrors.Of(failed);
         }
 
-        if (isV2Enabled && !auth.IsEnabled)
+        if (isV2Enabled && !auth.IsEnabled && !call.Method.IsOpen)
         {
             await RequireV2RootAsync(call);
         }
@@ -94,7 +94,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 
     private async ValueTask<V3Error?> FindDenialAsync(V3Call call, PermissionCheck check)
     {
-        if (!_store.Auth.IsEnabled)
+        if (!_store.Auth.IsEnabled || call.Method.IsOpen)
         {
             call.Identity = default;
             return null;

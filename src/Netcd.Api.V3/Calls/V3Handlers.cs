@@ -34,7 +34,7 @@ internal sealed class V3Handlers
         var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);
         Locks = new LockCalls(headers, contenders);
         Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);
-        Methods = new MethodTable(this, headers, member.V3.CallCounters);
+        Methods = new MethodTable(this, headers, member.V3.CallCounters, options);
         Dispatcher = new CallDispatcher(
             member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
     }

@@ -35,10 +35,11 @@ internal sealed class MethodTable
     private readonly Dictionary<string, V3Method> _byPath;
     private readonly ResponseHeaders _headers;
     private readonly V3CallCounters _metrics;
+    private readonly string[] _openCalls;
 
-    public MethodTable(V3Handlers calls, ResponseHeaders headers, V3CallCounters metrics)
+    public MethodTable(V3Handlers calls, ResponseHeaders headers, V3CallCounters metrics, V3Options options)
     {
-        (_headers, _metrics) = (headers, metrics);
+        (_headers, _metrics, _openCalls) = (headers, metrics, [.. options.OpenCalls.Intersect(V3Options.OpenableCalls)]);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
         var (auth, locks, elections) = (calls.Users, calls.Locks, calls.Elections);
         All =
@@ -183,6 +184,9 @@ internal sealed class MethodTable
         var type = method.IsClientStreaming ? "bidi_stream" : method.IsServerStreaming ? "server_stream" : "unary";
         return new V3Method(
             method, jsonPaths, access, bytes => parser.ParseFrom(bytes.Span), handleAsync,
-            _metrics.ForMethod(V3Method.PathOf(method), type));
+            _metrics.ForMethod(V3Method.PathOf(method), type))
+        {
+            IsOpen = _openCalls.Contains(method.Name),
+        };
     }
 }

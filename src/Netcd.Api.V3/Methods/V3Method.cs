@@ -29,6 +29,9 @@ internal sealed record V3Method(
     /// <summary>Whether a call may last without limit, so that the transport must watch for its deadline and its client's close.</summary>
     public bool IsLongLived { get; init; } = Descriptor.IsServerStreaming;
 
+    /// <summary>Whether the operator has opened it to anybody.</summary>
+    public bool IsOpen { get; init; }
+
     public bool IsAudited { get; init; } = true;
 
     /// <summary>Whether the request contains a password, so that its bytes must be zeroed.</summary>

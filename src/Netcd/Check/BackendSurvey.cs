@@ -20,6 +20,9 @@ internal sealed record BackendSurvey
 
     public long Revisions { get; init; }
 
+    /// <summary>Whether v3 authentication is on.</summary>
+    public bool HasAuth { get; init; }
+
     /// <summary>Reads the file without locking it.</summary>
     /// <exception cref="IOException">The file cannot be read, or is corrupt.</exception>
     /// <exception cref="TimeoutException">It changes too fast.</exception>
@@ -35,6 +38,7 @@ internal sealed record BackendSurvey
                 .Max(static pair => EtcdVersion.TryParse(Encoding.ASCII.GetString(pair.Value), out var version) ? version : null),
             PeerUrls = backend.ReadPairs("members").DistinctBy(static pair => Encoding.ASCII.GetString(pair.Key))
                 .ToDictionary(static pair => Encoding.ASCII.GetString(pair.Key), static pair => ParsePeerUrls(pair.Value)),
+            HasAuth = backend.ReadPairs("auth").Any(static pair => pair.Key.AsSpan().SequenceEqual("authEnabled"u8) && pair.Value is [1]),
             Bytes = bytes,
             Revisions = revisions,
         };

@@ -112,6 +112,12 @@ internal static class CheckCommand
         var stored = directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster;
         var versions = new VersionCheck(members, stored);
         report.Add("Members", versions.Members());
+        if (settings.V3 is { Options: var v3 } && directory is { Backend.HasAuth: true } or { HasV2Auth: true })
+        {
+            var rights = new RightsCheck(v3.OpenCalls, members.FirstOrDefault(static member => member.IsSelf)?.ServerVersion);
+            report.Add("Users", directory.Backend is { HasAuth: true } ? rights.WithV3Auth(settings) : rights.WithV2Auth());
+        }
+
         report.Add("Way back", versions.WayBack(settings.Dialect));
     }
 

@@ -2,6 +2,10 @@ using Netcd.Configuration;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Server.Apply;
+using Netcd.Server.Auth;
+using Netcd.Server.Startup;
+using Netcd.Store.Persistence;
 
 namespace Netcd.Check;
 
@@ -15,6 +19,9 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
     /// <summary>The size of the v2 and v3 data.</summary>
     public long DataBytes => SnapshotBytes + (Backend?.Bytes ?? 0);
 
+    /// <summary>Whether v2 authentication is on. Only read for a directory of etcd 3.</summary>
+    public bool HasV2Auth { get; init; }
+
     /// <summary>Reads the directory without locking or changing it.</summary>
     /// <exception cref="IOException">A file is corrupt or cannot be read.</exception>
     public static DirectorySurvey Read(NetcdSettings settings, IFileSystem files)
@@ -24,6 +31,21 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
         var snapshotBytes = log.OpenSnapshotData?.Invoke().Sum(static chunk => (long)chunk.Length) ?? 0;
         return new DirectorySurvey(
             log.Metadata, files.FileExists(reader.Backend) ? BackendSurvey.Read(files, reader.Backend) : null, snapshotBytes,
-            log.Entries.Sum(static entry => (long)entry.Data.Length));
+            log.Entries.Sum(static entry => (long)entry.Data.Length))
+        {
+            HasV2Auth = files.FileExists(reader.Backend) && IsV2AuthEnabled(log),
+        };
+    }
+
+    private static bool IsV2AuthEnabled(RecoveredState log)
+    {
+        try
+        {
+            return AuthRecords.IsEnabledIn(V2LogReplay.Run(log, nowNs: 0));
+        }
+        catch (Exception failure) when (failure is V2StoreFormatException or MemberStartException or EntryNotApplicableException)
+        {
+            return false; // This replay includes uncommitted entries, so its failure does not show that a start would fail.
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Api.V3;
 using Netcd.Flags;
 using Netcd.GoText;
 using Netcd.Server.Auth;
@@ -61,6 +62,9 @@ internal static class V3Flags
     public static readonly Flag<string> Token = Text(
         "auth-token", "simple", "The tokens of v3 users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m.");
 
+    public static readonly Flag<string> OpenCalls = Text(
+        "auth-open-calls", "", "v3 calls that anybody may make while authentication is on, such as MemberList; see 'netcd check'.");
+
     public static readonly Flag<int> BcryptCost = new(
         "bcrypt-cost", "10", FlagReaders.Count, "The cost of the hashes of new v3 passwords, from 4 to 31. Each step doubles the time.");
 
@@ -68,7 +72,7 @@ internal static class V3Flags
     [
         Enable, Gateway, Quota, CompactionMode, CompactionRetention, TxnOpsMax, RequestBytesMax, StreamsMax, ClientPingIntervalMin,
         PingInterval,
-        PingTimeout, ProgressInterval, Token, TokenTtl, BcryptCost,
+        PingTimeout, ProgressInterval, Token, TokenTtl, OpenCalls, BcryptCost,
     ];
 
     /// <summary>
@@ -95,6 +99,12 @@ internal static class V3Flags
         if (JwtSettings.Parse(flags.Get(Token), out var problem) is null && problem is not null)
         {
             yield return $"{flags.NameOf(Token)}: {problem}";
+        }
+
+        foreach (var call in ParseOpenCalls(flags).Except(V3Options.OpenableCalls))
+        {
+            yield return $"{flags.NameOf(OpenCalls)}: invalid value {StrayText.Sanitize(call)} (give some of "
+                + $"{string.Join(',', V3Options.OpenableCalls)})";
         }
 
         if (ParseQuota(flags) is null)
@@ -176,6 +186,9 @@ internal static class V3Flags
                 + "to compact old revisions, give a number or use periodic mode";
         }
     }
+
+    public static string[] ParseOpenCalls(FlagValues flags) =>
+        flags.Get(OpenCalls).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>Returns the cost, or null if bcrypt has no such cost.</summary>
     public static int? ParseBcryptCost(FlagValues flags) =>

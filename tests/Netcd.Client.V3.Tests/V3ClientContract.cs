@@ -218,8 +218,15 @@ public abstract class V3ClientContract(SharedV3Server server) : V3ClientOnServer
         using var wrong = new NetcdV3Client(client.Options with { Password = "wrong" });
         await root.Auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "secret" });
         await root.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+        using var watcher = new NetcdV3Client(root.Options);
+        await using var early = Watch(watcher).GetAsyncEnumerator();
+        Assert.True(await early.MoveNextAsync());
         await root.Auth.EnableAsync();
         await PutAsync(client, "a");
+        while (early.Current.Events.Count == 0) // A watch from before authentication goes on.
+        {
+            Assert.True(await early.MoveNextAsync());
+        }
 
         // A password change revokes the user's tokens. The first client has none yet.
         await root.Auth.UserChangePasswordAsync(new AuthUserChangePasswordRequest { Name = "root", Password = "secret" });

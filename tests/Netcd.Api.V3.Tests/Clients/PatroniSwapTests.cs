@@ -37,9 +37,10 @@ public sealed partial class PatroniSwapTests
         var check = await ChildProcess.RunAsync(Netcd.Path, ["check", .. options.Arguments()], new Dictionary<string, string>());
         var calls = string.Join(',', AdviceForPatroni().Matches(check.Output).Select(static advice => advice.Groups[1].Value));
         Assert.Equal((0, "MemberList,LeaseKeepAlive"), (check.Status, calls));
+        Assert.DoesNotContain("release of etcd is unknown", check.Output, StringComparison.Ordinal);
 
         await etcd.KillAsync(); // A stop would wait for Patroni's watch.
-        await Poll.UntilAsync("Patroni misses etcd", () => patroni.Log.Contains("Failed to get list of machines", StringComparison.Ordinal));
+        await Poll.UntilAsync("Patroni misses etcd", () => patroni.Log.Contains("Failed to get list of", StringComparison.Ordinal));
         using var netcd = await ServerProcess.StartAsync(Netcd, options with { Extra = [$"--auth-open-calls={calls}"] });
         var swappedAt = patroni.Log.Length;
         await Poll.UntilAsync(

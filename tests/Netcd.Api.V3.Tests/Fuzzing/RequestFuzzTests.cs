@@ -207,10 +207,17 @@ public sealed class RequestFuzzTests : IDisposable
         string[] rest = [await GetAsync("/v2/auth/users"), await GetAsync("/v2/auth/roles"), await GetAsync("/v2/members")];
         var auth = new Messages.Auth.AuthClient(_channel);
         var status = await auth.AuthStatusAsync(new AuthStatusRequest(), AsRoot);
-        var users = (await auth.UserListAsync(new AuthUserListRequest(), AsRoot)).Users;
-        var roles = (await auth.RoleListAsync(new AuthRoleListRequest(), AsRoot)).Roles;
+        var (users, roles) = (await ListAsync("user"), await ListAsync("role"));
         return [$"{hash.Hash} {hash.CompactRevision} {status.Enabled} {status.AuthRevision} {users} {roles}",
             .. Lines(tree["node"]!, soon), .. rest];
+
+        // The generated messages reject a name that is not UTF-8.
+        async Task<string> ListAsync(string kind)
+        {
+            var response = await server.SendAsync(RawRequest.Create("POST", $"/v3/auth/{kind}/list", [FuzzClient.Root], "{}"));
+            Assert.True(response.Status == 200, $"{FuzzSeed.Replay}. {kind}s: {response.Body}");
+            return $"{JsonNode.Parse(response.Body)![$"{kind}s"]}";
+        }
 
         async Task<string> GetAsync(string target)
         {

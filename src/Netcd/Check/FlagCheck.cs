@@ -34,7 +34,7 @@ internal static class FlagCheck
                 $"netcd logs plain text by default, and etcd 3.5 and later log JSON (give {flags.NameOf(EtcdFlags.Logger)}=zap for JSON)");
         }
 
-        if (settings.ForceNewCluster)
+        if (settings.Member.ForceNewCluster)
         {
             yield return CheckFinding.Stop(
                 $"{flags.NameOf(EtcdFlags.ForceNewCluster)} would drop all other members at the start (remove it for the swap)");

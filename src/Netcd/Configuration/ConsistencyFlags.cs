@@ -6,11 +6,11 @@ namespace Netcd.Configuration;
 /// <summary>The flags of the corruption checks and of lease checkpoints.</summary>
 internal static class ConsistencyFlags
 {
-    public static readonly Flag<string> PeriodicInterval = Duration(
+    public static readonly Flag<TimeSpan> PeriodicInterval = Duration(
         "corrupt-check-time", "0s",
         "Interval at which the leader compares the members' v3 keys and raises the CORRUPT alarm; 0s for never.");
 
-    public static readonly Flag<string> CompactionInterval = Duration(
+    public static readonly Flag<TimeSpan> CompactionInterval = Duration(
         "compact-hash-check-time", "1m", "Interval at which the leader looks for new compactions to compare, with CompactHashCheck.");
 
     public static IReadOnlyList<Flag> All { get; } =
@@ -22,29 +22,27 @@ internal static class ConsistencyFlags
     public static CorruptionCheckOptions ReadChecks(FlagValues flags) => new()
     {
         ChecksAtStart = flags.Get(FeatureGates.InitialCorruptCheck),
-        PeriodicInterval = V3Flags.ParseDuration(flags, PeriodicInterval, min: default),
-        CompactionInterval = flags.Get(FeatureGates.CompactHashCheck)
-            ? V3Flags.ParseDuration(flags, CompactionInterval, min: default)
-            : null,
+        PeriodicInterval = IntervalOf(flags, PeriodicInterval),
+        CompactionInterval = flags.Get(FeatureGates.CompactHashCheck) ? IntervalOf(flags, CompactionInterval) : null,
     };
 
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        if (!V3Flags.TryParseDuration(flags.Get(PeriodicInterval), out _))
+        foreach (var problem in flags.LateProblems(PeriodicInterval))
         {
-            yield return $"{flags.NameOf(PeriodicInterval)}: invalid value {StrayText.Sanitize(flags.Get(PeriodicInterval))} "
-                + "(give a time such as 4h)";
+            yield return problem;
         }
 
-        if (flags.Get(FeatureGates.CompactHashCheck) && V3Flags.ParseDuration(flags, CompactionInterval, min: default) is null)
+        if (flags.Get(FeatureGates.CompactHashCheck)
+            && (flags.LateProblems(CompactionInterval).Any() || IntervalOf(flags, CompactionInterval) is null))
         {
-            yield return $"{flags.NameOf(CompactionInterval)} must be >0 (set to {StrayText.Sanitize(flags.Get(CompactionInterval))}; "
+            yield return $"{flags.NameOf(CompactionInterval)} must be >0 (set to {StrayText.Sanitize(flags.TextOf(CompactionInterval))}; "
                 + "give a time such as 1m)";
         }
     }
 
-    private static Flag<string> Duration(string name, string defaultText, string help) => new(name, defaultText, FlagReaders.Text, help)
-    {
-        DeprecatedAlias = new Flag<string>($"experimental-{name}", defaultText, FlagReaders.Text, help: ""),
-    };
+    private static TimeSpan? IntervalOf(FlagValues flags, Flag<TimeSpan> flag) => flags.Get(flag) is { Ticks: > 0 } time ? time : null;
+
+    private static Flag<TimeSpan> Duration(string name, string defaultText, string help) =>
+        V3FlagReaders.Late(name, defaultText, V3FlagReaders.Duration, "a time such as 4h", help, wasExperimental: true);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Netcd.Flags;
 using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server;
@@ -7,7 +8,7 @@ using Netcd.Server.Membership;
 
 namespace Netcd.Configuration;
 
-/// <summary>Maps the server's settings to the member's options.</summary>
+/// <summary>Maps the flags to the member's options.</summary>
 internal static class MemberOptionsFactory
 {
     /// <summary>Whether the data directory holds a WAL. If so, the member restarts and the --initial-* flags are ignored.</summary>
@@ -24,49 +25,62 @@ internal static class MemberOptionsFactory
         }
     }
 
-    public static MemberOptions Create(NetcdSettings settings) => new()
+    /// <summary>Reads the flags, and no file.</summary>
+    public static MemberOptions From(FlagValues flags) => new()
     {
-        Name = settings.Name,
+        Name = flags.Get(EtcdFlags.Name),
         Build = VersionText.Build,
-        DataDirectory = settings.DataDir,
-        WalDirectory = ResolveWalDirectory(settings),
-        AdvertiseClientUrls = [.. settings.AdvertiseClientUrls],
-        InitialCluster = ParseInitialMembers(settings),
-        InitialClusterToken = settings.InitialClusterToken,
-        AdvertisePeerUrls = [.. settings.InitialAdvertisePeerUrls],
-        ListenPeerUrls = [.. settings.ListenPeerUrls.Select(url => url.ToString())],
-        JoinsExisting = !settings.InitialClusterIsNew,
-        ForceNewCluster = settings.ForceNewCluster,
-        ForceDespiteQuorum = settings.ForceDespiteQuorum,
-        StrictReconfigCheck = settings.StrictReconfigCheck,
-        LearnersMax = settings.MaxLearners,
-        AddsStandbyLearners = settings.StandbyLearners,
-        PreVote = settings.PreVote,
-        AdvancesElectionTicks = settings.InitialElectionTickAdvance,
-        SnapshotCount = settings.SnapshotCount,
-        SnapshotCatchUpEntries = settings.SnapshotCatchUpEntries,
-        HeartbeatInterval = TimeSpan.FromMilliseconds(settings.HeartbeatIntervalMs),
-        ElectionTimeout = TimeSpan.FromMilliseconds(settings.ElectionTimeoutMs),
-        SnapshotsMax = settings.MaxSnapshots,
-        WalsMax = settings.MaxWals,
-        Dialect = settings.Dialect switch
+        DataDirectory = flags.Get(EtcdFlags.DataDir) is { Length: > 0 } dataDir ? dataDir : $"{flags.Get(EtcdFlags.Name)}.etcd",
+        WalDirectory = flags.Get(EtcdFlags.WalDir) is { Length: > 0 } walDir ? walDir : null,
+        AdvertiseClientUrls = [.. flags.Get(EtcdFlags.AdvertiseClientUrls).Texts],
+        InitialCluster = ParseInitialMembers(flags),
+        InitialClusterToken = flags.Get(EtcdFlags.InitialClusterToken),
+        AdvertisePeerUrls = [.. flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts],
+        ListenPeerUrls = [.. flags.Get(EtcdFlags.ListenPeerUrls).Urls.Select(url => url.ToString())],
+        JoinsExisting = flags.Get(EtcdFlags.InitialClusterState) != "new",
+        ForceNewCluster = flags.Get(EtcdFlags.ForceNewCluster),
+        ForceDespiteQuorum = flags.Get(EtcdFlags.ForceDespiteQuorum),
+        StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
+        LearnersMax = flags.Get(EtcdFlags.MaxLearners),
+        AddsStandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
+        PreVote = flags.Get(EtcdFlags.PreVote),
+        AdvancesElectionTicks = flags.Get(EtcdFlags.InitialElectionTickAdvance),
+        SnapshotCount = NonZero(flags, EtcdFlags.SnapshotCount),
+        SnapshotCatchUpEntries = NonZero(flags, EtcdFlags.SnapshotCatchUpEntries),
+        HeartbeatInterval = TimeSpan.FromMilliseconds(flags.Get(EtcdFlags.HeartbeatInterval)),
+        ElectionTimeout = TimeSpan.FromMilliseconds(flags.Get(EtcdFlags.ElectionTimeout)),
+        SnapshotsMax = flags.Get(EtcdFlags.MaxSnapshots),
+        WalsMax = flags.Get(EtcdFlags.MaxWals),
+        Dialect = flags.Get(EtcdFlags.Dialect) switch
         {
-            null => null,
+            "" => null,
             "2.3" => Dialect.Etcd23,
             _ => Dialect.Etcd34,
         },
-        AnnouncesEtcd35 = settings.Dialect == "3.5",
-        AllowV3Keys = settings.AllowV3Keys,
-        ServesV3 = settings.V3 is not null,
+        AnnouncesEtcd35 = flags.Get(EtcdFlags.Dialect) == "3.5",
+        AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
+        ServesV3 = V3Flags.IsEnabled(flags),
         TrimsHeap = true,
-        QuotaBytes = settings.V3?.QuotaBytes ?? 0,
-        CompactionRule = settings.V3?.CompactionRule ?? CompactionRule.KeepAll,
-        CorruptionChecks = settings.CorruptionChecks,
-        CheckpointsLeases = settings.CheckpointsLeases,
-        PersistsLeaseCheckpoints = settings.PersistsLeaseCheckpoints,
-        WatchHistory = settings.WatchHistory,
+        QuotaBytes = V3Flags.IsEnabled(flags) ? flags.Get(V3Flags.Quota) : 0,
+        CompactionRule = V3Flags.IsEnabled(flags) ? V3Flags.CompactionRuleOf(flags) : CompactionRule.KeepAll,
+        CorruptionChecks = ConsistencyFlags.ReadChecks(flags),
+        CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
+        PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
+        WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         Seed = (ulong)Random.Shared.NextInt64(),
     };
+
+    /// <summary>Returns the options to start the member with, now that its directories can be examined.</summary>
+    public static MemberOptions Create(NetcdSettings settings) => settings.Member with { WalDirectory = ResolveWalDirectory(settings) };
+
+    /// <summary>Returns the value of --initial-cluster, which defaults to this member alone.</summary>
+    public static string InitialClusterText(FlagValues flags) => flags.IsSet(EtcdFlags.InitialCluster)
+        ? flags.Get(EtcdFlags.InitialCluster)
+        : string.Join(',', flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts.Select(url => $"{flags.Get(EtcdFlags.Name)}={url}"));
+
+    /// <summary>Returns the default for 0, as etcd does.</summary>
+    private static ulong NonZero(FlagValues flags, Flag<ulong> flag) =>
+        flags.Get(flag) is > 0 and var value ? value : flag.Default;
 
     /// <summary>
     /// Returns the WAL directory, or null if it is the default location. A directory that resolves to a place inside the data directory
@@ -87,8 +101,8 @@ internal static class MemberOptionsFactory
     }
 
     /// <summary>Parses --initial-cluster. An invalid value is tolerated, because a restart ignores it.</summary>
-    private static ImmutableArray<InitialMember> ParseInitialMembers(NetcdSettings settings) =>
-        InitialCluster.TryParse(settings.InitialCluster, out var cluster, out _)
+    private static ImmutableArray<InitialMember> ParseInitialMembers(FlagValues flags) =>
+        InitialCluster.TryParse(InitialClusterText(flags), out var cluster, out _)
             ? [.. cluster.Names.Select(name => new InitialMember(name, [.. cluster.UrlsOf(name)]))]
-            : [new InitialMember(settings.Name, [.. settings.InitialAdvertisePeerUrls])];
+            : [new InitialMember(flags.Get(EtcdFlags.Name), [.. flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts])];
 }

@@ -2,23 +2,28 @@ using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Logging;
-using Netcd.Server.Corruption;
+using Netcd.Server;
 
 namespace Netcd.Configuration;
 
 /// <summary>All server settings, read from flags and variables but not yet validated against each other.</summary>
 internal sealed record NetcdSettings
 {
-    public required string Name { get; init; }
+    /// <summary>All that the member itself is given. A new setting of the member belongs there, not here.</summary>
+    public required MemberOptions Member { get; init; }
+
+    public string Name => Member.Name;
 
     /// <summary>Never empty: defaults to the name plus ".etcd", in the working directory.</summary>
-    public required string DataDir { get; init; }
+    public string DataDir => Member.DataDirectory;
+
+    /// <summary>The WAL directory as it was given; null if it is inside <see cref="DataDir"/>.</summary>
+    public string? WalDir => Member.WalDirectory;
+
+    public IReadOnlyList<string> InitialAdvertisePeerUrls => Member.AdvertisePeerUrls ?? [];
 
     /// <summary>Whether <see cref="DataDir"/> is the default because the user set none.</summary>
     public required bool DataDirIsDefault { get; init; }
-
-    /// <summary>Null if the WAL is inside <see cref="DataDir"/>.</summary>
-    public required string? WalDir { get; init; }
 
     public required IReadOnlyList<HostUrl> ListenClientUrls { get; init; }
 
@@ -43,30 +48,8 @@ internal sealed record NetcdSettings
     /// <summary>All URLs that use the client TLS settings.</summary>
     public IReadOnlyList<HostUrl> UrlsWithClientTls => [.. ClientUrls, .. ListenMetricsUrls, .. ConsoleUrls];
 
-    public required IReadOnlyList<string> AdvertiseClientUrls { get; init; }
-
-    public required IReadOnlyList<string> InitialAdvertisePeerUrls { get; init; }
-
     /// <summary>The value of --initial-cluster. Defaults to this member alone, at <see cref="InitialAdvertisePeerUrls"/>.</summary>
     public required string InitialCluster { get; init; }
-
-    public required bool InitialClusterIsNew { get; init; }
-
-    public required string InitialClusterToken { get; init; }
-
-    public required bool StrictReconfigCheck { get; init; }
-
-    public required int MaxLearners { get; init; }
-
-    public required bool StandbyLearners { get; init; }
-
-    public required bool PreVote { get; init; }
-
-    public required bool InitialElectionTickAdvance { get; init; }
-
-    public required bool ForceNewCluster { get; init; }
-
-    public required bool ForceDespiteQuorum { get; init; }
 
     /// <summary>A client URL of the cluster to rejoin; empty without --rejoin.</summary>
     public required IReadOnlyList<HostUrl> Rejoin { get; init; }
@@ -78,22 +61,6 @@ internal sealed record NetcdSettings
 
     /// <summary>Whether this server runs as a proxy, which stores no data. See <see cref="AsProxy"/>.</summary>
     public bool RunsAsProxy { get; private init; }
-
-    /// <summary>The number of applied entries between snapshots; never 0.</summary>
-    public required ulong SnapshotCount { get; init; }
-
-    /// <summary>The number of entries before a snapshot that stay in memory; never 0.</summary>
-    public required ulong SnapshotCatchUpEntries { get; init; }
-
-    /// <summary>The number of snapshot files to keep; 0 keeps all.</summary>
-    public required int MaxSnapshots { get; init; }
-
-    /// <summary>The number of WAL files to keep; 0 keeps all.</summary>
-    public required int MaxWals { get; init; }
-
-    public required int HeartbeatIntervalMs { get; init; }
-
-    public required int ElectionTimeoutMs { get; init; }
 
     public required TlsSettings ClientTls { get; init; }
 
@@ -115,23 +82,13 @@ internal sealed record NetcdSettings
     /// <summary>The value of --v2-deprecation.</summary>
     public required string V2Stage { get; init; }
 
-    public required bool AllowV3Keys { get; init; }
-
     /// <summary>The v3 API's settings; null if it is disabled.</summary>
     public required V3Settings? V3 { get; init; }
-
-    public required CorruptionCheckOptions CorruptionChecks { get; init; }
-
-    public required bool CheckpointsLeases { get; init; }
-
-    public required bool PersistsLeaseCheckpoints { get; init; }
 
     public required DiscoverySettings Discovery { get; init; }
 
     /// <summary>Whether this server is a discovery service, where <c>/new</c> creates a directory for a new cluster.</summary>
     public required bool IsDiscoveryService { get; init; }
-
-    public required int WatchHistory { get; init; }
 
     public required bool Debug { get; init; }
 
@@ -158,19 +115,13 @@ internal sealed record NetcdSettings
 
     public static NetcdSettings From(FlagValues flags)
     {
-        var name = flags.Get(EtcdFlags.Name);
-        var givenDataDir = flags.Get(EtcdFlags.DataDir);
-        var dataDir = givenDataDir.Length > 0 ? givenDataDir : $"{name}.etcd";
-        var walDir = flags.Get(EtcdFlags.WalDir);
+        var member = MemberOptionsFactory.From(flags);
         var dialect = flags.Get(EtcdFlags.Dialect);
-        var peerUrls = flags.Get(EtcdFlags.InitialAdvertisePeerUrls).Texts;
         var debug = flags.Get(EtcdFlags.Debug) || flags.Get(EtcdFlags.LogLevel) == "debug";
         return new NetcdSettings
         {
-            Name = name,
-            DataDir = dataDir,
-            DataDirIsDefault = givenDataDir.Length == 0,
-            WalDir = walDir.Length > 0 ? walDir : null,
+            Member = member,
+            DataDirIsDefault = flags.Get(EtcdFlags.DataDir).Length == 0,
             ListenClientUrls = flags.Get(EtcdFlags.ListenClientUrls).Urls,
             ListenClientHttpUrls = flags.Get(EtcdFlags.ListenClientHttpUrls).Urls,
             ListenPeerUrls = flags.Get(EtcdFlags.ListenPeerUrls).Urls,
@@ -178,45 +129,21 @@ internal sealed record NetcdSettings
             ConsoleUrls = flags.Get(EtcdFlags.ConsoleUrls).Urls,
             ConsoleWithoutClientCert = flags.Get(EtcdFlags.ConsoleWithoutClientCert),
             EnableConsole = flags.Get(EtcdFlags.EnableConsole),
-            AdvertiseClientUrls = flags.Get(EtcdFlags.AdvertiseClientUrls).Texts,
-            InitialAdvertisePeerUrls = peerUrls,
-            InitialCluster = flags.IsSet(EtcdFlags.InitialCluster)
-                ? flags.Get(EtcdFlags.InitialCluster)
-                : string.Join(',', peerUrls.Select(url => $"{name}={url}")),
-            InitialClusterIsNew = flags.Get(EtcdFlags.InitialClusterState) == "new",
-            InitialClusterToken = flags.Get(EtcdFlags.InitialClusterToken),
-            MaxLearners = flags.Get(EtcdFlags.MaxLearners),
-            StandbyLearners = flags.Get(EtcdFlags.StandbyLearners),
-            StrictReconfigCheck = flags.Get(EtcdFlags.StrictReconfigCheck),
-            PreVote = flags.Get(EtcdFlags.PreVote),
-            InitialElectionTickAdvance = flags.Get(EtcdFlags.InitialElectionTickAdvance),
-            ForceNewCluster = flags.Get(EtcdFlags.ForceNewCluster),
-            ForceDespiteQuorum = flags.Get(EtcdFlags.ForceDespiteQuorum),
+            InitialCluster = MemberOptionsFactory.InitialClusterText(flags),
             Rejoin = flags.Get(EtcdFlags.Rejoin).Urls,
             RejoinLoginFile = flags.Get(EtcdFlags.RejoinLoginFile),
             Proxy = ProxySettings.From(flags),
-            SnapshotCount = NonZero(flags, EtcdFlags.SnapshotCount),
-            SnapshotCatchUpEntries = NonZero(flags, EtcdFlags.SnapshotCatchUpEntries),
-            MaxSnapshots = flags.Get(EtcdFlags.MaxSnapshots),
-            MaxWals = flags.Get(EtcdFlags.MaxWals),
-            HeartbeatIntervalMs = flags.Get(EtcdFlags.HeartbeatInterval),
-            ElectionTimeoutMs = flags.Get(EtcdFlags.ElectionTimeout),
-            ClientTls = TlsSettings.From(flags, TlsFlags.Client, dataDir),
-            PeerTls = TlsSettings.From(flags, TlsFlags.Peer, dataDir),
+            ClientTls = TlsSettings.From(flags, TlsFlags.Client, member.DataDirectory),
+            PeerTls = TlsSettings.From(flags, TlsFlags.Peer, member.DataDirectory),
             AllowedOrigins = flags.Get(EtcdFlags.Cors).Origins,
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
             ServesV2 = flags.Get(EtcdFlags.EnableV2) && !V2Deprecation.DisablesApi(flags.Get(V2Deprecation.Stage)),
             V2Stage = flags.Get(V2Deprecation.Stage),
             IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
-            AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
             V3 = V3Settings.From(flags),
-            CorruptionChecks = ConsistencyFlags.ReadChecks(flags),
-            CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
-            PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
             Discovery = DiscoverySettings.From(flags),
             IsDiscoveryService = flags.Get(DiscoveryFlags.Service),
-            WatchHistory = flags.Get(EtcdFlags.WatchHistory),
             Debug = debug,
             LogOutputs = flags.Get(EtcdFlags.LogOutputs),
             LogFormat = LogFlags.FormatOf(flags),
@@ -237,10 +164,6 @@ internal sealed record NetcdSettings
     /// <summary>Returns the domain that peer certificates must be valid for; null if only their hosts count.</summary>
     public DiscoveryDomain? PeerDomain(bool hostsAreKnown) =>
         Discovery.Domain.Length > 0 && !PeerTls.CaFiles.Any() ? new DiscoveryDomain(Discovery.Domain, hostsAreKnown) : null;
-
-    /// <summary>Returns the default for 0, as etcd does.</summary>
-    private static ulong NonZero(FlagValues flags, Flag<ulong> flag) =>
-        flags.Get(flag) is > 0 and var value ? value : flag.Read(flag.DefaultText);
 
     private static EtcdLevel LevelOf(string flagText) => flagText switch
     {

@@ -43,11 +43,11 @@ internal static class SettingsText
         : flag == EtcdFlags.DataDir ? settings.DataDir
         : flag == EtcdFlags.InitialCluster && !settings.Discovery.IsEnabled ? settings.InitialCluster
         : flag == V3Flags.Enable ? V3Flags.IsEnabled(flags) ? "true" : "false"
-        : flag == EtcdFlags.SnapshotCount ? settings.SnapshotCount.ToString(CultureInfo.InvariantCulture)
+        : flag == EtcdFlags.SnapshotCount ? settings.Member.SnapshotCount.ToString(CultureInfo.InvariantCulture)
         : flags.TextOf(flag);
 
     private static string ToYaml(Flag flag, string value) =>
-        flag is Flag<bool> or Flag<int> or Flag<ulong> ? value
+        flag is Flag<bool> or Flag<int> or Flag<ulong> && !flag.IsCheckedLate ? value
         : ListFlags.Contains(flag) ? $"[{string.Join(", ", value.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Quoted))}]"
         : Quoted(value);
 

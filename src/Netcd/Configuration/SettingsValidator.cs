@@ -65,14 +65,14 @@ internal static class SettingsValidator
 
         foreach (var url in cluster.AllUrls)
         {
-            if (settings.AdvertiseClientUrls.Contains(url))
+            if (settings.Member.AdvertiseClientUrls.Contains(url))
             {
                 yield return $"{flag}: {url} is a client URL of this member (give peer URLs, " +
                     $"for this member those of {settings.NameOf(EtcdFlags.ListenPeerUrls)})";
             }
         }
 
-        if (!settings.InitialClusterIsNew)
+        if (settings.Member.JoinsExisting)
         {
             foreach (var problem in CheckJoin(settings, cluster))
             {
@@ -124,20 +124,22 @@ internal static class SettingsValidator
 
     private static IEnumerable<string> CheckTimeoutRanges(NetcdSettings settings)
     {
-        if (settings.HeartbeatIntervalMs == 0)
+        var heartbeatMs = (long)settings.Member.HeartbeatInterval.TotalMilliseconds;
+        var electionMs = (long)settings.Member.ElectionTimeout.TotalMilliseconds;
+        if (heartbeatMs == 0)
         {
             yield return $"{settings.NameOf(EtcdFlags.HeartbeatInterval)} must be >0 (set to 0ms)";
         }
 
         var election = settings.NameOf(EtcdFlags.ElectionTimeout);
-        if (settings.ElectionTimeoutMs == 0)
+        if (electionMs == 0)
         {
             yield return $"{election} must be >0 (set to 0ms)";
         }
 
-        if (settings.ElectionTimeoutMs > ElectionTimeoutMsMax)
+        if (electionMs > ElectionTimeoutMsMax)
         {
-            yield return $"{election}[{settings.ElectionTimeoutMs}ms] is too long, and should be set less than " +
+            yield return $"{election}[{electionMs}ms] is too long, and should be set less than " +
                 $"{ElectionTimeoutMsMax}ms";
         }
     }
@@ -203,20 +205,22 @@ internal static class SettingsValidator
 
     private static IEnumerable<string> CheckHeartbeatRatio(FlagValues flags, NetcdSettings settings)
     {
+        var heartbeatMs = (long)settings.Member.HeartbeatInterval.TotalMilliseconds;
+        var electionMs = (long)settings.Member.ElectionTimeout.TotalMilliseconds;
         var (heartbeat, election) = (EtcdFlags.HeartbeatInterval, EtcdFlags.ElectionTimeout);
         if (flags.IsValid(heartbeat) && flags.IsValid(election)
-            && settings.ElectionTimeoutMs > 0
-            && settings.ElectionTimeoutMs < (long)HeartbeatsPerElectionMin * settings.HeartbeatIntervalMs)
+            && electionMs > 0
+            && electionMs < HeartbeatsPerElectionMin * heartbeatMs)
         {
-            yield return $"{flags.NameOf(election)}[{settings.ElectionTimeoutMs}ms] should be at least as " +
-                $"{HeartbeatsPerElectionMin} times as {flags.NameOf(heartbeat)}[{settings.HeartbeatIntervalMs}ms] " +
+            yield return $"{flags.NameOf(election)}[{electionMs}ms] should be at least as " +
+                $"{HeartbeatsPerElectionMin} times as {flags.NameOf(heartbeat)}[{heartbeatMs}ms] " +
                 "(raise the first or lower the second)";
         }
     }
 
     private static IEnumerable<string> CheckRecoveryFlags(NetcdSettings settings)
     {
-        if (settings is { ForceNewCluster: true, Rejoin.Count: > 0 })
+        if (settings is { Member.ForceNewCluster: true, Rejoin.Count: > 0 })
         {
             yield return $"{settings.NameOf(EtcdFlags.ForceNewCluster)} and {settings.NameOf(EtcdFlags.Rejoin)} exclude each " +
                 "other (force one member to continue alone, and have the others rejoin it)";

@@ -33,8 +33,8 @@ internal static class StrayCharacterCheck
                 LogLevel.Warning, $"{flags.NameOf(found.Flag)}: {found.Stray.Cause}; it is used as it is, since it was before"));
 
     private static IEnumerable<StrayFinding> FindAll(FlagValues flags) =>
-        from flag in EtcdFlags.Sections.SelectMany(section => section.Flags).OfType<Flag<string>>()
-        where !CheckedElsewhere.Contains(flag)
+        from flag in EtcdFlags.Sections.SelectMany(section => section.Flags)
+        where flag is Flag<string> or { IsCheckedLate: true } && !CheckedElsewhere.Contains(flag)
         let stray = StrayText.Detect(flags.TextOf(flag))
         where stray is not null
         select new StrayFinding(flag, stray);

@@ -97,7 +97,7 @@ internal static class UnsupportedEtcdFlags
 
     /// <summary>Whether the flag differs from its default. Generated command lines often repeat the defaults.</summary>
     public static bool IsNonDefault(Flag flag, FlagValues flags) => flag is Flag<bool> isOn
-        ? flags.Get(isOn) != isOn.Read(isOn.DefaultText)
+        ? flags.Get(isOn) != isOn.Default
         : flags.TextOf(flag) is { Length: > 0 } text && text != flag.DefaultText;
 
     private static Flag<string> Text(string name, string defaultText) =>

@@ -93,7 +93,8 @@ internal static class V3DiscoveryFlags
 
     private static bool ReadDuration(string text, out TimeSpan value, [NotNullWhen(false)] out string? problem)
     {
-        var isValid = V3Flags.TryParseDuration(text, out value) && value >= TimeSpan.Zero && value <= TimeSpan.FromDays(1);
+        value = V3FlagReaders.Duration(text) ?? TimeSpan.MinValue;
+        var isValid = value >= TimeSpan.Zero && value <= TimeSpan.FromDays(1);
         problem = isValid ? null : "parse error (give a time such as 5s, up to 24h; 0 means no limit)";
         return isValid;
     }

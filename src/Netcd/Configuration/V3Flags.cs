@@ -1,7 +1,5 @@
-using System.Globalization;
 using Netcd.Api.V3;
 using Netcd.Flags;
-using Netcd.GoText;
 using Netcd.Server.Auth;
 using Netcd.Server.Compaction;
 
@@ -10,7 +8,10 @@ namespace Netcd.Configuration;
 /// <summary>The flags of the v3 API. Those inherited from etcd are read only while the API is enabled.</summary>
 internal static class V3Flags
 {
-    private const int LimitMax = int.MaxValue / 4;
+    /// <summary>The most that netcd can hold of a limit.</summary>
+    public const int LimitMax = int.MaxValue / 4;
+
+    private static readonly V3Options Defaults = new();
 
     public static readonly Flag<bool> Enable = new(
         "enable-v3", "true", FlagReaders.Boolean,
@@ -19,45 +20,45 @@ internal static class V3Flags
     public static readonly Flag<bool> Gateway = new(
         "enable-grpc-gateway", "true", FlagReaders.Boolean, "Also serve the v3 API as JSON, under /v3/ and /v3beta/.");
 
-    public static readonly Flag<string> Quota = Text(
-        "quota-backend-bytes", "0",
+    public static readonly Flag<long> Quota = V3FlagReaders.Late(
+        "quota-backend-bytes", "0", V3FlagReaders.Quota, "a number of bytes",
         "Space quota for v3 data, in bytes. 0 means 2 GiB, or less if memory is limited; a negative value disables it.");
 
     public static readonly Flag<string> CompactionMode = Text(
         "auto-compaction-mode", "periodic",
         "Whether --auto-compaction-retention is a duration (periodic) or a number of revisions (revision).");
 
-    public static readonly Flag<string> CompactionRetention = Text(
-        "auto-compaction-retention", "0",
+    public static readonly Flag<(TimeSpan Period, long Revisions)> CompactionRetention = V3FlagReaders.Late(
+        "auto-compaction-retention", "0", V3FlagReaders.Retention,
+        "a time such as 8h or, with --auto-compaction-mode=revision, a number of revisions",
         "v3 history to retain, such as 8h or 1000. In periodic mode a bare number means hours; 0 disables auto-compaction.");
 
-    public static readonly Flag<string> TxnOpsMax = Text(
-        "max-txn-ops", "128", "Maximum number of operations in each list of a v3 transaction.");
+    public static readonly Flag<int> TxnOpsMax = Limit(
+        "max-txn-ops", Defaults.TxnOpsMax, "Maximum number of operations in each list of a v3 transaction.");
 
-    public static readonly Flag<string> RequestBytesMax = Text(
-        "max-request-bytes", "1572864", "Maximum size of a v3 request, in bytes.");
+    public static readonly Flag<int> RequestBytesMax = Limit(
+        "max-request-bytes", Defaults.RequestBytesMax, "Maximum size of a v3 request, in bytes.");
 
-    public static readonly Flag<string> StreamsMax = Text(
-        "max-concurrent-streams", "4294967295", "Maximum number of concurrent calls per gRPC connection, and of all JSON calls together.");
+    public static readonly Flag<int> StreamsMax = V3FlagReaders.Late(
+        "max-concurrent-streams", $"{uint.MaxValue}", V3FlagReaders.Streams, $"a whole number up to {uint.MaxValue}",
+        "Maximum number of concurrent calls per gRPC connection, and of all JSON calls together.");
 
-    public static readonly Flag<string> ClientPingIntervalMin = Text(
-        "grpc-keepalive-min-time", "5s", "Minimum interval between a gRPC client's keepalive pings.");
+    public static readonly Flag<TimeSpan> ClientPingIntervalMin = Duration(
+        "grpc-keepalive-min-time", Defaults.ClientPingIntervalMin, "Minimum interval between a gRPC client's keepalive pings.");
 
-    public static readonly Flag<string> PingInterval = Text(
-        "grpc-keepalive-interval", "2h", "Idle time after which the server pings a gRPC client.");
+    public static readonly Flag<TimeSpan> PingInterval = Duration(
+        "grpc-keepalive-interval", Defaults.PingInterval, "Idle time after which the server pings a gRPC client.");
 
-    public static readonly Flag<string> PingTimeout = Text(
-        "grpc-keepalive-timeout", "20s", "Time to wait for the response to that ping before closing the connection.");
+    public static readonly Flag<TimeSpan> PingTimeout = Duration(
+        "grpc-keepalive-timeout", Defaults.PingTimeout, "Time to wait for the response to that ping before closing the connection.");
 
-    public static readonly Flag<string> ProgressInterval = new(
-        "watch-progress-notify-interval", "10m", FlagReaders.Text,
-        "Interval of progress notifications for v3 watches that request them.")
-    {
-        DeprecatedAlias = new Flag<string>("experimental-watch-progress-notify-interval", "10m", FlagReaders.Text, help: ""),
-    };
+    public static readonly Flag<TimeSpan> ProgressInterval = Duration(
+        "watch-progress-notify-interval", Defaults.ProgressInterval, "Interval of progress notifications for v3 watches that request them.",
+        wasExperimental: true);
 
     public static readonly Flag<int> TokenTtl = new(
-        "auth-token-ttl", "300", FlagReaders.Count, "Seconds without use after which a simple token expires; 0 for the default.");
+        "auth-token-ttl", $"{(int)Defaults.TokenTtl.TotalSeconds}", FlagReaders.Count,
+        "Seconds without use after which a simple token expires; 0 for the default.");
 
     public static readonly Flag<string> Token = Text(
         "auth-token", "simple", "The tokens of v3 users: simple, or jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m.");
@@ -66,7 +67,8 @@ internal static class V3Flags
         "auth-open-calls", "", "v3 calls that anybody may make while authentication is on, such as MemberList; see 'netcd check'.");
 
     public static readonly Flag<int> BcryptCost = new(
-        "bcrypt-cost", "10", FlagReaders.Count, "The cost of the hashes of new v3 passwords, from 4 to 31. Each step doubles the time.");
+        "bcrypt-cost", $"{Defaults.BcryptCost}", FlagReaders.Count,
+        "The cost of the hashes of new v3 passwords, from 4 to 31. Each step doubles the time.");
 
     public static IReadOnlyList<Flag> All { get; } =
     [
@@ -107,44 +109,19 @@ internal static class V3Flags
                 + $"{string.Join(',', V3Options.OpenableCalls)})";
         }
 
-        if (ParseQuota(flags) is null)
+        string[] problems =
+        [
+            .. flags.LateProblems(Quota),
+            .. flags.Get(CompactionMode) is "" or "periodic" or "revision"
+                ? flags.LateProblems(CompactionRetention)
+                : [$"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Sanitize(flags.Get(CompactionMode))} "
+                    + "(give periodic or revision)"],
+            .. flags.LateProblems(
+                StreamsMax, ClientPingIntervalMin, PingInterval, PingTimeout, ProgressInterval, TxnOpsMax, RequestBytesMax),
+        ];
+        foreach (var invalid in problems)
         {
-            yield return $"{flags.NameOf(Quota)}: invalid value {StrayText.Sanitize(flags.Get(Quota))} (give a number of bytes)";
-        }
-
-        if (flags.Get(CompactionMode) is not ("" or "periodic" or "revision"))
-        {
-            yield return $"{flags.NameOf(CompactionMode)}: invalid value {StrayText.Sanitize(flags.Get(CompactionMode))} (give periodic "
-                + $"or revision)";
-        }
-        else if (ParseCompactionRule(flags) is null)
-        {
-            yield return $"{flags.NameOf(CompactionRetention)}: invalid value {StrayText.Sanitize(flags.Get(CompactionRetention))} "
-                + "(give a time such as 8h or, with --auto-compaction-mode=revision, a number of revisions)";
-        }
-
-        if (!uint.TryParse(flags.Get(StreamsMax), NumberStyles.None, CultureInfo.InvariantCulture, out _))
-        {
-            yield return $"{flags.NameOf(StreamsMax)}: invalid value {StrayText.Sanitize(flags.Get(StreamsMax))} (give a whole number "
-                + $"up to {uint.MaxValue})";
-        }
-
-        foreach (var flag in (Flag<string>[])[ClientPingIntervalMin, PingInterval, PingTimeout, ProgressInterval])
-        {
-            if (!TryParseDuration(flags.Get(flag), out _))
-            {
-                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Sanitize(flags.Get(flag))} (give a time such as "
-                    + $"{flag.DefaultText})";
-            }
-        }
-
-        foreach (var flag in (Flag<string>[])[TxnOpsMax, RequestBytesMax])
-        {
-            if (ParseLimit(flags, flag) is null)
-            {
-                yield return $"{flags.NameOf(flag)}: invalid value {StrayText.Sanitize(flags.Get(flag))} (give a whole number from 1 "
-                    + $"to {LimitMax})";
-            }
+            yield return invalid;
         }
     }
 
@@ -156,7 +133,7 @@ internal static class V3Flags
             yield break;
         }
 
-        foreach (var flag in ((Flag<string>[])[TxnOpsMax, RequestBytesMax]).Where(flag => ParsePositive(flags.Get(flag)) > LimitMax))
+        foreach (var flag in ((Flag<int>[])[TxnOpsMax, RequestBytesMax]).Where(flag => flags.Get(flag) > LimitMax))
         {
             yield return $"{flags.NameOf(flag)} is lowered to {LimitMax}, which is the most that netcd supports";
         }
@@ -179,7 +156,7 @@ internal static class V3Flags
             yield return $"{flags.NameOf(TokenTtl)} does not apply to JWTs, as in etcd (add ttl=TIME to {flags.NameOf(Token)})";
         }
 
-        if (ParseCompactionRule(flags) is { Revisions: > 0 and var revisions } && char.IsLetter(flags.Get(CompactionRetention)[^1]))
+        if (CompactionRuleOf(flags) is { Revisions: > 0 and var revisions } && char.IsLetter(flags.TextOf(CompactionRetention)[^1]))
         {
             yield return $"{flags.NameOf(CompactionRetention)} is a time, which revision mode reads as {revisions} revisions to "
                 + $"keep, as in etcd; "
@@ -194,65 +171,19 @@ internal static class V3Flags
     public static int? ParseBcryptCost(FlagValues flags) =>
         flags.Get(BcryptCost) is >= PasswordHash.CostMin and <= PasswordHash.CostMax and var cost ? cost : null;
 
-    /// <summary>The quota in bytes: 0 for the default, -1 for none, null if the value is invalid.</summary>
-    public static long? ParseQuota(FlagValues flags) =>
-        // Configuration generators write large numbers as 8.589934592e+09.
-        decimal.TryParse(flags.Get(Quota), NumberStyles.Float, CultureInfo.InvariantCulture, out var bytes)
-        && bytes == decimal.Truncate(bytes)
-            && bytes <= long.MaxValue
-                ? (long)Math.Max(bytes, -1)
-                : null;
-
-    /// <summary>Returns the auto-compaction rule, or null if the value is invalid.</summary>
-    public static CompactionRule? ParseCompactionRule(FlagValues flags)
+    public static CompactionRule CompactionRuleOf(FlagValues flags)
     {
-        var isByRevisions = flags.Get(CompactionMode) == "revision";
-        var text = flags.Get(CompactionRetention);
-        if (text.Length == 0)
-        {
-            return CompactionRule.KeepAll;
-        }
-
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
-        {
-            return number < 0 ? null
-                : isByRevisions ? new CompactionRule(Period: default, number)
-                : new CompactionRule(TimeSpan.FromHours(Math.Min(number, (long)TimeSpan.MaxValue.TotalHours)), Revisions: 0);
-        }
-
-        return !GoDuration.TryParse(text, out var period) || period < TimeSpan.Zero ? null
-            : isByRevisions ? new CompactionRule(Period: default, (long)period.TotalNanoseconds) // As in etcd, so 1h keeps all.
-            : new CompactionRule(period, Revisions: 0);
+        var (period, revisions) = flags.Get(CompactionRetention);
+        return flags.Get(CompactionMode) == "revision" ? new(Period: default, revisions) : new(period, Revisions: 0);
     }
 
-    /// <summary>Returns a positive limit, lowered to what netcd can hold, or null if the value is invalid.</summary>
-    public static int? ParseLimit(FlagValues flags, Flag<string> flag) =>
-        ParsePositive(flags.Get(flag)) is { } count ? (int)Math.Min(count, LimitMax) : null;
+    private static Flag<int> Limit(string name, int defaultValue, string help) =>
+        V3FlagReaders.Late(name, $"{defaultValue}", V3FlagReaders.Limit, $"a whole number from 1 to {LimitMax}", help);
 
-    private static decimal? ParsePositive(string text) =>
-        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var count) && count > 0 && decimal.IsInteger(count)
-            ? count
-            : null;
-
-    /// <summary>
-    /// Returns a duration, clamped between <paramref name="min"/> and the timer maximum of 49 days. Null means the default, which etcd
-    /// also uses for 0.
-    /// </summary>
-    public static TimeSpan? ParseDuration(FlagValues flags, Flag<string> flag, TimeSpan min) =>
-        TryParseDuration(flags.Get(flag), out var time) && time > TimeSpan.Zero
-            ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, min.Ticks, 49 * TimeSpan.TicksPerDay))
-            : null;
-
-    /// <summary>Parses a Go duration. As in etcd's configuration files, a bare number is in nanoseconds.</summary>
-    public static bool TryParseDuration(string text, out TimeSpan time)
+    private static Flag<TimeSpan> Duration(string name, TimeSpan defaultValue, string help, bool wasExperimental = false)
     {
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ns))
-        {
-            time = TimeSpan.FromTicks(ns / TimeSpan.NanosecondsPerTick);
-            return true;
-        }
-
-        return GoDuration.TryParse(text, out time);
+        var text = V3FlagReaders.Format(defaultValue);
+        return V3FlagReaders.Late(name, text, V3FlagReaders.Duration, $"a time such as {text}", help, wasExperimental);
     }
 
     private static Flag<string> Text(string name, string defaultText, string help) => new(name, defaultText, FlagReaders.Text, help);

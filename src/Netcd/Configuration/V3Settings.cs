@@ -1,15 +1,12 @@
 using Netcd.Api.V3;
 using Netcd.Flags;
-using Netcd.Server.Compaction;
 
 namespace Netcd.Configuration;
 
 /// <summary>The settings of the v3 API. Immutable.</summary>
 /// <param name="Options">Its limits.</param>
 /// <param name="HasGateway">Whether the JSON gateway is enabled.</param>
-/// <param name="QuotaBytes">The quota: 0 for the default, negative for none.</param>
-/// <param name="CompactionRule">The auto-compaction rule.</param>
-internal sealed record V3Settings(V3Options Options, bool HasGateway, long QuotaBytes, CompactionRule CompactionRule)
+internal sealed record V3Settings(V3Options Options, bool HasGateway)
 {
     private static readonly TimeSpan PingTimeMin = TimeSpan.FromSeconds(1); // As in grpc-go and Kestrel.
     private static readonly TimeSpan ProgressIntervalMin = TimeSpan.FromMilliseconds(100); // As in etcd.
@@ -35,25 +32,24 @@ internal sealed record V3Settings(V3Options Options, bool HasGateway, long Quota
         return new V3Settings(
             defaults with
             {
-                TxnOpsMax = V3Flags.ParseLimit(flags, V3Flags.TxnOpsMax) ?? defaults.TxnOpsMax,
-                RequestBytesMax = V3Flags.ParseLimit(flags, V3Flags.RequestBytesMax) ?? defaults.RequestBytesMax,
-                StreamsPerConnectionMax = uint.TryParse(flags.Get(V3Flags.StreamsMax), out var streams) && streams is > 0 and < int.MaxValue
-                    ? (int)streams
-                    : defaults.StreamsPerConnectionMax,
-                ClientPingIntervalMin = V3Flags.ParseDuration(flags, V3Flags.ClientPingIntervalMin, min: default) ?? GrpcGoMinPingInterval,
-                PingInterval = V3Flags.ParseDuration(flags, V3Flags.PingInterval, PingTimeMin) ?? defaults.PingInterval,
-                PingTimeout = V3Flags.ParseDuration(flags, V3Flags.PingTimeout, PingTimeMin) ?? defaults.PingTimeout,
-                ProgressInterval = V3Flags.ParseDuration(flags, V3Flags.ProgressInterval, ProgressIntervalMin) ?? defaults.ProgressInterval,
+                TxnOpsMax = Math.Min(flags.Get(V3Flags.TxnOpsMax), V3Flags.LimitMax),
+                RequestBytesMax = Math.Min(flags.Get(V3Flags.RequestBytesMax), V3Flags.LimitMax),
+                StreamsPerConnectionMax = flags.Get(V3Flags.StreamsMax),
+                ClientPingIntervalMin = AtLeast(flags.Get(V3Flags.ClientPingIntervalMin), min: default) ?? GrpcGoMinPingInterval,
+                PingInterval = AtLeast(flags.Get(V3Flags.PingInterval), PingTimeMin) ?? defaults.PingInterval,
+                PingTimeout = AtLeast(flags.Get(V3Flags.PingTimeout), PingTimeMin) ?? defaults.PingTimeout,
+                ProgressInterval = AtLeast(flags.Get(V3Flags.ProgressInterval), ProgressIntervalMin) ?? defaults.ProgressInterval,
                 TokenTtl = flags.Get(V3Flags.TokenTtl) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : defaults.TokenTtl,
                 JwtTtl = jwt?.Ttl ?? defaults.JwtTtl,
                 OpenCalls = [.. V3Flags.ParseOpenCalls(flags)],
                 BcryptCost = V3Flags.ParseBcryptCost(flags) ?? defaults.BcryptCost,
             },
-            flags.Get(V3Flags.Gateway),
-            V3Flags.ParseQuota(flags) ?? 0,
-            V3Flags.ParseCompactionRule(flags) ?? CompactionRule.KeepAll)
+            flags.Get(V3Flags.Gateway))
         {
             Jwt = jwt,
         };
     }
+
+    /// <summary>Raises a time to a minimum. Returns null for 0 or less, which etcd reads as the default.</summary>
+    private static TimeSpan? AtLeast(TimeSpan time, TimeSpan min) => time <= TimeSpan.Zero ? null : time < min ? min : time;
 }

@@ -22,14 +22,24 @@ internal abstract class Flag(string name, string defaultText, bool isBoolean, st
     /// <summary>Whether the value must never be shown.</summary>
     public bool IsSecret { get; init; }
 
+    /// <summary>
+    /// Whether any text is accepted when the flags are read. Its owner reports <see cref="FlagValues.LateProblems"/> if the flag takes
+    /// effect, and the exit code is then 1 instead of 2.
+    /// </summary>
+    public bool IsCheckedLate { get; init; }
+
     /// <summary>One sentence for the help text; empty for flags that the help does not list.</summary>
     public string Help => help;
 
     /// <summary>The flag's environment variable: "ETCD_" plus the name in upper case, with "_" for "-".</summary>
     public string VariableName { get; } = "ETCD_" + name.ToUpperInvariant().Replace('-', '_');
 
+    /// <summary>Returns why <paramref name="text"/> is refused when the flags are read, or null if it is accepted.</summary>
+    public string? Validate(string text) =>
+        !IsCheckedLate && FindProblem(text) is { } problem ? StrayText.Detect(text)?.ToString() ?? problem : null;
+
     /// <summary>Returns why <paramref name="text"/> is not a valid value, or null if it is valid.</summary>
-    public abstract string? Validate(string text);
+    public abstract string? FindProblem(string text);
 
     public override string ToString() => "--" + name;
 }
@@ -39,14 +49,14 @@ internal sealed class Flag<T>(string name, string defaultText, FlagReader<T> rea
     : Flag(name, defaultText, typeof(T) == typeof(bool), help)
     where T : notnull
 {
-    public override string? Validate(string text) =>
-        reader(text, out _, out var problem) ? null : StrayText.Detect(text)?.ToString() ?? problem;
+    public T Default => reader(DefaultText, out var value, out var problem)
+        ? value
+        : throw new InvalidOperationException($"The default of --{Name} is invalid: {problem}");
 
-    /// <summary>Parses a value that has passed <see cref="Validate"/>.</summary>
-    public T Read(string text) =>
-        reader(text, out var value, out var problem)
-            ? value
-            : throw new ArgumentException($"--{Name}: {problem}", nameof(text));
+    public override string? FindProblem(string text) => reader(text, out _, out var problem) ? null : problem;
+
+    /// <summary>Parses a value. An invalid one is reported elsewhere, and reads as the default.</summary>
+    public T Read(string text) => reader(text, out var value, out _) ? value : Default;
 }
 
 /// <summary>Parses a flag's value. Returns false and an error in etcd's wording if it is invalid.</summary>

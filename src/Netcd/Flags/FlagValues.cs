@@ -23,6 +23,13 @@ internal sealed class FlagValues(params IReadOnlyList<FlagSource> sources)
     public T Get<T>(Flag<T> flag)
         where T : notnull => flag.Read(TextOf(flag));
 
+    /// <summary>Returns an error for each invalid value of flags that are <see cref="Flag.IsCheckedLate"/>.</summary>
+    public IEnumerable<string> LateProblems(params IEnumerable<Flag> flags) =>
+        from flag in flags
+        let advice = flag.FindProblem(TextOf(flag))
+        where advice is not null
+        select $"{NameOf(flag)}: invalid value {StrayText.Sanitize(TextOf(flag))} ({advice})";
+
     /// <summary>Returns the flag's deprecated alias if only that was set, otherwise the flag.</summary>
     private Flag ResolveAlias(Flag flag) =>
         flag.DeprecatedAlias is { } former && !IsMentioned(flag) && IsMentioned(former) ? former : flag;

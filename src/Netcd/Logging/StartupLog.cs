@@ -11,8 +11,6 @@ namespace Netcd.Logging;
 /// <summary>Writes the server's startup log lines, in etcd's order.</summary>
 internal static class StartupLog
 {
-    private const long NsPerMillisecond = 1_000_000;
-
     /// <summary>Logs what was found before logging was set up: variables, ignored flags and invalid levels.</summary>
     public static void WriteNotes(IEnumerable<StartupNote> notes, string? levelProblem, ILogger logger)
     {
@@ -81,7 +79,7 @@ internal static class StartupLog
             new("local-member-id", member),
             new("initial-advertise-peer-urls", settings.InitialAdvertisePeerUrls),
             new("listen-peer-urls", Texts(settings.ListenPeerUrls)),
-            new("advertise-client-urls", settings.AdvertiseClientUrls),
+            new("advertise-client-urls", settings.Member.AdvertiseClientUrls),
             new("listen-client-urls", Texts(settings.ListenClientUrls)),
             new("listen-metrics-urls", Texts(settings.ListenMetricsUrls)));
         HostLog.Structured(logger, "now serving peer/client/metrics", fields);
@@ -94,7 +92,7 @@ internal static class StartupLog
             new("name", settings.Name),
             new("data-dir", settings.DataDir),
             new("advertise-peer-urls", settings.InitialAdvertisePeerUrls),
-            new("advertise-client-urls", settings.AdvertiseClientUrls));
+            new("advertise-client-urls", settings.Member.AdvertiseClientUrls));
         HostLog.Structured(logger, "closed etcd server", member);
     }
 
@@ -162,10 +160,10 @@ internal static class StartupLog
             yield return ("dedicated WAL dir", walDir);
         }
 
-        yield return ("heartbeat", Milliseconds(settings.HeartbeatIntervalMs));
-        yield return ("election", Milliseconds(settings.ElectionTimeoutMs));
-        yield return ("snapshot count", settings.SnapshotCount.ToString(CultureInfo.InvariantCulture));
-        yield return ("advertise client URLs", string.Join(',', settings.AdvertiseClientUrls));
+        yield return ("heartbeat", Milliseconds(settings.Member.HeartbeatInterval));
+        yield return ("election", Milliseconds(settings.Member.ElectionTimeout));
+        yield return ("snapshot count", settings.Member.SnapshotCount.ToString(CultureInfo.InvariantCulture));
+        yield return ("advertise client URLs", string.Join(',', settings.Member.AdvertiseClientUrls));
         if (isNew)
         {
             yield return ("initial advertise peer URLs", string.Join(',', settings.InitialAdvertisePeerUrls));
@@ -187,28 +185,28 @@ internal static class StartupLog
         new("wal-dir", settings.WalDir ?? ""),
         new("wal-dir-dedicated", settings.WalDir ?? ""),
         new("member-dir", Path.Combine(settings.DataDir, "member")),
-        new("force-new-cluster", settings.ForceNewCluster),
-        new("heartbeat-interval", FormatGoDuration(settings.HeartbeatIntervalMs)),
-        new("election-timeout", FormatGoDuration(settings.ElectionTimeoutMs)),
-        new("initial-election-tick-advance", settings.InitialElectionTickAdvance),
-        new("snapshot-count", settings.SnapshotCount),
-        new("max-wals", settings.MaxWals),
-        new("max-snapshots", settings.MaxSnapshots),
+        new("force-new-cluster", settings.Member.ForceNewCluster),
+        new("heartbeat-interval", FormatGoDuration(settings.Member.HeartbeatInterval)),
+        new("election-timeout", FormatGoDuration(settings.Member.ElectionTimeout)),
+        new("initial-election-tick-advance", settings.Member.AdvancesElectionTicks),
+        new("snapshot-count", settings.Member.SnapshotCount),
+        new("max-wals", settings.Member.WalsMax),
+        new("max-snapshots", settings.Member.SnapshotsMax),
         new("initial-advertise-peer-urls", settings.InitialAdvertisePeerUrls),
         new("listen-peer-urls", Texts(settings.ListenPeerUrls)),
-        new("advertise-client-urls", settings.AdvertiseClientUrls),
+        new("advertise-client-urls", settings.Member.AdvertiseClientUrls),
         new("listen-client-urls", Texts(settings.ListenClientUrls)),
         new("listen-metrics-urls", Texts(settings.ListenMetricsUrls)),
         new("cors", settings.AllowedOrigins),
         new("initial-cluster", isNew ? settings.InitialCluster : ""),
-        new("initial-cluster-state", settings.InitialClusterIsNew ? "new" : "existing"),
-        new("initial-cluster-token", isNew ? settings.InitialClusterToken : ""),
-        new("pre-vote", settings.PreVote),
+        new("initial-cluster-state", settings.Member.JoinsExisting ? "existing" : "new"),
+        new("initial-cluster-token", isNew ? settings.Member.InitialClusterToken : ""),
+        new("pre-vote", settings.Member.PreVote),
     ]);
 
     private static string[] Texts(IEnumerable<HostUrl> urls) => [.. urls.Select(url => url.ToString())];
 
-    private static string FormatGoDuration(int milliseconds) => GoDuration.Format(milliseconds * NsPerMillisecond);
+    private static string FormatGoDuration(TimeSpan time) => GoDuration.Format(time.Ticks * TimeSpan.NanosecondsPerTick);
 
-    private static string Milliseconds(int count) => string.Create(CultureInfo.InvariantCulture, $"{count}ms");
+    private static string Milliseconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds}ms");
 }

@@ -294,19 +294,19 @@ public sealed class CommandLineTests
         Assert.Null(settings.WalDir);
         Assert.Equal("http://localhost:2379", Assert.Single(settings.ListenClientUrls).ToString());
         Assert.Equal("http://localhost:2380", Assert.Single(settings.ListenPeerUrls).ToString());
-        Assert.Equal(["http://localhost:2379"], settings.AdvertiseClientUrls);
+        Assert.Equal("http://localhost:2379", Assert.Single(settings.Member.AdvertiseClientUrls));
         Assert.Equal(["http://localhost:2380"], settings.InitialAdvertisePeerUrls);
         Assert.Equal("default=http://localhost:2380", settings.InitialCluster);
-        Assert.True(settings.InitialClusterIsNew);
-        Assert.Equal("etcd-cluster", settings.InitialClusterToken);
-        Assert.Equal(100_000UL, settings.SnapshotCount);
-        Assert.Equal(2, settings.MaxSnapshots);
-        Assert.Equal(5, settings.MaxWals);
-        Assert.Equal(100, settings.HeartbeatIntervalMs);
-        Assert.Equal(1000, settings.ElectionTimeoutMs);
+        Assert.False(settings.Member.JoinsExisting);
+        Assert.Equal("etcd-cluster", settings.Member.InitialClusterToken);
+        Assert.Equal(100_000UL, settings.Member.SnapshotCount);
+        Assert.Equal(2, settings.Member.SnapshotsMax);
+        Assert.Equal(5, settings.Member.WalsMax);
+        Assert.Equal(TimeSpan.FromMilliseconds(100), settings.Member.HeartbeatInterval);
+        Assert.Equal(TimeSpan.FromSeconds(1), settings.Member.ElectionTimeout);
         Assert.Equal(["*"], settings.AllowedOrigins);
         Assert.Null(settings.Dialect);
-        Assert.False(settings.AllowV3Keys);
+        Assert.False(settings.Member.AllowV3Keys);
     }
 
     [Fact]
@@ -316,7 +316,7 @@ public sealed class CommandLineTests
 
         Assert.Equal("n1.etcd", settings.DataDir);
         Assert.Equal("n1=http://localhost:2380", settings.InitialCluster);
-        Assert.Equal(100_000UL, settings.SnapshotCount);
+        Assert.Equal(100_000UL, settings.Member.SnapshotCount);
     }
 
     [Fact]

@@ -111,7 +111,9 @@ public sealed class NewerEtcdFlagTests : IDisposable
 
         var (settings, client) = (run.Settings, run.Settings.Discovery.V3!.LoadClientOptions(TimeProvider.System));
         Assert.Contains("has no effect", Assert.Single(Warnings(run)), StringComparison.Ordinal);
-        Assert.Equal((9UL, false, false), (settings.SnapshotCatchUpEntries, settings.PeerTls.VerifiesPeerAddress, settings.ServesV2));
+        Assert.Equal(
+            (9UL, false, false),
+            (settings.Member.SnapshotCatchUpEntries, settings.PeerTls.VerifiesPeerAddress, settings.ServesV2));
         Assert.Equal(10_000_000, settings.V3!.Options.RequestBytesMax);
         Assert.Equal(certificates.Good.CertFile, settings.PeerTls.ClientCertFile);
         Assert.Equal([new Uri("https://a:1"), new Uri("https://b:2")], client.Endpoints);

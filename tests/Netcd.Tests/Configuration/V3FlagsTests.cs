@@ -1,4 +1,5 @@
 using Netcd.Configuration;
+using Netcd.Server;
 using Netcd.Server.Compaction;
 
 namespace Netcd.Tests.Configuration;
@@ -56,7 +57,7 @@ public sealed class V3FlagsTests
     [InlineData("--quota-backend-bytes=8.589934592e+09", 8_589_934_592)] // As some tools write it.
     [InlineData("--quota-backend-bytes=-5", -1)]
     public void The_quota_is_parsed_as_in_etcd(string flags, long bytes) =>
-        Assert.Equal(bytes, Settings(flags)?.QuotaBytes);
+        Assert.Equal(bytes, Member(flags).QuotaBytes);
 
     [Theory]
     [InlineData("", 0, 0)]
@@ -68,7 +69,7 @@ public sealed class V3FlagsTests
     [InlineData("--auto-compaction-retention=", 0, 0)]
     [InlineData("--auto-compaction-retention=+8", 8 * 60, 0)]
     public void Auto_compaction_is_configured_as_in_etcd(string flags, int minutes, long revisions) => Assert.Equal(
-        new CompactionRule(TimeSpan.FromMinutes(minutes), revisions), Settings(flags)?.CompactionRule);
+        new CompactionRule(TimeSpan.FromMinutes(minutes), revisions), Member(flags).CompactionRule);
 
     [Theory]
     [InlineData("", int.MaxValue, 5, 7200, 20, 600)]
@@ -112,6 +113,22 @@ public sealed class V3FlagsTests
         advice,
         Assert.Single(Assert.IsType<CommandLine.Invalid>(Read(flags)).Problems),
         StringComparison.Ordinal);
+
+    [Fact]
+    public void An_invalid_number_is_reported_under_the_name_that_was_given_with_exit_code_1()
+    {
+        var refused = Assert.IsType<CommandLine.Invalid>(Read("--max-txn-ops=x --experimental-watch-progress-notify-interval=y"));
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Equal(
+            [
+                "--experimental-watch-progress-notify-interval: invalid value y (give a time such as 10m)",
+                "--max-txn-ops: invalid value x (give a whole number from 1 to 536870911)",
+            ],
+            refused.Problems);
+    }
+
+    private static MemberOptions Member(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.Member;
 
     private static V3Settings? Settings(string flags) => Assert.IsType<CommandLine.RunServer>(Read(flags)).Settings.V3;
 

@@ -40,7 +40,7 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
         var decision = await CheckRootAsync(exchange);
         return decision != AccessDecision.Granted ? decision
             : await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is not null
-                ? IsAuthEnabled ? AccessDecision.NoQuorum : decision // Without users, the change goes on and fails with a better reason.
+                ? AuthRecords.IsEnabledIn(member.Store) ? AccessDecision.NoQuorum : decision // The change then fails with a better reason.
             : member.AuthRecords.IsUnchangedSince(authVersion) ? decision
             : await CheckRootAsync(exchange);
     }

@@ -5,6 +5,7 @@ using Netcd.Api.Metrics;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
+using Netcd.Server.Auth;
 using Netcd.Server.Proposals;
 using Netcd.Store;
 using Netcd.Store.Tree;
@@ -74,12 +75,13 @@ internal sealed class V2KeysEndpoint(
     private ValueTask AuthorizeAndExecute(HttpExchange exchange, V2Request request)
     {
         AuditEntry.Of(exchange)?.RecordOptions(request);
-        var authVersion = request.Quorum || access.IsAuthEnabled ? member.AuthRecords.Version : null;
+        var authVersion = request.Quorum ? member.AuthRecords.Version : null;
         if (!access.IsAuthEnabled)
         {
             return Dispatch(exchange, request, authVersion);
         }
 
+        authVersion ??= member.AuthRecords.Version;
         var checking = access.CheckKeyAsync(exchange, request.Recursive);
         return checking.IsCompletedSuccessfully
             ? ExecuteIfGranted(checking.Result, exchange, request, authVersion)
@@ -200,7 +202,8 @@ internal sealed class V2KeysEndpoint(
         var started = Stopwatch.GetTimestamp();
 
         // A v2 entry names no user, so only this member can refuse an old password.
-        if (access.IsAuthEnabled && !await TryCatchUpAsync(exchange, kind, request, authVersion))
+        if (authVersion is not null && AuthRecords.IsEnabledIn(member.Store)
+            && !await TryCatchUpAsync(exchange, kind, request, authVersion))
         {
             return;
         }

@@ -4,6 +4,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Raft.Roles;
 
 namespace Netcd.Simulation.Checks.V3;
 
@@ -14,6 +15,7 @@ internal sealed class AuthChecks
     private readonly Dictionary<string, (string User, KeyAccess[] Needs)> _writes = []; // By their unique value.
     private readonly HashSet<string> _permittedValues = [];
     private readonly Dictionary<string, (V3AuthState State, string Text)> _seen = []; // By member.
+    private readonly Dictionary<(string Member, ulong Index), Entry> _proposed = [];
     private ulong _committed;
 
     public AuthModel Current => _states[^1].Model;
@@ -32,8 +34,14 @@ internal sealed class AuthChecks
     {
         while (_committed < Math.Min(node.CommitIndex, node.Last.Index))
         {
-            var entry = node.EntryAt(_committed + 1);
+            var entry = _committed < node.Compacted.Index ? _proposed[(name, _committed + 1)] : node.EntryAt(_committed + 1);
             OnCommitted(entry.Type == EntryType.Normal && !entry.Data.IsEmpty ? V3CommandCodec.Decode(entry.Data) : null);
+        }
+
+        // A leader may commit, apply and compact these in one iteration.
+        for (var index = Math.Max(_committed, node.Compacted.Index) + 1; node.Role == RaftRole.Leader && index <= node.Last.Index; index++)
+        {
+            _proposed[(name, index)] = node.EntryAt(index);
         }
 
         OnState(name, node.AppliedIndex, state);

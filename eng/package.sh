@@ -5,6 +5,7 @@
 #   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
 #   eng/package.sh Netcd.Client                (only this library, or another one)
+#   eng/package.sh --without-nuget TARGET...   (all but what is for machines with .NET)
 #   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
@@ -18,6 +19,8 @@ fail() {
     exit 1
 }
 
+without_nuget=
+[ "${1:-}" != --without-nuget ] || { without_nuget=1; shift; }
 publish_only=
 [ "${1:-}" != --publish-only ] || { publish_only=1; shift; }
 [ $# -gt 0 ] || set -- linux-x64 linux-x64-baseline linux-arm64 win-x64 osx-arm64
@@ -41,7 +44,8 @@ packages=artifacts/packages
 # Publishes one target into $work/<target>: netcd, netcdctl, and the symbols of both.
 compile() {
     runtime=${1%-baseline}
-    set -- "$1" --runtime "$runtime" --configuration Release --output "$work/$1" --verbosity quiet "-p:Version=$version"
+    set -- "$1" --runtime "$runtime" --configuration Release --output "$work/$1" --verbosity quiet "-p:Version=$version" \
+        -p:RunAnalyzers=false
     target=$1
     shift
     case "$target" in
@@ -62,8 +66,12 @@ compile() {
 
 # netcdctl as a package for dotnet tool install, and what it prints for shells, which is the same on every machine.
 pack_tool() {
-    dotnet pack src/Netcd.Ctl --configuration Release --output "$packages" --verbosity quiet "-p:Version=$version" \
-        -p:ContinuousIntegrationBuild=true
+    if [ -n "$without_nuget" ]; then
+        dotnet build src/Netcd.Ctl --configuration Release --verbosity quiet "-p:Version=$version"
+    else
+        dotnet pack src/Netcd.Ctl --configuration Release --output "$packages" --verbosity quiet "-p:Version=$version" \
+            -p:ContinuousIntegrationBuild=true
+    fi
     rm -rf "$work/completions"
     mkdir -p "$work/completions"
     for shell in bash zsh fish powershell; do
@@ -150,8 +158,8 @@ Netcd.*)
     ;;
 esac
 pack_tool
-pack_libraries Netcd Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded Netcd.Extensions.Client \
-    Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
+[ -n "$without_nuget" ] || pack_libraries Netcd Netcd.Aspire.Hosting Netcd.Client Netcd.Client.V3 Netcd.Embedded \
+    Netcd.Extensions.Client Netcd.Extensions.Configuration Netcd.Extensions.Hosting Netcd.Testing
 for target in "$@"; do
     [ "$target" != dotnet ] || continue
     compile "$target"

@@ -1,22 +1,25 @@
-"""Prints the slowest tests and the failures of all .trx files of a folder and, as the last line, the sum of their counters."""
+"""Prints the slowest test classes and the failures of all .trx files of a folder and, as the last line, the sum of their counters."""
 
+import collections
 import pathlib
 import sys
 import xml.etree.ElementTree as xml
 
-SLOWEST = 20
+SLOWEST = 10
 MESSAGE_LINES = 12
 NAMESPACE = "{http://microsoft.com/schemas/VisualStudio/TeamTest/2010}"
 
 
 def main(folder: str) -> int:
     passed = failed = skipped = 0
-    durations: list[tuple[str, str]] = []
+    seconds: dict[str, float] = collections.defaultdict(float)
     failures: list[str] = []
     for file in sorted(pathlib.Path(folder).rglob("*.trx")):
         run = xml.parse(file).getroot()
         for result in run.iter(f"{NAMESPACE}UnitTestResult"):
-            durations.append((result.get("duration", "00:00:00"), result.get("testName", "")))
+            hours, minutes, rest = result.get("duration", "00:00:00").split(":")
+            test_class = result.get("testName", "").split("(")[0].rpartition(".")[0]
+            seconds[test_class] += int(hours) * 3600 + int(minutes) * 60 + float(rest)
             if result.get("outcome") == "Failed":
                 message = result.findtext(f".//{NAMESPACE}Message") or ""
                 failures.append("\n    ".join([result.get("testName", ""), *message.splitlines()[:MESSAGE_LINES]]))
@@ -31,9 +34,9 @@ def main(folder: str) -> int:
         passed += good
         failed += ran - good
         skipped += total - ran
-    print(f"slowest {SLOWEST}:")
-    for duration, name in sorted(durations, reverse=True)[:SLOWEST]:
-        print(f"  {duration[:10]} {name[:120]}")
+    print(f"slowest {SLOWEST} classes:")
+    for name in sorted(seconds, key=lambda name: -seconds[name])[:SLOWEST]:
+        print(f"  {seconds[name]:5.0f} s  {name}")
     for failure in failures:
         print(f"failed: {failure}")
     line = f"total: {passed} passed, {failed} failed"

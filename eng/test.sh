@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds everything in Release and runs the tests:
-#   eng/test.sh [options of dotnet test]            all, and installs their tools; tests that start netcd start the native file
+# Builds in Release and runs the tests:
+#   eng/test.sh [options of dotnet test]            all but those of eng/release-check.sh; installs their tools, and starts the native file
 #   eng/test.sh --quick [options of dotnet test]    no whole servers, no planted bugs, a tenth of the random inputs
 # The last line is the sum over all test projects: "total: N passed, M failed[, K skipped]".
 set -eu
@@ -9,23 +9,16 @@ cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 results=artifacts/test-results
 rm -rf "$results"
+started=$(date +%s)
 
-tools=
-if [ "${1:-}" != --quick ]; then
-    # A shell has its background jobs ignore Ctrl-C, and all that they start; tests send it to netcdctl.
-    env --default-signal=INT eng/install-test-tools.sh &
-    tools=$!
-    eng/etcd35.sh &
-    etcd35=$!
-fi
-dotnet restore netcd.slnx
-dotnet build netcd.slnx --configuration Release --no-restore
-[ -z "$tools" ] || wait "$tools"
-[ -z "$tools" ] || wait "$etcd35" || true # Without it, the tests that need it fail and say so.
+step() {
+    echo "test: $1 after $(($(date +%s) - started)) s"
+}
 
 run_tests() { # niceness, options of dotnet test
     niceness=$1
     shift
+    # A shell has its background jobs ignore Ctrl-C, and all that they start; tests send it to netcdctl.
     env --default-signal=INT nice -n "$niceness" dotnet test eng/tests.proj --configuration Release --no-build \
         --logger trx --results-directory "$results" "$@"
 }
@@ -33,30 +26,45 @@ run_tests() { # niceness, options of dotnet test
 status=0
 if [ "${1:-}" = --quick ]; then
     shift
-    # Chance draws a tenth of the inputs. Left out: whole servers, crashes at each place of a file, and bugs that the simulator
-    # has to find.
+    dotnet build eng/tests.proj --configuration Release --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
+    step built
+    # Left out: whole servers, crashes at each place of a file, and bugs that the simulator has to find.
     export NETCD_QUICK=1
-    run_tests 0 -maxcpucount:3 -p:WholeServers=false \
-        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long' "$@" || status=$?
+    run_tests 0 -maxcpucount:3 -p:Quick=true \
+        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long&Runs!=Release' "$@" ||
+        status=$?
 else
-    dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/
-    eng/lint.sh || status=$?
-    eng/run.sh --version >/dev/null # Builds now what the test of the README runs, so that it does not compile under load.
+    env --default-signal=INT eng/install-test-tools.sh &
+    tools=$!
+    eng/etcd35.sh &
+    etcd35=$!
+    dotnet restore netcd.slnx -p:FailOnAdvisories=true
+    dotnet build netcd.slnx --configuration Release --no-restore
+    wait "$tools"
+    wait "$etcd35" || true # Without it, the tests that need it fail and say so.
+    step built
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;
     esac
     # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 run_tests 10 -maxcpucount:2 -p:Calculating=true "$@" &
+    MSBUILDDISABLENODEREUSE=1 run_tests 10 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
-    eng/package.sh "$target" || { wait; exit 1; }
+    { nice dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/ && nice eng/lint.sh; } &
+    linting=$!
+    eng/run.sh --version >/dev/null # Builds now what the test of the README runs, so that it does not compile under load.
+    eng/package.sh --without-nuget "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
+    step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
-    run_tests 0 -maxcpucount:3 -p:Calculating=false "$@" || status=$?
+    run_tests 0 -maxcpucount:3 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
+    step "tested the servers"
     wait "$calculating" || status=$?
+    wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }
 fi
+step finished
 /usr/bin/python3 eng/sum-test-results.py "$results" || status=1
 exit "$status"

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Netcd.EndToEnd.Tests.Chaos.Load.V3;
 using Netcd.TestKit;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -7,7 +8,8 @@ using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>Runs a long mixed load with snapshots, watches and expiry. Memory and handle counts must be flat at the end.</summary>
+/// <summary>Runs a long load of both APIs, with snapshots, watches and expiry. Memory and handles must be flat at the end.</summary>
+[Trait("Runs", "Release")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Clients = 8;
@@ -17,17 +19,22 @@ public sealed class SoakTests(ITestOutputHelper output)
     private const int ToleranceKiB = 16 * 1024; // The runtime's heap fluctuates by a few MB.
     private const int ToleranceHandles = 20;
 
-    /// <summary>20 minutes in the long run, or NETCD_SOAK_SECONDS. In CI, just long enough to exercise the load itself.</summary>
+    /// <summary>NETCD_SOAK_SECONDS, or 20 minutes in the long run. The heap size takes two minutes to stabilize.</summary>
     private static int Seconds =>
         int.TryParse(Environment.GetEnvironmentVariable("NETCD_SOAK_SECONDS"), CultureInfo.InvariantCulture, out var seconds)
             ? seconds
-            : LongRun.Choose(inCi: 20, inLongRun: 1200);
+            : LongRun.Choose(inCi: 180, inLongRun: 1200);
 
     [Fact]
     public async Task Memory_and_handles_are_flat_at_the_end()
     {
         using var directory = new TemporaryDirectory();
-        var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = 2000 };
+        var options = new ServerOptions
+        {
+            DataDir = directory.Child("data"),
+            SnapshotCount = 2000,
+            Extra = ["--auto-compaction-retention", "2s"],
+        };
         using var server = await ServerProcess.StartAsync(TestServers.Netcd, options);
         List<ProcessResourceUsage> samples = [];
         var clock = Stopwatch.StartNew();
@@ -60,11 +67,7 @@ public sealed class SoakTests(ITestOutputHelper output)
             $"{Seconds} s, {requests} requests; medians of the second and last quarter: "
             + $"RSS {residentThen} -> {residentNow} KiB, handles {handlesThen} -> {handlesNow}; peak {samples[^1].PeakKiB} KiB");
         Assert.InRange(handlesNow, 0, handlesThen + ToleranceHandles);
-        if (Seconds >= 120)
-        {
-            // A shorter run finishes before the heap size has stabilized.
-            Assert.InRange(residentNow, 0, (residentThen * (1 + ToleranceFraction)) + ToleranceKiB);
-        }
+        Assert.InRange(residentNow, 0, (residentThen * (1 + ToleranceFraction)) + ToleranceKiB);
     }
 
     private static double Median(List<ProcessResourceUsage> samples, Func<ProcessResourceUsage, long> metric) =>
@@ -80,10 +83,12 @@ public sealed class SoakTests(ITestOutputHelper output)
             // Reconnect periodically to expose per-connection leaks.
             using var connection = await RawConnection.OpenAsync(port);
             using var watch = await RawConnection.OpenAsync(port);
-            await watch.SendAsync(RawRequest.Get($"/v2/keys/soak?wait=true&recursive=true{(seed % 2 == 0 ? "&stream=true" : "")}").Bytes);
+            var isV3 = seed >= Clients / 2;
+            var v2Watch = RawRequest.Get($"/v2/keys/soak?wait=true&recursive=true{(seed % 2 == 0 ? "&stream=true" : "")}");
+            await watch.SendAsync((isV3 ? V3Json.WatchAll(fromRevision: 0) : v2Watch).Bytes);
             for (var i = 0; i < 500 && keepRunning(); i++, requests++)
             {
-                var response = await connection.ExchangeAsync(Next(random));
+                var response = await connection.ExchangeAsync(isV3 ? NextV3(random, seed, requests) : NextV2(random));
                 Assert.True(response.Status is 200 or 201 or 404 or 412, $"seed {seed}: {response.Status} {response.Body}");
             }
         }
@@ -91,7 +96,25 @@ public sealed class SoakTests(ITestOutputHelper output)
         return requests;
     }
 
-    private static RawRequest Next(Random random)
+    /// <summary>Each hundredth request grants the lease of the following ones, and lets it expire.</summary>
+    private static RawRequest NextV3(Random random, int client, int number)
+    {
+        var lease = ((number / 100L) * Clients) + client;
+        var key = string.Create(CultureInfo.InvariantCulture, $"{V3ChaosKeys.Prefix}/{random.Next(Keys)}");
+        var value = new string('v', random.Next(400));
+        return random.Next(10) switch
+        {
+            _ when number % 100 == 0 => V3Json.Request("lease/grant", new() { ["ID"] = lease, ["TTL"] = random.Next(2, 10) }),
+            0 or 1 or 2 => V3Json.Request("kv/put", V3Json.Put(key, value, lease: 0)),
+            3 or 4 => V3Json.Request("kv/put", V3Json.Put(key, value, lease)),
+            5 => V3Json.Request("lease/keepalive", new() { ["ID"] = lease }),
+            6 => V3Json.Request("kv/deleterange", V3Json.Key(key)),
+            7 when random.Next(50) == 0 => V3Json.ReadAll(),
+            _ => V3Json.Request("kv/range", V3Json.Key(key)),
+        };
+    }
+
+    private static RawRequest NextV2(Random random)
     {
         var key = string.Create(CultureInfo.InvariantCulture, $"/v2/keys/soak/{random.Next(20)}/{random.Next(Keys)}");
         var value = new string('v', random.Next(400));

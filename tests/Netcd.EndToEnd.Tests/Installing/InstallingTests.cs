@@ -9,13 +9,19 @@ namespace Netcd.EndToEnd.Tests.Installing;
 /// </summary>
 public sealed class InstallingTests
 {
-    [Theory]
-    [InlineData("debian-package.sh")]
-    [InlineData("from-etcd.sh")]
-    [InlineData("other-linux.sh")]
-    public Task The_documented_steps_work_on_a_fresh_Debian(string script) => RunAsync("exec sh $1/booted-debian.sh $2 $3 $4", script);
+    private const string OnBootedDebian = "exec sh $1/booted-debian.sh $2 $3 $4";
 
     [Fact]
+    public Task The_Debian_package_installs_as_documented() => RunAsync(OnBootedDebian, "debian-package.sh");
+
+    [Theory]
+    [Trait("Runs", "Release")]
+    [InlineData("from-etcd.sh")]
+    [InlineData("other-linux.sh")]
+    public Task The_documented_steps_work_on_a_fresh_Debian(string script) => RunAsync(OnBootedDebian, script);
+
+    [Fact]
+    [Trait("Runs", "Release")]
     public Task The_documented_steps_work_in_a_container() =>
         RunAsync("exec unshare --mount --net --pid --fork --kill-child --mount-proc bash $1/$4 $2 $3 $1", "container.sh");
 

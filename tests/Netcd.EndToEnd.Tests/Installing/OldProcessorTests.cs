@@ -2,6 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Installing;
 
+[Trait("Runs", "Release")]
 public sealed class OldProcessorTests
 {
     [Theory]

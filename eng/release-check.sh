@@ -1,0 +1,66 @@
+#!/bin/bash
+# Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about an hour; needs root, Debian and micromamba.
+#   eng/release-check.sh [CHECK...]      default: all of packages soak chaos upgrade client-runtimes kubernetes etcd-e2e wine
+# It builds the packages first, and tests their native file. Each check has its log in artifacts/release-check.
+set -eu
+cd "$(dirname "$0")/.."
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+
+all=(packages soak chaos upgrade client-runtimes kubernetes etcd-e2e wine)
+[ $# -gt 0 ] || set -- "${all[@]}"
+for check; do
+    [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
+done
+
+logs=artifacts/release-check
+case "$(uname -m)" in
+aarch64) target=linux-arm64 ;;
+*) target=linux-x64 ;;
+esac
+export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
+
+run_tests() { # check, filter
+    # A shell has its background jobs ignore Ctrl-C, and all that they start.
+    env --default-signal=INT dotnet test eng/tests.proj --configuration Release --no-build -p:ForRelease=true --filter "$2" \
+        --logger trx --results-directory "$logs/$1" && /usr/bin/python3 eng/sum-test-results.py "$logs/$1"
+}
+
+run_check() {
+    case "$1" in
+    build)
+        eng/install-test-tools.sh && eng/etcd35.sh && eng/debian-root.sh && dotnet build netcd.slnx --configuration Release &&
+            eng/package.sh "$target"
+        ;;
+    packages) run_tests packages 'Runs=Release&FullyQualifiedName!~SoakTests' ;;
+    soak) run_tests soak 'FullyQualifiedName~SoakTests' ;;
+    chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
+    upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 ;;
+    client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;
+    *) "eng/$1.sh" ;;
+    esac
+}
+
+rm -rf "$logs"
+mkdir -p "$logs"
+row='%-16s %-8s %8s  %s\n'
+# shellcheck disable=SC2059 # The format is the constant above.
+table=$(printf "$row" check result seconds log)
+status=0
+is_built=true
+for check in build "$@"; do
+    echo "release-check: $check"
+    started=$SECONDS
+    if ! $is_built; then
+        result='not run'
+    elif run_check "$check" >"$logs/$check.log" 2>&1; then
+        result=passed
+    else
+        result=FAILED status=1
+        tail -n 20 "$logs/$check.log"
+        [ "$check" != build ] || is_built=false
+    fi
+    # shellcheck disable=SC2059
+    table+=$'\n'$(printf "$row" "$check" "$result" $((SECONDS - started)) "$logs/$check.log")
+done
+echo "$table"
+exit "$status"

@@ -44,8 +44,8 @@ public sealed class Member : IAsyncDisposable
             Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
             parts.Clock);
         _status = new ClusterStatusReader(
-            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3 : null, parts.Inbox,
-            parts.Inquiry, Completion);
+            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Revisions : null,
+            V3.MvccCounters, parts.EtcdReleases, parts.Inbox, parts.Inquiry, Completion);
         var etcds = new EtcdLearnerCheck(parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
         var changes = new MembershipChanges(
             Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
@@ -53,7 +53,9 @@ public sealed class Member : IAsyncDisposable
             parts.Inbox, parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
             parts.Logger);
         Changes = changes;
-        Learners = new LearnerPromotion(parts, changes);
+        Learners = new LearnerPromotion(
+            parts.Options, parts.Membership, changes, parts.Progress, V3.Revisions, parts.Peers, parts.Inquiry, parts.Proposals,
+            parts.Time, parts.Logger);
 
         var driver = new DriverComponents(parts, start, changes, Learners, V3);
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);

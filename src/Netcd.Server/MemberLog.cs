@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
-using Netcd.Server.Membership;
 using Netcd.Wire;
 
 namespace Netcd.Server;
@@ -92,19 +91,19 @@ internal static partial class MemberLog
         Message = "rejecting request to add a member at {PeerUrls}: {Reason}: {Explanation}. A request with "
             + "?force=true, or --strict-reconfig-check=false, adds it anyway")]
     public static partial void AddRefused(
-        ILogger logger, string peerUrls, MembershipFailure reason, string? explanation);
+        ILogger logger, string peerUrls, Enum reason, string? explanation);
 
     [LoggerMessage(EventId = 3014, Level = LogLevel.Warning,
         Message = "rejecting request to remove member {Member}: {Reason}: {Explanation}. A request with "
             + "?force=true, or --strict-reconfig-check=false, removes it anyway")]
     public static partial void RemovalRefused(
-        ILogger logger, MemberId member, MembershipFailure reason, string? explanation);
+        ILogger logger, MemberId member, Enum reason, string? explanation);
 
     [LoggerMessage(EventId = 3015, Level = LogLevel.Warning,
         Message = "rejecting request to move member {Member} to {PeerUrls}: {Reason}: {Explanation}. A request with "
             + "?force=true, or --strict-reconfig-check=false, moves it anyway")]
     public static partial void MoveRefused(
-        ILogger logger, MemberId member, string peerUrls, MembershipFailure reason, string? explanation);
+        ILogger logger, MemberId member, string peerUrls, Enum reason, string? explanation);
 
     [LoggerMessage(EventId = 3016, Level = LogLevel.Warning, Message = "rejecting request to promote member {Member}: {Explanation}")]
     public static partial void PromotionRefused(ILogger logger, MemberId member, string? explanation);

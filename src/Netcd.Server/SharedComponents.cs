@@ -67,7 +67,8 @@ internal sealed class SharedComponents
         EtcdReleases = new EtcdReleaseHistory(directory.EtcdReleases);
         PeerCapabilities = new PeerCapabilities(
             Membership, State.Revisions, Peers, inquiry, directory, EtcdReleases, Node, Inbox, Clock, logger, Lifetime.Stopping);
-        Proposals = new Proposer(Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, Log, PeerCapabilities);
+        Proposals = new Proposer(
+            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities);
     }
 
     public MemberId Id => Membership.Id;

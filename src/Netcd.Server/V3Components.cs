@@ -38,7 +38,14 @@ public sealed class V3Components
         shared.State.Revisions.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
             || (EtcdVersion.TryParse(shared.Membership.Current.Version, out var version) && version >= AlwaysPersistsCheckpointsFrom);
         Hashes = new KeyHashes(shared.State.Revisions, shared.Membership, MvccCounters, clock);
-        Corruption = new CorruptionMonitor(shared, Hashes);
+        var peers = new PeerHashes(shared.Membership, shared.Inquiry);
+        Corruption = new CorruptionMonitor(
+            options.CorruptionChecks,
+            new CorruptionChecks(
+                shared.Membership, shared.State.Revisions, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
+            new EtcdHashComparison(
+                shared.Membership, shared.PeerCapabilities, shared.Peers, Revisions, Hashes, peers, shared.Proposals, shared.Logger),
+            IsKept ? Revisions : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Users = new V3UserDirectory(Revisions);
         Passwords = new PasswordAuthenticator(Users, clock);
         Quota = new StorageQuota(id, options, shared.State.Revisions, MvccCounters, shared.Proposals, shared.Logger);

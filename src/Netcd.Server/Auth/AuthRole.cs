@@ -3,7 +3,7 @@ namespace Netcd.Server.Auth;
 /// <summary>A role: the keys that its users may read and write. Immutable.</summary>
 public sealed record AuthRole
 {
-    public const string RootName = "root";
+    public const string RootName = AuthUser.RootRole;
     public const string GuestName = "guest";
 
     private static readonly KeyPermissions Everything = new() { Read = ["/*"], Write = ["/*"] };

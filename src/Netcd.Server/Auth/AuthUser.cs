@@ -2,10 +2,13 @@ using System.Collections.Immutable;
 
 namespace Netcd.Server.Auth;
 
-/// <summary>A user as stored. Immutable.</summary>
+/// <summary>A user of either API, as a login sees it. v2 also stores this form. Immutable.</summary>
 public sealed record AuthUser
 {
     public const string RootName = "root";
+
+    /// <summary>The role that may do everything.</summary>
+    public const string RootRole = "root";
 
     public required string Name { get; init; }
 
@@ -18,11 +21,11 @@ public sealed record AuthUser
     /// </summary>
     public ImmutableArray<string> Roles { get; init; }
 
-    public bool IsRoot => HasRole(AuthRole.RootName);
+    public bool IsRoot => HasRole(RootRole);
 
     /// <summary>The user <c>root</c> always has the role <c>root</c>, whatever is stored.</summary>
     public AuthUser WithRootRole() => Name == RootName && !IsRoot
-        ? this with { Roles = [.. Roles.IsDefault ? [] : Roles, AuthRole.RootName] }
+        ? this with { Roles = [.. Roles.IsDefault ? [] : Roles, RootRole] }
         : this;
 
     private bool HasRole(string role) => !Roles.IsDefault && Roles.Contains(role);

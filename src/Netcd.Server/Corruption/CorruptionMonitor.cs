@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
 using Netcd.Raft.Roles;
 using Netcd.Server.Driver;
 
@@ -13,16 +15,26 @@ internal sealed class CorruptionMonitor
     private readonly TimeProvider _time;
     private readonly CancellationToken _stopping;
 
-    public CorruptionMonitor(SharedComponents shared, KeyHashes own)
+    /// <param name="options">Which checks recur, and how often.</param>
+    /// <param name="checks">Compares hashes as the leader.</param>
+    /// <param name="etcds">Compares hashes with the etcds among the members.</param>
+    /// <param name="store">The v3 store; null if the member keeps no v3 data, and so checks nothing.</param>
+    /// <param name="progress">Reports whether this member is the leader.</param>
+    /// <param name="time">Measures the intervals.</param>
+    /// <param name="logger">Logs that the periodic check is on.</param>
+    /// <param name="stopping">Cancels the running checks.</param>
+    public CorruptionMonitor(
+        CorruptionCheckOptions options,
+        CorruptionChecks checks,
+        EtcdHashComparison etcds,
+        MvccReader? store,
+        RaftProgress progress,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken stopping)
     {
-        (_progress, _time, _stopping) = (shared.Progress, shared.Time, shared.Lifetime.Stopping);
-        var (store, options) = (shared.State.Revisions, shared.Options.CorruptionChecks);
-        var peers = new PeerHashes(shared.Membership, shared.Inquiry);
-        var checks = new CorruptionChecks(
-            shared.Membership, store, own, peers, shared.Proposals, shared.Options.RequestTimeout, shared.Logger);
-        Etcds = new EtcdHashComparison(
-            shared.Membership, shared.PeerCapabilities, shared.Peers, store, own, peers, shared.Proposals, shared.Logger);
-        if (!shared.Directory.KeepsV3Data)
+        (Etcds, _progress, _time, _stopping) = (etcds, progress, time, stopping);
+        if (store is null)
         {
             return;
         }
@@ -30,7 +42,7 @@ internal sealed class CorruptionMonitor
         Add(Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
         if (options.PeriodicInterval is { } periodic)
         {
-            MemberLog.PeriodicCheckEnabled(shared.Logger);
+            MemberLog.PeriodicCheckEnabled(logger);
             Add(checks.CheckNewestAsync, () => periodic, needsLeadership: true);
         }
 

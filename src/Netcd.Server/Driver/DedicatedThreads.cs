@@ -12,7 +12,7 @@ internal sealed class DedicatedThreads : IMemberThreads
     /// <summary>The driver must not run a waiter's continuation, which would put HTTP work on its thread.</summary>
     public TaskCreationOptions CompletionOptions => TaskCreationOptions.RunContinuationsAsynchronously;
 
-    public void Start(DriverLoop driver) =>
+    public void Start(IDriverLoop driver) =>
         new Thread(driver.Run) { Name = "netcd driver", IsBackground = true }.Start();
 
     /// <summary>Avoids the thread pool, which has one thread per processor: requests would lose one of them for seconds.</summary>

@@ -11,19 +11,17 @@ namespace Netcd.Server.Driver;
 /// <param name="onFailed">Called with the exception when the member fails.</param>
 internal sealed class DriverLoop(
     MemberDriver driver, DriverInbox inbox, Snapshotter snapshots, Action<MemberStopReason> onStopped, Action<Exception> onFailed)
+    : IDriverLoop
 {
     private MemberStopReason? _stopReason;
     private bool _isFinished;
 
-    /// <summary>For the simulator, which inspects it between iterations.</summary>
     public RaftNode Node => driver.Node;
 
-    /// <summary>Whether there is work to do now.</summary>
     public bool HasWork => !_isFinished && (_stopReason is null ? driver.HasWork : !snapshots.IsSaving);
 
     private bool IsRunning => !_isFinished && _stopReason is null;
 
-    /// <summary>Runs iterations until the member stops, and waits for work in between.</summary>
     public void Run()
     {
         while (IsRunning)
@@ -45,7 +43,6 @@ internal sealed class DriverLoop(
         }
     }
 
-    /// <summary>Runs one iteration.</summary>
     public void RunIteration()
     {
         try

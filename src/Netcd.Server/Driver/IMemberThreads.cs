@@ -10,7 +10,7 @@ internal interface IMemberThreads
     TaskCreationOptions CompletionOptions { get; }
 
     /// <summary>Starts running the driver's iterations.</summary>
-    void Start(DriverLoop driver);
+    void Start(IDriverLoop driver);
 
     /// <summary>Runs background work alongside the driver. At most one item at a time per member.</summary>
     Task Run(Action work);

@@ -28,7 +28,7 @@ public sealed record ClusterStatus
     /// <summary>Whether v3 authentication is on. Null if the reporting member keeps no v3 data, and so no users.</summary>
     public bool? IsV3AuthEnabled { get; init; }
 
-    /// <inheritdoc cref="V3Components.EtcdRelease"/>
+    /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? EtcdRelease { get; init; }
 
     /// <summary>Sorted by ID.</summary>

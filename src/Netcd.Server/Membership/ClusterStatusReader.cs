@@ -1,7 +1,10 @@
+using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Progress;
 using Netcd.Raft.Roles;
+using Netcd.Server.Apply;
 using Netcd.Server.Driver;
+using Netcd.Server.Stats;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
@@ -14,7 +17,9 @@ internal sealed class ClusterStatusReader(
     RaftNode node,
     ClusterMembership membership,
     IPeerTransport peers,
-    V3Components? v3,
+    MvccReader? v3,
+    MvccCounters counters,
+    EtcdReleaseHistory etcdReleases,
     DriverInbox inbox,
     IClusterInquiry inquiry,
     Task completion)
@@ -60,11 +65,10 @@ internal sealed class ClusterStatusReader(
             Leader = node.Leader,
             Term = node.Term,
             CommitIndex = node.CommitIndex,
-            V3Revision = v3?.Revisions.CurrentRevision,
-            IsV3AuthEnabled = v3?.Revisions.Auth.IsEnabled,
-            EtcdRelease = v3?.EtcdRelease,
-            V3LeasesGranted = v3 is { Revisions.CurrentRevision: 1 }
-                && (v3.MvccCounters.GrantedLeases > 0 || v3.Revisions.Leases.List().Count > 0),
+            V3Revision = v3?.CurrentRevision,
+            IsV3AuthEnabled = v3?.Auth.IsEnabled,
+            EtcdRelease = v3 is null ? null : etcdReleases.Latest,
+            V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(
                 member => StatusOf(
                     member with { IsLearner = node.Configuration.Learners.Contains(member.Id) },

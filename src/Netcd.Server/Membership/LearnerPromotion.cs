@@ -1,5 +1,11 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Driver;
+using Netcd.Server.Proposals;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Membership;
 
@@ -8,22 +14,41 @@ public sealed class LearnerPromotion
 {
     private static readonly MembershipResult.Failed NotReady = new(MembershipFailure.LearnerNotReady);
 
-    private readonly SharedComponents _shared;
+    private readonly MemberOptions _options;
+    private readonly ClusterMembership _membership;
+    private readonly RaftProgress _raft;
+    private readonly MvccReader _v3Store;
+    private readonly IPeerTransport _peers;
+    private readonly IClusterInquiry _inquiry;
+    private readonly Proposer _proposals;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly MembershipChanges _changes;
     private readonly Lock _gate = new();
     private (MemberId Learner, Task<MembershipResult> Result)? _proposal;
 
-    internal LearnerPromotion(SharedComponents shared, MembershipChanges changes)
+    internal LearnerPromotion(
+        MemberOptions options,
+        ClusterMembership membership,
+        MembershipChanges changes,
+        RaftProgress raft,
+        MvccReader v3Store,
+        IPeerTransport peers,
+        IClusterInquiry inquiry,
+        Proposer proposals,
+        TimeProvider time,
+        ILogger logger)
     {
-        (_shared, _changes) = (shared, changes);
-        Progress = new LearnerProgress(shared.Options.ElectionTicks);
+        (_options, _membership, _changes, _raft, _v3Store) = (options, membership, changes, raft, v3Store);
+        (_peers, _inquiry, _proposals, _time, _logger) = (peers, inquiry, proposals, time, logger);
+        Progress = new LearnerProgress(options.ElectionTicks);
     }
 
     internal LearnerProgress Progress { get; }
 
-    private ClusterView Cluster => _shared.Membership.Current;
+    private ClusterView Cluster => _membership.Current;
 
-    private TimeSpan Timeout => _shared.Options.RequestTimeout;
+    private TimeSpan Timeout => _options.RequestTimeout;
 
     /// <summary>Promotes a learner. The leader gives it one election timeout to catch up.</summary>
     /// <param name="id">The learner.</param>
@@ -36,14 +61,14 @@ public sealed class LearnerPromotion
             return new MembershipResult.Failed(learner is null ? MembershipFailure.IdNotFound : MembershipFailure.NotLearner);
         }
 
-        var result = _shared.Progress.Role == RaftRole.Leader ? await PromoteAsLeaderAsync(id, cancellationToken)
+        var result = _raft.Role == RaftRole.Leader ? await PromoteAsLeaderAsync(id, cancellationToken)
             : isForwarded ? NotReady
             : await PromoteAsFollowerAsync(learner, cancellationToken);
         return Cluster.Members.GetValueOrDefault(id) is { IsLearner: false } voter ? new MembershipResult.Done(voter) : result;
     }
 
     /// <summary>Whether this member leads, and the learner is connected and has caught up.</summary>
-    internal bool IsReady(MemberId learner) => Progress.HasCaughtUp(learner) && _shared.Peers.ActiveSince(learner) is not null;
+    internal bool IsReady(MemberId learner) => Progress.HasCaughtUp(learner) && _peers.ActiveSince(learner) is not null;
 
     /// <summary>Proposes the change, or joins the proposal in flight: Raft would drop a second one.</summary>
     internal Task<MembershipResult> ProposeAsync(MemberId learner)
@@ -57,7 +82,7 @@ public sealed class LearnerPromotion
     /// <summary>Proposes the change, even if an earlier proposal has no result.</summary>
     internal Task<MembershipResult> Propose(MemberId learner)
     {
-        MemberLog.Promotes(_shared.Logger, learner);
+        MemberLog.Promotes(_logger, learner);
         var result = _changes.PromoteAsync(learner, CancellationToken.None).AsTask();
         lock (_gate)
         {
@@ -71,12 +96,12 @@ public sealed class LearnerPromotion
     {
         for (var ticks = 0; !IsReady(learner); ticks++)
         {
-            if (ticks >= _shared.Options.ElectionTicks || Cluster.Members.GetValueOrDefault(learner) is not { IsLearner: true })
+            if (ticks >= _options.ElectionTicks || Cluster.Members.GetValueOrDefault(learner) is not { IsLearner: true })
             {
                 return NotReady;
             }
 
-            await Task.Delay(_shared.Options.HeartbeatInterval, _shared.Time, cancellationToken);
+            await Task.Delay(_options.HeartbeatInterval, _time, cancellationToken);
         }
 
         return await ProposeAsync(learner).WaitAsync(cancellationToken);
@@ -85,18 +110,18 @@ public sealed class LearnerPromotion
     /// <summary>Asks the leader, which knows the learner's progress. An etcd with authentication on gives no verdict.</summary>
     private async Task<MembershipResult> PromoteAsFollowerAsync(MemberRecord learner, CancellationToken cancellationToken)
     {
-        if (Cluster.Members.GetValueOrDefault(_shared.Progress.Leader) is not { } leader)
+        if (Cluster.Members.GetValueOrDefault(_raft.Leader) is not { } leader)
         {
             return NotReady;
         }
 
         foreach (var url in leader.PeerUrls)
         {
-            switch (await _shared.Inquiry.RequestPromotionAsync(url, learner.Id, Timeout, cancellationToken))
+            switch (await _inquiry.RequestPromotionAsync(url, learner.Id, Timeout, cancellationToken))
             {
                 case true:
-                    MemberLog.PromotedOnRequest(_shared.Logger, leader.Id, learner.Id);
-                    await _shared.Proposals.ConfirmLeadershipAsync(cancellationToken); // The response lists this member's view.
+                    MemberLog.PromotedOnRequest(_logger, leader.Id, learner.Id);
+                    await _proposals.ConfirmLeadershipAsync(cancellationToken); // The response lists this member's view.
                     return new MembershipResult.Done(learner with { IsLearner = false });
                 case false:
                     return NotReady;
@@ -109,22 +134,22 @@ public sealed class LearnerPromotion
     /// <summary>Checks that the learner has applied the entry that it proposed at its start, and this member's v3 revision.</summary>
     private async Task<bool> HasCaughtUpAsync(MemberRecord learner, CancellationToken cancellationToken)
     {
-        if (await _shared.Proposals.ConfirmLeadershipAsync(cancellationToken) is not null)
+        if (await _proposals.ConfirmLeadershipAsync(cancellationToken) is not null)
         {
             return false;
         }
 
-        if (learner.Id == _shared.Id)
+        if (learner.Id == _membership.Id)
         {
             return true;
         }
 
-        var (clusterId, revision) = (_shared.Membership.ClusterId, _shared.State.Revisions.CurrentRevision);
-        foreach (var url in learner.PeerUrls.Where(_ => _shared.Peers.ActiveSince(learner.Id) is not null))
+        var (clusterId, revision) = (_membership.ClusterId, _v3Store.CurrentRevision);
+        foreach (var url in learner.PeerUrls.Where(_ => _peers.ActiveSince(learner.Id) is not null))
         {
-            if (await _shared.Inquiry.GetMembersAsync(url, Timeout, cancellationToken) is { } view
+            if (await _inquiry.GetMembersAsync(url, Timeout, cancellationToken) is { } view
                 && view.Members.Any(member => member.Id == learner.Id && !member.ClientUrls.IsEmpty)
-                && await _shared.Inquiry.GetHashAsync(url, clusterId, revision: 0, Timeout, cancellationToken) is { } hash
+                && await _inquiry.GetHashAsync(url, clusterId, revision: 0, Timeout, cancellationToken) is { } hash
                 && hash.Revision >= revision)
             {
                 return true;

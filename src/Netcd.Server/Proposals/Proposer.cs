@@ -19,7 +19,7 @@ public sealed class Proposer
     private readonly RaftProgress _progress;
     private readonly SteadyClock _clock;
     private readonly Task _clockSynchronized;
-    private readonly RaftLogWriter _log;
+    private readonly Func<bool> _isDiskFull;
     private readonly PeerCapabilities _capabilities;
 
     /// <param name="inbox">Queues proposals for the driver.</param>
@@ -29,7 +29,7 @@ public sealed class Proposer
     /// <param name="progress">Reports whether this member is the leader.</param>
     /// <param name="clock">The clock for key expiry.</param>
     /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
-    /// <param name="log">Reports whether the disk is full.</param>
+    /// <param name="isDiskFull">Reports whether the disk is full.</param>
     /// <param name="capabilities">Checks that all members support v3 requests.</param>
     internal Proposer(
         DriverInbox inbox,
@@ -39,11 +39,12 @@ public sealed class Proposer
         RaftProgress progress,
         SteadyClock clock,
         Task clockSynchronized,
-        RaftLogWriter log,
+        Func<bool> isDiskFull,
         PeerCapabilities capabilities)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
-        (_progress, _clock, _clockSynchronized, _log, _capabilities) = (progress, clock, clockSynchronized, log, capabilities);
+        (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
+        _capabilities = capabilities;
     }
 
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
@@ -69,7 +70,7 @@ public sealed class Proposer
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
     {
-        if (_log.IsDiskFull)
+        if (_isDiskFull())
         {
             return _pending.Reject(ProposalResult.NoSpace);
         }
@@ -126,7 +127,7 @@ public sealed class Proposer
             return new ProposalResult.Malformed(defect);
         }
 
-        if (_log.IsDiskFull)
+        if (_isDiskFull())
         {
             return _pending.Reject(ProposalResult.NoSpace);
         }

@@ -18,7 +18,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly Action _afterIteration;
     private readonly Action _midIteration;
-    private DriverLoop? _driver;
+    private IDriverLoop? _driver;
     private bool _isInIteration;
     private TimeSpan _busyUntil;
     private TimeSpan _frozenUntil;
@@ -44,11 +44,11 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
     /// <summary>The disk time spent so far in the current iteration. A message sent now is delayed by this much.</summary>
     public TimeSpan DiskTime { get; private set; }
 
-    public DriverLoop? Driver => _driver;
+    public IDriverLoop? Driver => _driver;
 
     public TaskCreationOptions CompletionOptions => TaskCreationOptions.None;
 
-    public void Start(DriverLoop driver) => _driver = driver;
+    public void Start(IDriverLoop driver) => _driver = driver;
 
     public Task Run(Action work)
     {
@@ -171,7 +171,7 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
         }
     }
 
-    private void RunIteration(DriverLoop driver)
+    private void RunIteration(IDriverLoop driver)
     {
         DiskTime = TimeSpan.Zero;
         _isInIteration = true;

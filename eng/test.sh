@@ -26,7 +26,8 @@ run_tests() { # niceness, options of dotnet test
 status=0
 if [ "${1:-}" = --quick ]; then
     shift
-    dotnet build eng/tests.proj --configuration Release --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
+    dotnet restore netcd.slnx --verbosity quiet
+    dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
     # Left out: whole servers, crashes at each place of a file, and bugs that the simulator has to find.
     export NETCD_QUICK=1

@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Server.Proposals;
+using Netcd.Server.Entries;
 
 namespace Netcd.Benchmarks;
 

@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Benchmarks;
 

@@ -1,8 +1,8 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Store;
-using Netcd.Store.Events;
-using Netcd.Store.Json;
-using Netcd.Store.Tree;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Json;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Benchmarks;
 

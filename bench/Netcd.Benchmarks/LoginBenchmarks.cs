@@ -1,6 +1,7 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Server.Auth;
-using Netcd.Store;
+using Netcd.Server.Admission;
+using Netcd.Server.V2.Auth;
+using Netcd.Store.V2;
 
 namespace Netcd.Benchmarks;
 
@@ -8,25 +9,25 @@ namespace Netcd.Benchmarks;
 [MemoryDiagnoser]
 public class LoginBenchmarks
 {
-    private readonly AuthRecords _records;
+    private readonly V2AuthRecords _records;
     private readonly PasswordAuthenticator _passwords;
 
     public LoginBenchmarks()
     {
         var store = new V2Store();
-        Put(AuthKeys.Enabled, "true"u8);
-        Put(AuthKeys.Users.Append("alice"u8), AuthJson.ToStoredJson(new AuthUser
+        Put(V2AuthKeys.Enabled, "true"u8);
+        Put(V2AuthKeys.Users.Append("alice"u8), V2AuthJson.ToStoredJson(new UserAccount
         {
             Name = "alice",
             PasswordHash = PasswordHash.Create("wonderland"u8),
             Roles = ["app"],
         }));
-        Put(AuthKeys.Roles.Append("app"u8), AuthJson.ToStoredJson(new AuthRole
+        Put(V2AuthKeys.Roles.Append("app"u8), V2AuthJson.ToStoredJson(new V2Role
         {
             Name = "app",
-            Permissions = new KeyPermissions { Read = ["/bench/*"], Write = ["/bench/*"] },
+            Permissions = new V2KeyPermissions { Read = ["/bench/*"], Write = ["/bench/*"] },
         }));
-        _records = new AuthRecords(store);
+        _records = new V2AuthRecords(store);
         _passwords = new PasswordAuthenticator(_records, TimeProvider.System);
 
         void Put(KeyPath path, ReadOnlySpan<byte> value) =>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using BenchmarkDotNet.Attributes;
-using Netcd.Api.Keys;
+using Netcd.Api.V2.Keys;
 using Netcd.Http.Forms;
 using Netcd.Http.Requests;
 

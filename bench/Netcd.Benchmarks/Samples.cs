@@ -1,7 +1,7 @@
 using System.Text;
 using Netcd.Raft.Log;
-using Netcd.Server.Proposals;
-using Netcd.Store;
+using Netcd.Server.Entries;
+using Netcd.Store.V2;
 
 namespace Netcd.Benchmarks;
 

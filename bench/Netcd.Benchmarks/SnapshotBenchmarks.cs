@@ -1,6 +1,6 @@
 using System.Buffers;
 using BenchmarkDotNet.Attributes;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Benchmarks;
 

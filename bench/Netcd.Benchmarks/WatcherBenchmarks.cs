@@ -1,7 +1,7 @@
 using BenchmarkDotNet.Attributes;
-using Netcd.Store;
-using Netcd.Store.Events;
-using Netcd.Store.Watching;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Watching;
 
 namespace Netcd.Benchmarks;
 

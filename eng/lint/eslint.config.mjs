@@ -1,7 +1,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const browserFiles = ['src/Netcd.Console/Web/**'];
+const browserFiles = ['src/internal/Netcd.Console/Web/**'];
 
 export default [
   js.configs.recommended,

@@ -1,17 +1,17 @@
 using System.Collections;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Diagnosis;
-using Netcd.Ctl.Keys;
-using Netcd.Ctl.Members;
-using Netcd.Ctl.Migration;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Recovery;
-using Netcd.Ctl.Subtrees;
-using Netcd.Ctl.Usage;
-using Netcd.Ctl.Users;
+using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Migration;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Tools.Subtrees;
+using Netcd.Ctl.Tools.Usage;
+using Netcd.Ctl.V2.Keys;
+using Netcd.Ctl.V2.Members;
+using Netcd.Ctl.V2.Users;
+using Netcd.Ctl.V2.Watching;
 using Netcd.Ctl.V3;
-using Netcd.Ctl.Watching;
 
 namespace Netcd.Ctl;
 
@@ -23,10 +23,10 @@ internal static class Program
 
     private static readonly Command[] Commands =
     [
-        RecoveryCommands.Backup, HealthCommand.Command, .. KeyCommands.All, .. WatchCommands.All,
-        MemberCommands.Group, UserCommands.Group, RoleCommands.Group, AuthToggleCommands.Group,
+        RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
+        V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command, HealthCommand.EndpointGroup,
+        DiskUsageCommand.Command, MigrateCommand.Command, V2HealthCommand.EndpointGroup,
     ];
 
     private static async Task<int> Main(string[] args)
@@ -39,7 +39,7 @@ internal static class Program
         var name = Path.GetFileNameWithoutExtension(ProcessCommandLine.InvokedAs()) is ("etcdctl" or "etcdutl") and var link
             ? link
             : "netcdctl";
-        return await RunAsync(name, arguments, console, Variables()).ConfigureAwait(false);
+        return await RunAsync(name, arguments, console, Variables());
     }
 
     /// <summary>Runs a command line and returns the exit code.</summary>
@@ -48,12 +48,12 @@ internal static class Program
     {
         try
         {
-            return await DispatchAsync(name, arguments, console, variables).ConfigureAwait(false);
+            return await DispatchAsync(name, arguments, console, variables);
         }
         catch (CommandException problem)
         {
-            await console.Output.FlushAsync().ConfigureAwait(false);
-            await console.Errors.WriteLineAsync(problem.Message).ConfigureAwait(false);
+            await console.Output.FlushAsync();
+            await console.Errors.WriteLineAsync(problem.Message);
             return problem.ExitCode;
         }
     }
@@ -63,7 +63,7 @@ internal static class Program
     {
         if (name == "etcdutl")
         {
-            return await new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables).ConfigureAwait(false);
+            return await new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables);
         }
 
         Command[] v2 = [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
@@ -71,7 +71,7 @@ internal static class Program
         var (command, isV3, notice) = new ApiSelector(v2, v3).Select(arguments, variables);
         if (isV3)
         {
-            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables).ConfigureAwait(false);
+            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };
@@ -89,11 +89,11 @@ internal static class Program
         };
         try
         {
-            return await tool.RunAsync(arguments, console, variables).ConfigureAwait(false);
+            return await tool.RunAsync(arguments, console, variables);
         }
         catch (V2NotServedException)
         {
-            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables).ConfigureAwait(false);
+            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
         }
     }
 

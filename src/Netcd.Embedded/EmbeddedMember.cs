@@ -6,7 +6,7 @@ using Netcd.Host;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Server;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Embedded;
 

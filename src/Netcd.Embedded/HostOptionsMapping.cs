@@ -3,9 +3,7 @@ using Netcd.Api;
 using Netcd.Api.V3;
 using Netcd.Host;
 using Netcd.Host.Tls;
-using Netcd.Server;
-using Netcd.Server.Compaction;
-using Netcd.Server.Membership;
+using Netcd.Server.Options;
 
 namespace Netcd.Embedded;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Server;
+using Netcd.Server.Time;
 using Netcd.Testing.Links;
 using Netcd.Testing.Time;
 

@@ -15,9 +15,9 @@ using Netcd.Platform;
 using Netcd.Proxying;
 using Netcd.Rejoining;
 using Netcd.Server;
-using Netcd.Server.Apply;
-using Netcd.Server.Auth;
-using Netcd.Server.Startup;
+using Netcd.Server.Entries;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.V2.Auth;
 using Netcd.Telemetry;
 using Netcd.Tls;
 
@@ -292,7 +292,7 @@ internal sealed class NetcdProcess : IDisposable
 
     private void WriteReady(Member member)
     {
-        if (AuthRecords.IsEnabledIn(member.Store))
+        if (V2AuthRecords.IsEnabledIn(member.V2Store))
         {
             HostLog.AuthIsOn(_logger);
         }

@@ -20,7 +20,7 @@ public sealed class LintTests : IDisposable
     [InlineData("tests/new.py", "import os\n", "flake8")]
     [InlineData("eng/new.py", MistypedPython, "mypy")]
     [InlineData("tests/new.js", "const unused = 1;\n", "eslint")]
-    [InlineData("src/Netcd.Console/Web/new.js", MistypedJavaScript, "tsc")]
+    [InlineData("src/internal/Netcd.Console/Web/new.js", MistypedJavaScript, "tsc")]
     public async Task A_bad_new_file_fails_its_check(string path, string text, string check)
     {
         Write(path, text);
@@ -36,8 +36,8 @@ public sealed class LintTests : IDisposable
     {
         Write("eng/run.sh", UnquotedShell);
         Write("eng/first-methods.py", MistypedPython);
-        Write("src/Netcd.Console/Web/start.js", MistypedJavaScript);
-        Write("src/Netcd.Console/Web/new.js", "import { half } from './start.js';\ndocument.title = String(half);\n");
+        Write("src/internal/Netcd.Console/Web/start.js", MistypedJavaScript);
+        Write("src/internal/Netcd.Console/Web/new.js", "import { half } from './start.js';\ndocument.title = String(half);\n");
         Write("tests/new.py", MistypedPython);
         Write("tests/new.js", MistypedJavaScript);
 

@@ -8,6 +8,9 @@ internal sealed record Project(string Name, string Folder, string[] References, 
     /// <summary>The namespace of the files in the project's folder: its name, unless the project file sets another.</summary>
     public string RootNamespace { get; private init; } = Name;
 
+    /// <summary>The full paths of the files outside its folder that the project compiles. They may have wildcards.</summary>
+    public string[] LinkedFiles { get; private init; } = [];
+
     public bool IsSource => Path.GetRelativePath(Repository.Root, Folder).StartsWith("src", StringComparison.Ordinal);
 
     public IEnumerable<string> SourceFiles =>
@@ -25,6 +28,12 @@ internal sealed record Project(string Name, string Folder, string[] References, 
             [.. Included(document, "PackageReference")])
         {
             RootNamespace = document.Descendants("RootNamespace").FirstOrDefault()?.Value ?? name,
+            LinkedFiles =
+            [
+                .. from item in Included(document, "Compile")
+                   from file in item.Split(';')
+                   select Path.GetFullPath(file, Path.GetDirectoryName(path) ?? Repository.Root),
+            ],
         };
     }
 

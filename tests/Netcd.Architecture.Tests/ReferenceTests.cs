@@ -18,7 +18,7 @@ public sealed class ReferenceTests
         ["Netcd.Client.V3"] = [],
 
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
-        ["Netcd.Store"] = ["Netcd.GoText"],
+        ["Netcd.Store.V2"] = ["Netcd.GoText"],
         ["Netcd.Mvcc"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText"],
         ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Platform"],
@@ -26,7 +26,7 @@ public sealed class ReferenceTests
 
         // Level 2: one member, without HTTP.
         ["Netcd.Server"] =
-            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport", "Netcd.Platform"],
+            ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Transport", "Netcd.Platform"],
 
         // The web console, which works with any API server.
         ["Netcd.Console"] = ["Netcd.Http"],
@@ -34,19 +34,19 @@ public sealed class ReferenceTests
         // Level 3: the HTTP API.
         ["Netcd.Api"] =
         [
-            "Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
+            "Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
             "Netcd.Platform",
         ],
 
         // The tools for a cluster from outside, and for data directories, whose log they replay with the server's applier.
         ["Netcd.Ctl"] =
         [
-            "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store", "Netcd.Disk",
+            "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Disk",
             "Netcd.Server", "Netcd.Platform", "Netcd.Srv",
         ],
 
         // The v3 API.
-        ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
+        ["Netcd.Api.V3"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server"],
 
         // Level 4: ports, TLS and the wiring of one member.
         ["Netcd.Host"] = ["Netcd.Raft", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3"],
@@ -54,7 +54,7 @@ public sealed class ReferenceTests
         // Level 5: a member for other programs, and what stands on it. They are packages, as Netcd.Client is.
         ["Netcd.Embedded"] =
         [
-            "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
+            "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
             "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire", "Netcd.Platform",
         ],
         ["Netcd.Extensions.Configuration"] = ["Netcd.Client", "Netcd.Client.V3"],
@@ -66,7 +66,7 @@ public sealed class ReferenceTests
         // The executable.
         ["Netcd"] =
         [
-            "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
+            "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
             "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
             "Netcd.Srv",
         ],
@@ -86,6 +86,21 @@ public sealed class ReferenceTests
             from reference in project.References
             where !Allowed.GetValueOrDefault(project.Name, []).Contains(reference)
             select $"{project.Name} must not reference {reference}");
+
+    [Fact]
+    public void A_project_links_no_file_of_another_project()
+    {
+        var linked = Repository.Projects.Where(project => project.IsSource).SelectMany(project => project.LinkedFiles).ToArray();
+
+        Assert.NotEmpty(linked);
+        Assert.All(linked, file => Assert.Equal(Repository.SharedSource, Path.GetDirectoryName(file)));
+    }
+
+    [Fact]
+    public void Only_what_users_get_lies_directly_in_src() =>
+        Assert.All(Repository.Projects.Where(project => project.IsSource), project => Assert.Equal(
+            project.Name is "Netcd" or "Netcd.Ctl" || File.Exists(Path.Combine(project.Folder, "PACKAGE.md")) ? "src" : "internal",
+            Path.GetFileName(Path.GetDirectoryName(project.Folder))));
 
     [Fact]
     public void Every_product_project_is_assigned_to_a_layer() =>

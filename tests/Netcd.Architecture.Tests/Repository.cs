@@ -16,6 +16,9 @@ internal static class Repository
             .OrderBy(project => project.Name, StringComparer.Ordinal),
     ];
 
+    /// <summary>The files that several projects compile, because the client packages reference no other assembly of netcd.</summary>
+    public static string SharedSource { get; } = Path.Combine(Root, "src", "internal", "SharedSource");
+
     /// <summary>Returns whether a path is inside a build output folder.</summary>
     public static bool IsBuildOutput(string path) =>
         Path.GetRelativePath(Root, path).Split('/', '\\').Any(part => part is "bin" or "obj" or "artifacts");

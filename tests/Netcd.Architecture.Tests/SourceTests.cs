@@ -6,7 +6,8 @@ namespace Netcd.Architecture.Tests;
 /// <summary>Rules for C# source that the compiler and the formatter do not enforce.</summary>
 public sealed partial class SourceTests
 {
-    private static readonly string[] Files = [.. Repository.Projects.SelectMany(static project => project.SourceFiles)];
+    private static readonly string[] Files =
+        [.. Repository.Projects.SelectMany(static project => project.SourceFiles), .. Directory.GetFiles(Repository.SharedSource, "*.cs")];
 
     /// <summary>Raw string literals are exempt: they hold exact bytes, which a line break would change.</summary>
     [Fact]

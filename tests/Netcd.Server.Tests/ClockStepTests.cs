@@ -1,4 +1,5 @@
-using Netcd.Store.Events;
+using Netcd.Server.Time;
+using Netcd.Store.V2.Events;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests;

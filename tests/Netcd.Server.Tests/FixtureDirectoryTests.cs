@@ -4,9 +4,11 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Files;
 using Netcd.Raft;
-using Netcd.Server.Auth;
-using Netcd.Store;
-using Netcd.Store.Json;
+using Netcd.Server.Admission;
+using Netcd.Server.Options;
+using Netcd.Server.Time;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Json;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Network;
 
@@ -27,11 +29,11 @@ public class FixtureDirectoryTests
         await using var member = await StartAsync(options);
 
         var index = ulong.Parse(before.GetProperty("final_headers").GetProperty("X-Etcd-Index").GetString()!);
-        Assert.Equal(index + 1, member.Store.CurrentIndex); // The restart published the member's attributes.
+        Assert.Equal(index + 1, member.V2Store.CurrentIndex); // The restart published the member's attributes.
         Assert.Equal(before.GetProperty("cluster_id").GetString(), member.ClusterId.ToString());
         Assert.Equal(Dialect.Etcd23, member.Dialect);
         Assert.Equal("2.3.0", member.Cluster.Version);
-        Assert.Equal("true"u8.ToArray(), member.Store.Peek(KeyPath.Parse("/2/enabled"))?.Value);
+        Assert.Equal("true"u8.ToArray(), member.V2Store.Peek(KeyPath.Parse("/2/enabled"))?.Value);
         var recorded = before.GetProperty("members").GetProperty("body").GetProperty("members")[0];
         Assert.Equal(recorded.GetProperty("id").GetString(), Assert.Single(member.Cluster.Members.Values).Id.ToString());
         var expected = JsonNode.Parse(before.GetProperty("keys").GetProperty("body").GetRawText());
@@ -102,12 +104,12 @@ public class FixtureDirectoryTests
 
     private static void AssertUsers(Member member, bool isExpected)
     {
-        Assert.Equal(isExpected, member.AuthRecords.IsEnabled);
+        Assert.Equal(isExpected, member.V2AuthRecords.IsEnabled);
         if (isExpected)
         {
-            Assert.True(PasswordHash.Verify("secret"u8, member.AuthRecords.FindUser("root"u8)!.User.PasswordHash));
-            Assert.True(PasswordHash.Verify("wonder"u8, member.AuthRecords.FindUser("al"u8)!.User.PasswordHash));
-            Assert.NotNull(member.AuthRecords.FindRole("app"u8));
+            Assert.True(PasswordHash.Verify("secret"u8, member.V2AuthRecords.FindUser("root"u8)!.User.PasswordHash));
+            Assert.True(PasswordHash.Verify("wonder"u8, member.V2AuthRecords.FindUser("al"u8)!.User.PasswordHash));
+            Assert.NotNull(member.V2AuthRecords.FindRole("app"u8));
         }
     }
 
@@ -124,7 +126,7 @@ public class FixtureDirectoryTests
     private static JsonNode? ListAllKeys(Member member)
     {
         var output = new ArrayBufferWriter<byte>();
-        var root = Assert.IsType<V2GetResult.Found>(member.Store.Get(KeySpaces.Client));
+        var root = Assert.IsType<V2GetResult.Found>(member.V2Store.Get(KeySpaces.Client));
         V2ResponseJson.WriteGet(output, root.Node, recursive: true, TimeProvider.System.NowNs());
         return JsonNode.Parse(output.WrittenSpan);
     }

@@ -1,6 +1,8 @@
 using Netcd.Raft.Roles;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Store.Events;
+using Netcd.Server.Time;
+using Netcd.Store.V2.Events;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
 
@@ -18,7 +20,7 @@ public class MemberTests
 
         Assert.Equal("8e9e05c52164694d", member.Id.ToString());
         Assert.Equal("cdf818194e3a8c32", member.ClusterId.ToString());
-        Assert.Equal(3UL, member.Store.CurrentIndex); // Membership, attributes, version.
+        Assert.Equal(3UL, member.V2Store.CurrentIndex); // Membership, attributes, version.
         Assert.Equal(4UL, member.Progress.CommitIndex); // Plus the empty entry that starts the term.
         Assert.Equal(2UL, member.Progress.Term);
         Assert.Equal(RaftRole.Leader, member.Progress.Role);
@@ -61,7 +63,7 @@ public class MemberTests
         await running.RestartAsync();
 
         Assert.Equal("bar", running.Read("/foo"));
-        Assert.Equal(5UL, running.Member.Store.CurrentIndex);
+        Assert.Equal(5UL, running.Member.V2Store.CurrentIndex);
         Assert.Equal(3UL, running.Member.Progress.Term);
     }
 
@@ -92,7 +94,7 @@ public class MemberTests
         Assert.Contains(disk.List("/data/member/snap"), file => file.EndsWith(".snap", StringComparison.Ordinal));
         Assert.Equal("49", running.Read("/k/49"));
         Assert.Equal("0", running.Read("/k/0"));
-        Assert.Equal(54UL, running.Member.Store.CurrentIndex);
+        Assert.Equal(54UL, running.Member.V2Store.CurrentIndex);
         Assert.Equal("default", Assert.Single(running.Member.Cluster.Members.Values).Name);
         Assert.Equal("3.4.0", running.Member.Cluster.Version);
     }
@@ -140,7 +142,7 @@ public class MemberTests
         await using var restarted = await RunningMember.StartAsync(disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options);
 
         Assert.Equal(3, running.Log.Count("start to snapshot")); // The 1st, the 3rd and the 7th or 8th.
-        Assert.Equal(1 + Puts, restarted.Member.V3.Revisions.CurrentRevision);
+        Assert.Equal(1 + Puts, restarted.Member.V3.Store.CurrentRevision);
     }
 
     [Fact]

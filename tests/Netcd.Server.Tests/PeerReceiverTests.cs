@@ -2,9 +2,10 @@ using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Server.Cluster;
 using Netcd.Server.Driver;
-using Netcd.Server.Membership;
-using Netcd.Store;
+using Netcd.Server.Proposals;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests;
 

@@ -1,8 +1,10 @@
 using Netcd.Disk.Files;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Events;
-using Netcd.Store.Watching;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Network;
@@ -74,14 +76,14 @@ internal sealed class RunningMember : IAsyncDisposable
     };
 
     public string? Read(string key) =>
-        Member.Store.Peek(KeySpaces.Client.Append(System.Text.Encoding.UTF8.GetBytes(key)))?.Value is { } value
+        Member.V2Store.Peek(KeySpaces.Client.Append(System.Text.Encoding.UTF8.GetBytes(key)))?.Value is { } value
             ? System.Text.Encoding.UTF8.GetString(value)
             : null;
 
     /// <summary>Waits for the next event of a key. The watch is registered before this method returns its task.</summary>
     public async Task<StoreEvent> NextEventAsync(string key)
     {
-        var result = Member.Store.Watch(
+        var result = Member.V2Store.Watch(
             KeySpaces.Client.Append(System.Text.Encoding.UTF8.GetBytes(key)), recursive: false, stream: false, sinceIndex: 0);
         using var watcher = Assert.IsType<V2WatchResult.Watching>(result).Watcher;
         return Assert.IsType<StoreEvent>(await watcher.NextAsync(CancellationToken.None));

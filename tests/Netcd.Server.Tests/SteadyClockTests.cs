@@ -1,3 +1,4 @@
+using Netcd.Server.Time;
 using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests;

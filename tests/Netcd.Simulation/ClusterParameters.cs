@@ -1,5 +1,5 @@
 using Netcd.Raft;
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 
 namespace Netcd.Simulation;
 

@@ -1,11 +1,12 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Api.V3.Messages;
+using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Clients.V3;
 using Netcd.Simulation.Running;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Simulation;
 
@@ -37,7 +38,7 @@ internal sealed class RecoveryCheck(Simulation simulation)
 
         simulation.Checks.V3.AtEnd(Members());
 
-        simulation.Checks.Clients.AtEnd(simulation.FindLeader()!.Member!.Store);
+        simulation.Checks.Clients.AtEnd(simulation.FindLeader()!.Member!.V2Store);
     }
 
     /// <summary>Returns the hosts of the current members, running or not.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Raft.Roles;
 using Netcd.Server;
-using Netcd.Server.Membership;
+using Netcd.Server.Options;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Clients;
@@ -11,7 +11,7 @@ using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.Simulation.Runs;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Simulation;
 
@@ -126,7 +126,7 @@ internal sealed class Simulation
     /// <summary>Tells the checks of a renewal that a member receives now, if it is the leader.</summary>
     public void OnRenewal(Member member, long id)
     {
-        if (FindLeader()?.Member == member && member.V3.Revisions.Leases.TryFind(id, out var lease))
+        if (FindLeader()?.Member == member && member.V3.Store.Leases.TryFind(id, out var lease))
         {
             Checks.V3.Leases.OnRenewalAtLeader(id, Timeline.Now, TimeSpan.FromSeconds(lease.TtlSeconds));
         }

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Netcd.Client.Connections;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.V3.Connections;
 

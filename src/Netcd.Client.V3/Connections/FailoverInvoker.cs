@@ -3,9 +3,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Client.Connections;
 using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.V3.Connections;
 

@@ -1,5 +1,5 @@
-using Netcd.Client.Keeping;
 using Netcd.Client.V3.Messages;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.V3.Leases;
 

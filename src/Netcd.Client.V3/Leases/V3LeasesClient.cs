@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
-using Netcd.Client.Keeping;
 using Netcd.Client.V3.Connections;
 using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Messages;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.V3.Leases;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.Connections;
 

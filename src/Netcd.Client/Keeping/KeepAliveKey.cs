@@ -1,5 +1,6 @@
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.Keeping;
 

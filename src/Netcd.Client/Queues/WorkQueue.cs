@@ -1,6 +1,7 @@
 using Netcd.Client.Keeping;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
+using Netcd.SharedSource;
 
 namespace Netcd.Client.Queues;
 

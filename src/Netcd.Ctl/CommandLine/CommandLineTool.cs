@@ -57,7 +57,7 @@ internal sealed class CommandLineTool(
         }
 
         var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl, Notice = Notice };
-        return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call).ConfigureAwait(false);
+        return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call);
     }
 
     /// <summary>Dispatches on the first word, which names a command.</summary>
@@ -85,8 +85,8 @@ internal sealed class CommandLineTool(
         return candidates.FirstOrDefault(command => command.Matches(words[0])) switch
         {
             null => ShowTopic(candidates, path, words[0], call.Console),
-            { Subcommands.Count: > 0 } group => await RunGroupAsync(group, $"{path} {group.Name}", rest, call).ConfigureAwait(false),
-            var command => await RunCommandAsync(command, $"{path} {command.Name}", rest, call).ConfigureAwait(false),
+            { Subcommands.Count: > 0 } group => await RunGroupAsync(group, $"{path} {group.Name}", rest, call),
+            var command => await RunCommandAsync(command, $"{path} {command.Name}", rest, call),
         };
     }
 
@@ -109,7 +109,7 @@ internal sealed class CommandLineTool(
             return PrintHelp(call.Console, HelpPages.OfProgram(path, path, group.Usage, version, group.Subcommands, [Help]));
         }
 
-        return await DispatchAsync(group.Subcommands, path, () => page, values.Arguments, call).ConfigureAwait(false);
+        return await DispatchAsync(group.Subcommands, path, () => page, values.Arguments, call);
     }
 
     private async Task<int> RunCommandAsync(Command command, string path, string[] words, Invocation call)
@@ -137,12 +137,12 @@ internal sealed class CommandLineTool(
 
         if (!IsEtcdctl && !words.Contains("--"))
         {
-            await WarnOfMisplacedFlagsAsync(command, values, call).ConfigureAwait(false);
+            await WarnOfMisplacedFlagsAsync(command, values, call);
         }
 
         try
         {
-            return await command.Run(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand }).ConfigureAwait(false);
+            return await command.Run(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
         }
         catch (CommandException failure)
         {
@@ -170,7 +170,7 @@ internal sealed class CommandLineTool(
             }
         }
 
-        await call.Console.Errors.FlushAsync().ConfigureAwait(false);
+        await call.Console.Errors.FlushAsync();
     }
 
     private string PlacementAdvice(CommandFlag flag, Command command) =>

@@ -47,7 +47,7 @@ internal sealed class V3CommandLineTool(Command root)
         var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
         try
         {
-            return await path.Command.Run(call).ConfigureAwait(false);
+            return await path.Command.Run(call);
         }
         catch (NetcdV3Exception failure)
         {

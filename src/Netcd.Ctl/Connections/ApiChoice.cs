@@ -5,8 +5,8 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Keys;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.Connections;
 
@@ -36,7 +36,7 @@ internal static class ApiChoice
     };
 
     /// <summary>Notes the v3 keys at a v2 path: the key itself and, if <paramref name="isRecursive"/>, those below it.</summary>
-    public static async Task NoteV3KeysAsync(Invocation call, ClusterSession cluster, string path, bool isRecursive)
+    public static async Task NoteV3KeysAsync(Invocation call, V2Session cluster, string path, bool isRecursive)
     {
         var exact = new V3KeyRange(V3KeyRange.Prefix(path).Key, ByteString.Empty);
         V3KeyRange[] ranges = !isRecursive ? [exact] : path == "/" ? [V3KeyRange.All] : [exact, V3KeyRange.Prefix($"{path}/")];
@@ -48,11 +48,11 @@ internal static class ApiChoice
                 foreach (var range in ranges)
                 {
                     var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, CountOnly = true, Serializable = true };
-                    found.Add((await client.Keys.RangeAsync(request, stop).ConfigureAwait(false)).Count);
+                    found.Add((await client.Keys.RangeAsync(request, stop)).Count);
                 }
 
                 return found;
-            }).ConfigureAwait(false);
+            });
             if (counts?.Sum() is > 0 and var count)
             {
                 // In v3, a directory means the prefix with a slash. Only "" includes the other keys.
@@ -84,7 +84,7 @@ internal static class ApiChoice
             foreach (var range in ranges)
             {
                 var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, KeysOnly = true, Limit = NamedKeysMax };
-                var response = await client.Keys.RangeAsync(request).ConfigureAwait(false);
+                var response = await client.Keys.RangeAsync(request);
                 names.AddRange(response.Kvs.Select(key => ArgumentBytes.Decode(key.Key.Span)));
                 count += response.Count;
             }
@@ -110,11 +110,11 @@ internal static class ApiChoice
     /// <summary>Notes whether v2 has something at a v3 key or prefix.</summary>
     public static async Task NoteV2KeysAsync(Invocation call, NetcdClientOptions options, string key)
     {
-        var path = KeyInvocation.Clean(key);
+        var path = V2KeyInvocation.Clean(key);
         try
         {
             using var client = new NetcdClient(options);
-            if ((await client.Keys.GetAsync(path).ConfigureAwait(false)).Node is { IsDirectory: false } or { Nodes.Count: > 0 })
+            if ((await client.Keys.GetAsync(path)).Node is { IsDirectory: false } or { Nodes.Count: > 0 })
             {
                 Note(call, $"Only v3 keys are meant. v2 has keys at {path} too: use --api 2.");
             }

@@ -9,7 +9,7 @@ internal sealed class CurlPrinter(HttpMessageHandler next, TextWriter output) : 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = request.Content is { } content
-            ? $" -d {GoQuote.Quote(await content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false))}"
+            ? $" -d {GoQuote.Quote(await content.ReadAsByteArrayAsync(cancellationToken))}"
             : "";
         var isFile = request.Options.TryGetValue(NetcdClientOptions.SocketFile, out var file);
         var url = isFile ? $"http://{request.Headers.Host}{request.RequestUri?.PathAndQuery}" : request.RequestUri?.OriginalString;
@@ -19,6 +19,6 @@ internal sealed class CurlPrinter(HttpMessageHandler next, TextWriter output) : 
             output.Flush();
         }
 
-        return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        return await base.SendAsync(request, cancellationToken);
     }
 }

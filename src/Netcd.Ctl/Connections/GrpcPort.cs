@@ -32,13 +32,12 @@ internal sealed record GrpcPort(StatusResponse? Status, bool IsHealthy)
             return null;
         }
 
-        var (responds, status) = await SendAsync(options, (client, stop) => client.Maintenance.StatusAsync(cancellationToken: stop))
-            .ConfigureAwait(false);
+        var (responds, status) = await SendAsync(options, (client, stop) => client.Maintenance.StatusAsync(cancellationToken: stop));
         var read = new RangeRequest { Key = V3KeyCommands.BytesOf("health"), CountOnly = true };
         return !responds ? null : new GrpcPort(
             status,
             status is not { Leader: 0 } && (await SendAsync(options with { UserName = null }, (client, stop) =>
-                client.Keys.RangeAsync(read, stop)).ConfigureAwait(false)).Responds);
+                client.Keys.RangeAsync(read, stop))).Responds);
     }
 
     /// <summary>A refusal counts as a response, as in <c>etcdctl endpoint health</c>.</summary>
@@ -48,7 +47,7 @@ internal sealed record GrpcPort(StatusResponse? Status, bool IsHealthy)
     {
         try
         {
-            var response = await V3Probe.SendAsync(options, send).ConfigureAwait(false);
+            var response = await V3Probe.SendAsync(options, send);
             return (response is not null, response);
         }
         catch (NetcdV3Exception failure)

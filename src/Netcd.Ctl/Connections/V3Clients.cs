@@ -24,7 +24,7 @@ internal static class V3Clients
         Proxy = v3.Options.Proxy,
     });
 
-    public static NetcdV3ClientOptions OptionsOf(Invocation call) => OptionsOf(ClusterSession.OptionsOf(call));
+    public static NetcdV3ClientOptions OptionsOf(Invocation call) => OptionsOf(V2Session.OptionsOf(call));
 
     /// <summary>Converts v2 options. The request timeout keeps its default, because in v3 it covers all failover attempts.</summary>
     public static NetcdV3ClientOptions OptionsOf(NetcdClientOptions v2)

@@ -16,11 +16,11 @@ internal static class V3Probe
     {
         try
         {
-            return await SendOnceAsync(options with { UserName = null }, send, CancellationToken.None).ConfigureAwait(false);
+            return await SendOnceAsync(options with { UserName = null }, send, CancellationToken.None);
         }
         catch (NetcdV3Exception refused) when (options.UserName is not null && IsDenied(refused))
         {
-            return await SendOnceAsync(options, send, CancellationToken.None).ConfigureAwait(false);
+            return await SendOnceAsync(options, send, CancellationToken.None);
         }
     }
 
@@ -30,7 +30,7 @@ internal static class V3Probe
         options,
         async (client, stop) =>
         {
-            await client.LoginAsync(stop).ConfigureAwait(false);
+            await client.LoginAsync(stop);
             return client.Options;
         },
         CancellationToken.None);
@@ -38,13 +38,13 @@ internal static class V3Probe
     /// <summary>Asks for a note of a v2 command: within <c>--timeout</c>, and without a login, since failed ones are throttled.</summary>
     /// <returns>Null if there is no response.</returns>
     /// <exception cref="NetcdV3Exception">The request requires a login.</exception>
-    public static async Task<T?> PeekAsync<T>(Invocation call, ClusterSession cluster, Func<NetcdV3Client, CancellationToken, Task<T>> send)
+    public static async Task<T?> PeekAsync<T>(Invocation call, V2Session cluster, Func<NetcdV3Client, CancellationToken, Task<T>> send)
         where T : class
     {
-        using var timeout = new CancellationTokenSource(ClusterSession.TimeoutOf(call), call.Clock);
+        using var timeout = new CancellationTokenSource(V2Session.TimeoutOf(call), call.Clock);
         try
         {
-            return await SendOnceAsync(cluster.V3Options with { UserName = null }, send, timeout.Token).ConfigureAwait(false);
+            return await SendOnceAsync(cluster.V3Options with { UserName = null }, send, timeout.Token);
         }
         catch (NetcdV3Exception failure) when (!IsDenied(failure))
         {
@@ -68,7 +68,7 @@ internal static class V3Probe
         });
         try
         {
-            return await send(client, stop.Token).ConfigureAwait(false);
+            return await send(client, stop.Token);
         }
         catch (Exception failure) when (failure is OperationCanceledException or NetcdV3Exception { Status: StatusCode.Unimplemented })
         {

@@ -44,10 +44,10 @@ internal sealed class V3Session : IDisposable
         Func<string, Exception>? fail = null)
     {
         using var session = new V3Session(call, waitsForever);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         try
         {
-            session.Output.Print(result(await send(client).ConfigureAwait(false)));
+            session.Output.Print(result(await send(client)));
             return ExitCode.Success;
         }
         catch (NetcdV3Exception failure) when (fail is not null)
@@ -83,7 +83,7 @@ internal sealed class V3Session : IDisposable
         var client = CreateClient(target);
         try
         {
-            await LoginAsync(client).ConfigureAwait(false);
+            await LoginAsync(client);
             return client;
         }
         catch (NetcdV3Exception failure)
@@ -108,7 +108,7 @@ internal sealed class V3Session : IDisposable
             V3Target.Clamp(options.ConnectTimeout * options.Endpoints.Count, TimeSpan.Zero), options.Time);
         try
         {
-            await client.LoginAsync(timeout.Token).ConfigureAwait(false);
+            await client.LoginAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

@@ -27,7 +27,7 @@ internal static class ExternalCommand
         {
             using var process = Process.Start(start)!; // Null only with UseShellExecute.
             process.StandardInput.Close();
-            await process.WaitForExitAsync().ConfigureAwait(false);
+            await process.WaitForExitAsync();
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");
         }
         catch (Win32Exception failure)

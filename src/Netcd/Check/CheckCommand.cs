@@ -6,7 +6,7 @@ using Netcd.Host.Tls;
 using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Raft;
-using Netcd.Server.Storage;
+using Netcd.Server.Memory;
 using Netcd.Tls;
 
 namespace Netcd.Check;

@@ -2,10 +2,11 @@ using Netcd.Configuration;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
-using Netcd.Server.Apply;
-using Netcd.Server.Auth;
-using Netcd.Server.Startup;
-using Netcd.Store.Persistence;
+using Netcd.Server.Entries;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.V2;
+using Netcd.Server.V2.Auth;
+using Netcd.Store.V2.Persistence;
 
 namespace Netcd.Check;
 
@@ -41,7 +42,7 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
     {
         try
         {
-            return AuthRecords.IsEnabledIn(V2LogReplay.Run(log, nowNs: 0));
+            return V2AuthRecords.IsEnabledIn(V2LogReplay.Run(log, nowNs: 0));
         }
         catch (Exception failure) when (failure is V2StoreFormatException or MemberStartException or EntryNotApplicableException)
         {

@@ -1,4 +1,5 @@
-using Netcd.Server.Storage;
+using Netcd.Server.Memory;
+using Netcd.Server.V3.Quota;
 
 namespace Netcd.Check;
 

@@ -1,5 +1,5 @@
 using Netcd.Flags;
-using Netcd.Server.Corruption;
+using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
 

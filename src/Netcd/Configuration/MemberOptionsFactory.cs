@@ -2,9 +2,7 @@ using System.Collections.Immutable;
 using Netcd.Flags;
 using Netcd.Platform;
 using Netcd.Raft;
-using Netcd.Server;
-using Netcd.Server.Compaction;
-using Netcd.Server.Membership;
+using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
 

@@ -2,7 +2,7 @@ using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
 using Netcd.Logging;
-using Netcd.Server;
+using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
 

@@ -2,8 +2,8 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Flags;
-using Netcd.Store;
-using Netcd.Store.Persistence;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Persistence;
 
 namespace Netcd.Configuration;
 

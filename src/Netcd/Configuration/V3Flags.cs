@@ -1,7 +1,7 @@
 using Netcd.Api.V3;
 using Netcd.Flags;
-using Netcd.Server.Auth;
-using Netcd.Server.Compaction;
+using Netcd.Server.Admission;
+using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
 

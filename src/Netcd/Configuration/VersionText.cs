@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Platform;
 using Netcd.Raft;
-using Netcd.Server;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Configuration;
 

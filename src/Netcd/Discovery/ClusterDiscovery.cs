@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
-using Netcd.Server;
+using Netcd.Server.Options;
 using Netcd.Srv;
 
 namespace Netcd.Discovery;
@@ -10,7 +10,7 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
 {
     /// <summary>Discovers the cluster for a new member and returns its updated options.</summary>
     /// <exception cref="ClusterFullException">The cluster is full without this member.</exception>
-    /// <exception cref="Netcd.Server.Startup.MemberStartException">Discovery failed.</exception>
+    /// <exception cref="Netcd.Server.Lifecycle.MemberStartException">Discovery failed.</exception>
     public async Task<MemberOptions> JoinAsync(MemberOptions options, CancellationToken cancellationToken)
     {
         if (settings.Domain.Length > 0)
@@ -34,7 +34,7 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
     }
 
     /// <summary>Discovers the members for a new proxy and returns them in the format of <c>--initial-cluster</c>.</summary>
-    /// <exception cref="Netcd.Server.Startup.MemberStartException">Discovery failed.</exception>
+    /// <exception cref="Netcd.Server.Lifecycle.MemberStartException">Discovery failed.</exception>
     public async Task<string> FindAsync(string initialCluster, CancellationToken cancellationToken)
     {
         if (settings.Domain.Length > 0)

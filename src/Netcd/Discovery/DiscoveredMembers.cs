@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Configuration;
-using Netcd.Server.Membership;
+using Netcd.Server.Options;
 
 namespace Netcd.Discovery;
 

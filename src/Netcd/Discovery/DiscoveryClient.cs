@@ -6,9 +6,9 @@ using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Configuration;
-using Netcd.Server;
-using Netcd.Server.Membership;
-using Netcd.Server.Startup;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Discovery;
 

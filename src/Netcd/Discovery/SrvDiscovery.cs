@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Host.Ports;
-using Netcd.Server;
-using Netcd.Server.Membership;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Discovery;
 

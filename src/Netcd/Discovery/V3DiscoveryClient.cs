@@ -6,9 +6,9 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Configuration;
-using Netcd.Server;
-using Netcd.Server.Membership;
-using Netcd.Server.Startup;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Discovery;
 

@@ -16,7 +16,7 @@ internal static class PackageName
         ("Netcd.Transport", "rafthttp"),
         ("Netcd.Raft", "raft"),
         ("Netcd.Transport", "rafthttp"),
-        ("Netcd.Store", "store"),
+        ("Netcd.Store.V2", "store"),
         ("Netcd.Api", "etcdhttp"),
         ("Netcd.Http", "etcdhttp"),
         ("Netcd.Gateway", "tcpproxy"),

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Netcd.Api.Metrics;
 using Netcd.Http;
-using Netcd.Server.Instruments;
+using Netcd.Server.Counters;
 
 namespace Netcd.Proxying;
 

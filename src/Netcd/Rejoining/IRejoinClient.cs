@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Netcd.Raft;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Rejoining;
 

@@ -2,9 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Files;
-using Netcd.Server;
-using Netcd.Server.Membership;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Rejoining;
 

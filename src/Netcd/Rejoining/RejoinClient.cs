@@ -7,7 +7,7 @@ using System.Text.Json;
 using Netcd.Host.Ports;
 using Netcd.Http.Tls;
 using Netcd.Raft;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 using Netcd.Transport;
 
 namespace Netcd.Rejoining;

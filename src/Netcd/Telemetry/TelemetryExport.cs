@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Metrics;
 using Netcd.Configuration;
-using Netcd.Server.Tracing;
+using Netcd.Server.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;

@@ -59,10 +59,11 @@ public sealed class AuthEndpointTests
     {
         await using var server = await ApiServer.StartAsync();
         Assert.Equal(201, (await server.SendJsonAsync("PUT", "/v2/auth/users/u", json)).Status);
-        var user = server.Member.AuthRecords.FindUser("u"u8)?.User;
+        var user = server.Member.V2AuthRecords.FindUser("u"u8)?.User;
 
         Assert.True(
-            Server.Auth.PasswordHash.Verify(Encoding.UTF8.GetBytes(password), Assert.IsType<Server.Auth.AuthUser>(user).PasswordHash));
+            Server.Admission.PasswordHash.Verify(
+                Encoding.UTF8.GetBytes(password), Assert.IsType<Server.Admission.UserAccount>(user).PasswordHash));
     }
 
     [Theory]
@@ -101,7 +102,7 @@ public sealed class AuthEndpointTests
     {
         await using var server = await ApiServer.StartAsync();
         await server.SetUpAuthAsync();
-        var hash = server.Member.Store.Peek(Server.Auth.AuthKeys.Users)?.Child("root"u8)?.Value;
+        var hash = server.Member.V2Store.Peek(Server.V2.Auth.V2AuthKeys.Users)?.Child("root"u8)?.Value;
         Assert.NotNull(hash);
         var forged = Encoding.UTF8.GetString(hash).Replace("\"user\":\"root\"", "\"user\":\"forged\"", StringComparison.Ordinal);
         await server.SendAsync("PUT", "/v2/keys/forged", $"value={Uri.EscapeDataString(forged)}");

@@ -1,4 +1,4 @@
-using Netcd.Api.Keys;
+using Netcd.Api.V2.Keys;
 
 namespace Netcd.Api.Tests.Keys;
 

@@ -301,13 +301,13 @@ public sealed class V2KeysEndpointTests
     public async Task Each_valid_request_counts_as_a_read_of_the_auth_enabled_key()
     {
         await using var server = await ApiServer.StartAsync();
-        var before = server.Member.Store.Statistics[Netcd.Store.StoreCounter.GetsFail];
+        var before = server.Member.V2Store.Statistics[Netcd.Store.V2.StoreCounter.GetsFail];
 
         await server.SendAsync("PUT", "/v2/keys/a", "value=1");
         await server.GetAsync("/v2/keys/a");
         await server.GetAsync("/v2/keys/a?dir=x");
 
-        Assert.Equal(before + 2, server.Member.Store.Statistics[Netcd.Store.StoreCounter.GetsFail]);
+        Assert.Equal(before + 2, server.Member.V2Store.Statistics[Netcd.Store.V2.StoreCounter.GetsFail]);
     }
 
     [Fact]

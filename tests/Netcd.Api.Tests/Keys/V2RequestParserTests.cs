@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Api.Keys;
+using Netcd.Api.V2.Keys;
 
 namespace Netcd.Api.Tests.Keys;
 

@@ -72,7 +72,7 @@ public sealed class V2WatchEndpointTests
         // The first event fills the connection's buffer. The following ones fill the watcher's queue.
         await server.SendAsync("PUT", "/v2/keys/a", "value=" + new string('v', 200_000));
         var writer = server.Connect();
-        while (server.Member.Store.Statistics.Watchers > 0)
+        while (server.Member.V2Store.Statistics.Watchers > 0)
         {
             await writer.SendAsync("PUT", "/v2/keys/a", "value=1");
         }
@@ -167,11 +167,11 @@ public sealed class V2WatchEndpointTests
         var watcher = server.Connect();
         await watcher.WriteAsync("GET", "/v2/keys/a?wait=true&stream=true", form: "");
         await watcher.ReadHeadAsync();
-        Assert.Equal(1, server.Member.Store.Statistics.Watchers);
+        Assert.Equal(1, server.Member.V2Store.Statistics.Watchers);
 
         await watcher.DisconnectAsync();
 
-        Assert.Equal(0, server.Member.Store.Statistics.Watchers);
+        Assert.Equal(0, server.Member.V2Store.Statistics.Watchers);
     }
 
     [Fact]
@@ -206,7 +206,7 @@ public sealed class V2WatchEndpointTests
             Assert.Equal(SetA4, await watcher.ReadChunkAsync());
         }
 
-        Assert.Equal(0, server.Member.Store.Statistics.Watchers);
+        Assert.Equal(0, server.Member.V2Store.Statistics.Watchers);
     }
 
     [Fact]
@@ -232,6 +232,6 @@ public sealed class V2WatchEndpointTests
 
         Assert.False(sent.EndsWith("0\r\n\r\n", StringComparison.Ordinal), "A proper end would hide that events are missing.");
         Assert.InRange(received, 100, Writes - 1);
-        Assert.Equal(0, server.Member.Store.Statistics.Watchers);
+        Assert.Equal(0, server.Member.V2Store.Statistics.Watchers);
     }
 }

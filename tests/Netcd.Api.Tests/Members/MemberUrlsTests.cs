@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Api.Members;
+using Netcd.Api.V2.Members;
 
 namespace Netcd.Api.Tests.Members;
 

@@ -1,5 +1,5 @@
 using Netcd.Api.Tests.Running;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Api.Tests.Members;
 

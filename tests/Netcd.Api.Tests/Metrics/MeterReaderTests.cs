@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Text;
 using Netcd.Api.Metrics;
-using Netcd.Server.Instruments;
+using Netcd.Server.Counters;
 
 namespace Netcd.Api.Tests.Metrics;
 

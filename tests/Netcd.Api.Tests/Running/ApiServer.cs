@@ -10,7 +10,7 @@ using Netcd.Http;
 using Netcd.Http.Tls;
 using Netcd.Raft;
 using Netcd.Server;
-using Netcd.Server.Membership;
+using Netcd.Server.Options;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.RawHttp;
 using Netcd.TestKit.Time;

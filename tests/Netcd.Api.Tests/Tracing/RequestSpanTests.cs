@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Netcd.Api.Tests.Running;
-using Netcd.Server.Tracing;
+using Netcd.Server.Logging;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Api.Tests.Tracing;

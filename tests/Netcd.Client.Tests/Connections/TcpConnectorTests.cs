@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Client.Connections;
+using Netcd.SharedSource;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Client.Tests.Connections;

@@ -1,7 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Users;
+using Netcd.Ctl.V2.Users;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 
@@ -18,7 +18,7 @@ public sealed class TotalTimeoutTests
     public async Task A_slowly_typed_password_does_not_time_out(string name)
     {
         using var console = new Terminal(new SlowInput(_clock), TextWriter.Null, TextWriter.Null);
-        var command = UserCommands.Group.Subcommands.Single(command => command.Name == name);
+        var command = V2UserCommands.Group.Subcommands.Single(command => command.Name == name);
 
         var failure = await Assert.ThrowsAsync<CommandException>(
             () => command.Run(CreateCall(new ParsedFlags(command.ExtraFlags) { Arguments = ["jo"] }, console)));
@@ -30,7 +30,7 @@ public sealed class TotalTimeoutTests
     public void The_timeout_restarts_after_the_prompt()
     {
         using var console = new Terminal(new SlowInput(_clock), TextWriter.Null, TextWriter.Null);
-        using var cluster = ClusterSession.OpenWithoutSync(CreateCall(new ParsedFlags([]), console));
+        using var cluster = V2Session.OpenWithoutSync(CreateCall(new ParsedFlags([]), console));
 
         cluster.WaitForUser(console.Input.ReadByte);
         _clock.Advance(TimeSpan.FromSeconds(4));

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.Diagnosis;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Recovery;
 using Netcd.Ctl.Tests.Recovery;
+using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Netcd.Ctl.Users;
+using Netcd.Ctl.V2.Users;
 
 namespace Netcd.Ctl.Tests.Differential;
 

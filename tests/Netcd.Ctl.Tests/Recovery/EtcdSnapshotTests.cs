@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Recovery;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
 

@@ -1,4 +1,4 @@
-using Netcd.Ctl.Recovery;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.Raft.Log;
 
 namespace Netcd.Ctl.Tests.Recovery;

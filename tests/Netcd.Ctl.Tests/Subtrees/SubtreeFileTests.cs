@@ -1,4 +1,4 @@
-using Netcd.Ctl.Subtrees;
+using Netcd.Ctl.Tools.Subtrees;
 
 namespace Netcd.Ctl.Tests.Subtrees;
 

@@ -58,7 +58,7 @@ public sealed class V2EtcdctlTests
         cluster-health
         """;
 
-    private const string AuthCommands = """
+    private const string V2AuthCommands = """
         user list
         user add root:pw
         user add x:pw
@@ -103,7 +103,7 @@ public sealed class V2EtcdctlTests
 
     [Theory]
     [InlineData(Commands)]
-    [InlineData(AuthCommands)]
+    [InlineData(V2AuthCommands)]
     public async Task Every_command_prints_the_same_as_with_etcd(string commands)
     {
         using var directory = new TemporaryDirectory();

@@ -1,4 +1,4 @@
-using Netcd.Server.Auth;
+using Netcd.Server.Admission;
 using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Auth;

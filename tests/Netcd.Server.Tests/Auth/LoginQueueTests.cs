@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Netcd.Server.Auth;
+using Netcd.Server.Admission;
 
 namespace Netcd.Server.Tests.Auth;
 

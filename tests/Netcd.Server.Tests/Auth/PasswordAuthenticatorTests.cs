@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text;
-using Netcd.Server.Auth;
-using Netcd.Store;
+using Netcd.Server.Admission;
+using Netcd.Server.V2.Auth;
+using Netcd.Store.V2;
 using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Auth;
@@ -14,13 +15,13 @@ public sealed class PasswordAuthenticatorTests
 
     private readonly V2Store _store = new();
     private readonly TestClock _clock = new(new DateTimeOffset(2026, 11, 25, 0, 0, 0, TimeSpan.Zero));
-    private readonly AuthRecords _records;
+    private readonly V2AuthRecords _records;
     private readonly PasswordAuthenticator _check;
     private int _verified;
 
     public PasswordAuthenticatorTests()
     {
-        _records = new AuthRecords(_store);
+        _records = new V2AuthRecords(_store);
         _check = new PasswordAuthenticator(_records, _clock, threadsMax: 1, CountingVerify);
         Put("u", "right:pw");
     }
@@ -90,7 +91,7 @@ public sealed class PasswordAuthenticatorTests
         await CheckAsync("u", "pw");
         Put("u", "right:pw", roles: "\"root\"");
         var changed = await CheckAsync("u", "pw");
-        _store.Delete(AuthKeys.Users.Append("u"u8), directory: false, recursive: false, nowNs: 0);
+        _store.Delete(V2AuthKeys.Users.Append("u"u8), directory: false, recursive: false, nowNs: 0);
 
         Assert.True(changed.User?.IsRoot);
         Assert.Equal(2, _verified);
@@ -245,7 +246,7 @@ public sealed class PasswordAuthenticatorTests
     {
         var entered = new SemaphoreSlim(initialCount: 0);
         var gate = new SemaphoreSlim(initialCount: 0);
-        var check = new PasswordAuthenticator(new AuthRecords(_store), _clock, threadsMax: 1, (password, hash) =>
+        var check = new PasswordAuthenticator(new V2AuthRecords(_store), _clock, threadsMax: 1, (password, hash) =>
         {
             entered.Release();
             gate.Wait();
@@ -269,7 +270,7 @@ public sealed class PasswordAuthenticatorTests
         Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(password), 0, _ => default, _ => CancellationToken.None);
 
     private void Put(string name, string hash, string roles = "") => Assert.IsType<V2WriteResult.Done>(_store.Set(
-        AuthKeys.Users.Append(Encoding.UTF8.GetBytes(name)),
+        V2AuthKeys.Users.Append(Encoding.UTF8.GetBytes(name)),
         directory: false,
         Encoding.UTF8.GetBytes($$"""{"user":"{{name}}","password":"{{hash}}","roles":[{{roles}}]}"""),
         Expiration.At(0),

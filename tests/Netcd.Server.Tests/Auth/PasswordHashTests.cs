@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Server.Auth;
+using Netcd.Server.Admission;
 
 namespace Netcd.Server.Tests.Auth;
 

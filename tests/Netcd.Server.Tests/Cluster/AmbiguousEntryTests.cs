@@ -5,7 +5,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
 using static Netcd.TestKit.Fuzzing.ProtoMutation;

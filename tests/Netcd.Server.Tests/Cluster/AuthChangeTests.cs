@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Server.Auth;
+using Netcd.Server.Admission;
+using Netcd.Server.V2.Auth;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -12,7 +13,7 @@ public sealed class AuthChangeTests
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var (one, other) = (Changes(cluster["a"]), Changes(cluster["b"]));
         AssertDone(await cluster.TickUntilDoneAsync(one.CreateUserAsync(
-            new AuthUser { Name = "u", Roles = ["r1", "r2"] }, "old"u8.ToArray())));
+            new UserAccount { Name = "u", Roles = ["r1", "r2"] }, "old"u8.ToArray())));
 
         // Hashing the password is slow, and the roles change meanwhile.
         var password = one.UpdateUserAsync("u", "new"u8.ToArray(), grant: [], revoke: []);
@@ -21,7 +22,7 @@ public sealed class AuthChangeTests
         // Also makes member b catch up.
         AssertDone(await cluster.TickUntilDoneAsync(other.UpdateUserAsync("u", default, grant: ["r4"], revoke: [])));
 
-        var user = cluster["b"].AuthRecords.FindUser("u"u8)?.User ?? throw new InvalidOperationException("It is there.");
+        var user = cluster["b"].V2AuthRecords.FindUser("u"u8)?.User ?? throw new InvalidOperationException("It is there.");
         Assert.Equal(["r1", "r3", "r4"], user.Roles.AsEnumerable());
         Assert.True(PasswordHash.Verify("new"u8, user.PasswordHash));
     }
@@ -32,20 +33,20 @@ public sealed class AuthChangeTests
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         var changes = cluster.Members.Select(Changes).ToArray();
         AssertDone(await cluster.TickUntilDoneAsync(changes[0].CreateRoleAsync(
-            new AuthRole { Name = "r", Permissions = new KeyPermissions { Read = ["/secret/*"], Write = [] } })));
+            new V2Role { Name = "r", Permissions = new V2KeyPermissions { Read = ["/secret/*"], Write = [] } })));
 
         var granting = Enumerable.Range(0, 12)
-            .Select(i => changes[i % 3].UpdateRoleAsync("r", new KeyPermissions { Read = [$"/{i}"] }, revoke: null)).ToArray();
-        var revoking = changes[1].UpdateRoleAsync("r", grant: null, new KeyPermissions { Read = ["/secret/*"] });
+            .Select(i => changes[i % 3].UpdateRoleAsync("r", new V2KeyPermissions { Read = [$"/{i}"] }, revoke: null)).ToArray();
+        var revoking = changes[1].UpdateRoleAsync("r", grant: null, new V2KeyPermissions { Read = ["/secret/*"] });
         AssertDone(await cluster.TickUntilDoneAsync(revoking));
         Assert.All(await cluster.TickUntilDoneAsync(Task.WhenAll(granting)), AssertDone);
         await cluster.TickAsync(2);
 
-        var role = cluster["c"].AuthRecords.FindRole("r"u8) ?? throw new InvalidOperationException("It is there.");
+        var role = cluster["c"].V2AuthRecords.FindRole("r"u8) ?? throw new InvalidOperationException("It is there.");
         Assert.Equal(Enumerable.Range(0, 12).Select(i => $"/{i}").Order(StringComparer.Ordinal), role.Permissions.Read.AsEnumerable());
     }
 
-    private static AuthAdmin Changes(Member member) => new(member.Proposals, member.AuthRecords, NullLogger.Instance);
+    private static V2AuthAdmin Changes(Member member) => new(member.Proposals, member.V2AuthRecords, NullLogger.Instance);
 
-    private static void AssertDone<T>(AuthResult<T> result) => Assert.IsType<AuthResult<T>.Done>(result);
+    private static void AssertDone<T>(V2AuthResult<T> result) => Assert.IsType<V2AuthResult<T>.Done>(result);
 }

@@ -1,4 +1,4 @@
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -15,7 +15,7 @@ public sealed class AutoCompactionTests
         await V3ReplicationTests.PutAsync(cluster, member, "k", "2");
         var written = cluster.Clock.GetUtcNow();
 
-        await cluster.TickUntilAsync(() => member.V3.Revisions.CompactedRevision == 3, "the first value to be given up");
+        await cluster.TickUntilAsync(() => member.V3.Store.CompactedRevision == 3, "the first value to be given up");
 
         Assert.True(cluster.Clock.GetUtcNow() - written >= Period);
         Assert.Equal("2", V3ReplicationTests.Read(member, "k"));
@@ -32,8 +32,8 @@ public sealed class AutoCompactionTests
         }
 
         await cluster.TickUntilAsync(
-            () => cluster.Members.All(member => member.V3.Revisions.CompactedRevision > 0), "old revisions to be given up");
+            () => cluster.Members.All(member => member.V3.Store.CompactedRevision > 0), "old revisions to be given up");
 
-        Assert.All(cluster.Members, member => Assert.Equal(member.V3.Revisions.CurrentRevision - 2, member.V3.Revisions.CompactedRevision));
+        Assert.All(cluster.Members, member => Assert.Equal(member.V3.Store.CurrentRevision - 2, member.V3.Store.CompactedRevision));
     }
 }

@@ -3,6 +3,7 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
+using Netcd.Server.Time;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Cluster;

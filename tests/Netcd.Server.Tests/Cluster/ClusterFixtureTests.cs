@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
-using Netcd.Store;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
+using Netcd.Store.V2;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -33,7 +35,7 @@ public class ClusterFixtureTests
         Assert.All(members, member => Assert.Equal(state.GetProperty("cluster_id").GetString(), $"{member.ClusterId}"));
         Assert.All(members, member => Assert.Equal(Dialect.Etcd23, member.Dialect));
         Assert.Single(members, member => member.Progress.Role == RaftRole.Leader);
-        Assert.All(members, member => Assert.NotNull(member.Store.Peek(KeyPath.Parse("/1/_top_hidden_one1"))));
+        Assert.All(members, member => Assert.NotNull(member.V2Store.Peek(KeyPath.Parse("/1/_top_hidden_one1"))));
         Assert.Equal(urls.Keys.Order(), members[0].Cluster.Members.Values.Select(row => row.Name).Order());
 
         var removed = await StartAsync(network, fixture, "c3-removed", "http://127.0.0.1:1");

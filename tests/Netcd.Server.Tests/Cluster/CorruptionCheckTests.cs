@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Requests;
-using Netcd.Server.Corruption;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.TestKit.Logging;
 using Netcd.Wire;
 
@@ -31,7 +31,7 @@ public sealed class CorruptionCheckTests
         await cluster.TickUntilAsync(() => cluster.Members.All(member => Blamed(member).Length > 0), "the alarm");
 
         Assert.Equal([damaged.Id.Value], Blamed(leader));
-        Assert.Equal(new V3Result.Rejected(V3Error.Corrupt), ((MvccStore)leader.V3.Revisions).Compact(1));
+        Assert.Equal(new V3Result.Rejected(V3Error.Corrupt), ((MvccStore)leader.V3.Store).Compact(1));
     }
 
     [Theory]
@@ -82,7 +82,7 @@ public sealed class CorruptionCheckTests
         await cluster.TickUntilAsync(() => Blamed(leader).Length > 0, "the alarm");
 
         Assert.Equal([damaged.Id.Value], Blamed(leader));
-        Assert.Equal(leader.V3.Revisions.Hash(revision: 0, out _), damaged.V3.Revisions.Hash(revision: 0, out _));
+        Assert.Equal(leader.V3.Store.Hash(revision: 0, out _), damaged.V3.Store.Hash(revision: 0, out _));
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class CorruptionCheckTests
         var restarted = await cluster.RestartAsync(name);
         await cluster.TickAsync(100);
 
-        Assert.Empty(((MvccStore)restarted.V3.Revisions).CompactionHashes);
+        Assert.Empty(((MvccStore)restarted.V3.Store).CompactionHashes);
         Assert.Empty(Blamed(leader));
     }
 
@@ -155,7 +155,7 @@ public sealed class CorruptionCheckTests
         var cluster = await RunningCluster.BootstrapAsync(options => options with { ServesV3 = true, CorruptionChecks = checks }, names);
         cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
         await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", "v");
-        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Revisions.CurrentRevision == 2), "all to apply it");
+        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Store.CurrentRevision == 2), "all to apply it");
         return cluster;
     }
 
@@ -170,19 +170,19 @@ public sealed class CorruptionCheckTests
     }
 
     private static void WriteAround(Member member, string value) =>
-        ((MvccStore)member.V3.Revisions).Apply(MvccRequestCodec.DecodePut(V3ReplicationTests.Put("diverged", value)));
+        ((MvccStore)member.V3.Store).Apply(MvccRequestCodec.DecodePut(V3ReplicationTests.Put("diverged", value)));
 
     private static async Task CompactAsync(RunningCluster cluster, Member leader)
     {
-        var revision = leader.V3.Revisions.CurrentRevision;
+        var revision = leader.V3.Store.CurrentRevision;
         var request = new ArrayBufferWriter<byte>();
         new ProtoWriter(request).Varint(field: 1, (ulong)revision);
         await cluster.TickUntilDoneAsync(
             leader.Proposals.ProposeRequestAsync(EntryKind.Compaction, request.WrittenMemory, int.MaxValue, default).AsTask());
-        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Revisions.CompactedRevision == revision), "all");
+        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Store.CompactedRevision == revision), "all");
     }
 
-    private static ulong[] Blamed(Member member) => [.. member.V3.Revisions.Alarms.List(AlarmKind.Corrupt).Select(alarm => alarm.Member)];
+    private static ulong[] Blamed(Member member) => [.. member.V3.Store.Alarms.List(AlarmKind.Corrupt).Select(alarm => alarm.Member)];
 
     private static List<string?> Mismatches(Meter meter)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Messages;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;

@@ -2,8 +2,8 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Watching;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Watching;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -205,7 +205,7 @@ public class FailoverTests
         var leader = await cluster.LeaderAsync();
         var others = cluster.Members.Where(member => member != leader).ToArray();
         using var poll = Assert.IsType<V2WatchResult.Watching>(
-            others[0].Store.Watch(KeySpaces.Client, recursive: true, stream: false, sinceIndex: 0)).Watcher;
+            others[0].V2Store.Watch(KeySpaces.Client, recursive: true, stream: false, sinceIndex: 0)).Watcher;
         cluster.Network.Isolate(leader.Id);
         await cluster.TickUntilAsync(() => others[1].Progress.Leader != leader.Id, "the leader to be missed");
 

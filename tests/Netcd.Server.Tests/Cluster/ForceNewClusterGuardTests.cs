@@ -1,4 +1,4 @@
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -1,6 +1,8 @@
 using Netcd.Raft;
 using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
 using Netcd.Server.Membership;
+using Netcd.Server.Options;
 
 namespace Netcd.Server.Tests.Cluster;
 

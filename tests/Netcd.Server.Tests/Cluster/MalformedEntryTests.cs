@@ -1,7 +1,7 @@
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Messages;
-using Netcd.Server.Apply;
-using Netcd.Server.Compaction;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
@@ -37,7 +37,7 @@ public sealed class MalformedEntryTests
 
         await cluster.TickUntilAsync(() => cluster.Members.Count(HasOnlyThePut) == 3, "the replay");
 
-        static bool HasOnlyThePut(Member member) => member.V3.Revisions.CurrentRevision == 2 && V3ReplicationTests.Read(member, "k") == "v";
+        static bool HasOnlyThePut(Member member) => member.V3.Store.CurrentRevision == 2 && V3ReplicationTests.Read(member, "k") == "v";
     }
 
     [Fact]

@@ -1,8 +1,9 @@
 using Netcd.Raft;
 using Netcd.Raft.Roles;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -1,4 +1,4 @@
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Wire;
 
@@ -60,7 +60,7 @@ public sealed class PeerCapabilitiesTests : IAsyncLifetime
 
         var expected = $"etcdserver: not capable: member {other.Id} at {RunningCluster.UrlOf(name)} is a netcd that keeps no v3 data";
         Assert.StartsWith(expected, rejected.Cause, StringComparison.Ordinal);
-        Assert.Equal(1, leader.V3.Revisions.CurrentRevision);
+        Assert.Equal(1, leader.V3.Store.CurrentRevision);
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 using Netcd.Raft;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -43,7 +43,7 @@ public class ReplicationTests
         {
             Assert.Equal("a", RunningCluster.Read(member, "/through/a"));
             Assert.Equal("b", RunningCluster.Read(member, "/through/b"));
-            Assert.Equal(cluster["a"].Store.CurrentIndex, member.Store.CurrentIndex);
+            Assert.Equal(cluster["a"].V2Store.CurrentIndex, member.V2Store.CurrentIndex);
         }
     }
 }

@@ -3,10 +3,11 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft.Roles;
-using Netcd.Server.Membership;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Events;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
@@ -176,7 +177,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     public static string? Read(Member member, string key) =>
-        member.Store.Peek(KeySpaces.Client.Append(Encoding.UTF8.GetBytes(key)))?.Value is { } value
+        member.V2Store.Peek(KeySpaces.Client.Append(Encoding.UTF8.GetBytes(key)))?.Value is { } value
             ? Encoding.UTF8.GetString(value)
             : null;
 

@@ -1,7 +1,7 @@
 using Netcd.Raft;
-using Netcd.Server.Membership;
-using Netcd.Store;
-using Netcd.Store.Watching;
+using Netcd.Server.Cluster;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -81,12 +81,12 @@ public class SnapshotTransferTests
         await using var cluster = await FoundAsync(Dialect.Etcd34);
         var lagging = await IsolateFollowerAsync(cluster);
         await WriteAsync(cluster, EntriesKept + 300);
-        var index = lagging.Store.CurrentIndex;
+        var index = lagging.V2Store.CurrentIndex;
 
         cluster.Network.SnapshotBytesMax = 100;
         cluster.Network.Reconnect(lagging.Id);
         await cluster.TickUntilAsync(() => cluster.Network.SnapshotCount >= 3, "the snapshot to be tried again");
-        Assert.Equal(index, lagging.Store.CurrentIndex);
+        Assert.Equal(index, lagging.V2Store.CurrentIndex);
         Assert.False(lagging.Completion.IsCompleted);
 
         cluster.Network.SnapshotBytesMax = int.MaxValue;
@@ -108,7 +108,7 @@ public class SnapshotTransferTests
         await cluster.PutAsync(lagging, "/after", "y");
 
         Assert.Equal("y", RunningCluster.Read(lagging, "/after"));
-        Assert.Equal(cluster.FindLeader()!.Store.CurrentIndex, lagging.Store.CurrentIndex);
+        Assert.Equal(cluster.FindLeader()!.V2Store.CurrentIndex, lagging.V2Store.CurrentIndex);
         Assert.Equal(["a", "b", "c"], lagging.Cluster.Members.Values.Select(row => row.Name).Order());
         Assert.Contains(
             cluster.DiskOf(lagging.Statistics.Self.Name).List("/data/member/snap"),
@@ -189,7 +189,7 @@ public class SnapshotTransferTests
     {
         await using var cluster = await FoundAsync(Dialect.Etcd34);
         var lagging = await IsolateFollowerAsync(cluster);
-        var future = lagging.Store.CurrentIndex + 100_000;
+        var future = lagging.V2Store.CurrentIndex + 100_000;
         using var present = WatchAll(lagging, sinceIndex: 0);
         using var distant = WatchAll(lagging, future);
         await WriteBeyondRetentionAsync(cluster);
@@ -201,11 +201,11 @@ public class SnapshotTransferTests
         Assert.True(present.Overflowed);
         Assert.False(distant.NextAsync(CancellationToken.None).AsTask().IsCompleted);
         Assert.IsType<V2WatchResult.Refused>(
-            lagging.Store.Watch(KeySpaces.Client, recursive: true, stream: true, present.StartIndex + 1));
+            lagging.V2Store.Watch(KeySpaces.Client, recursive: true, stream: true, present.StartIndex + 1));
     }
 
     private static V2Watcher WatchAll(Member member, ulong sinceIndex) => Assert.IsType<V2WatchResult.Watching>(
-        member.Store.Watch(KeySpaces.Client, recursive: true, stream: true, sinceIndex)).Watcher;
+        member.V2Store.Watch(KeySpaces.Client, recursive: true, stream: true, sinceIndex)).Watcher;
 
     private static Task<RunningCluster> FoundAsync(Dialect dialect) => RunningCluster.BootstrapAsync(
         options => options with { Dialect = dialect, SnapshotCount = 100 }, "a", "b", "c");

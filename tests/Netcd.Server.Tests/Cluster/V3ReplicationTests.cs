@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
@@ -25,10 +25,10 @@ public sealed class V3ReplicationTests
             await PutAsync(cluster, member, "a", "1");
         }
 
-        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Revisions.CurrentRevision == 4), "all to have all");
+        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Store.CurrentRevision == 4), "all to have all");
 
-        var hashes = cluster.Members.Select(member => member.V3.Revisions.Hash(revision: 0, out _)?.Hash).Distinct();
-        Assert.Equal(leader.V3.Revisions.Hash(revision: 0, out _)?.Hash, Assert.Single(hashes));
+        var hashes = cluster.Members.Select(member => member.V3.Store.Hash(revision: 0, out _)?.Hash).Distinct();
+        Assert.Equal(leader.V3.Store.Hash(revision: 0, out _)?.Hash, Assert.Single(hashes));
         Assert.Equal("1", Read(leader, "a"));
     }
 
@@ -52,14 +52,14 @@ public sealed class V3ReplicationTests
         cluster.Network.Reconnect(lagging.Id);
         await cluster.TickUntilAsync(() => Read(lagging, "k59") == "x", "the follower to catch up");
         Assert.True(cluster.Network.SnapshotCount > 0);
-        Assert.Equal(leader.V3.Revisions.Hash(revision: 0, out _)?.Hash, lagging.V3.Revisions.Hash(revision: 0, out _)?.Hash);
+        Assert.Equal(leader.V3.Store.Hash(revision: 0, out _)?.Hash, lagging.V3.Store.Hash(revision: 0, out _)?.Hash);
 
         await cluster.CrashAsync(name, CrashKind.LoseUnsynced);
         lagging = await cluster.RestartAsync(name);
         Assert.Equal("1", Read(lagging, "early"));
         await PutAsync(cluster, lagging, "after", "y");
         Assert.Equal(
-            cluster.FindLeader()!.V3.Revisions.Hash(revision: 0, out _)?.Hash, lagging.V3.Revisions.Hash(revision: 0, out _)?.Hash);
+            cluster.FindLeader()!.V3.Store.Hash(revision: 0, out _)?.Hash, lagging.V3.Store.Hash(revision: 0, out _)?.Hash);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class V3ReplicationTests
         await cluster.StopAsync(name);
         var on = await cluster.StartAsync(name, static options => options with { ServesV3 = true });
 
-        Assert.Equal(leader.V3.Revisions.Hash(revision: 0, out _), on.V3.Revisions.Hash(revision: 0, out _));
+        Assert.Equal(leader.V3.Store.Hash(revision: 0, out _), on.V3.Store.Hash(revision: 0, out _));
     }
 
     [Fact]
@@ -123,9 +123,9 @@ public sealed class V3ReplicationTests
         await cluster.TickUntilAsync(() => second.V3.LeaseClocks.IsRunning, "its clocks to run");
         Assert.InRange(second.V3.LeaseClocks.SecondsLeft(7) ?? 0, LeaseSeconds - 1, LeaseSeconds + 1);
 
-        await cluster.TickUntilAsync(() => !second.V3.Revisions.Leases.TryFind(7, out _), "the lease to end");
+        await cluster.TickUntilAsync(() => !second.V3.Store.Leases.TryFind(7, out _), "the lease to end");
         cluster.Network.Reconnect(first.Id);
-        await cluster.TickUntilAsync(() => !first.V3.Revisions.Leases.TryFind(7, out _), "it to end everywhere");
+        await cluster.TickUntilAsync(() => !first.V3.Store.Leases.TryFind(7, out _), "it to end everywhere");
         Assert.False(first.V3.LeaseClocks.IsRunning);
     }
 
@@ -180,7 +180,7 @@ public sealed class V3ReplicationTests
     internal static string? Read(Member member, string key)
     {
         var found = Assert.IsType<V3Result.Found>(
-            member.V3.Revisions.Range(new RangeRequest(KeyRange.Of(Encoding.UTF8.GetBytes(key)))));
+            member.V3.Store.Range(new RangeRequest(KeyRange.Of(Encoding.UTF8.GetBytes(key)))));
         if (found.Keys.Count == 0)
         {
             return null;

@@ -1,9 +1,9 @@
 using System.Text;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
-using Netcd.Server.Compaction;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
 
@@ -24,9 +24,9 @@ public sealed class V3UserReplicationTests
         var name = await LeaveFollowerBehindAsync(cluster);
 
         var lagging = await cluster.RestartAsync(name);
-        await cluster.TickUntilAsync(() => lagging.V3.Revisions.Auth.Roles.Count == RoleCount, "the follower to catch up");
+        await cluster.TickUntilAsync(() => lagging.V3.Store.Auth.Roles.Count == RoleCount, "the follower to catch up");
         await cluster.CrashAsync(name, CrashKind.LoseUnsynced);
-        var store = (await cluster.RestartAsync(name)).V3.Revisions;
+        var store = (await cluster.RestartAsync(name)).V3.Store;
 
         Assert.True(cluster.Network.SnapshotCount > 0);
         await cluster.TickUntilAsync(() => store.Auth.Roles.Count == RoleCount, "the replay");
@@ -49,7 +49,7 @@ public sealed class V3UserReplicationTests
         await cluster.TickAsync(count: 2);
         cluster.Network.Status = currentStatus;
         var upgraded = await cluster.RestartAsync(name);
-        await cluster.TickUntilAsync(() => upgraded.V3.Revisions.Auth.Roles.Count == RoleCount, "the follower to catch up");
+        await cluster.TickUntilAsync(() => upgraded.V3.Store.Auth.Roles.Count == RoleCount, "the follower to catch up");
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 using Netcd.Raft.Messages;
-using Netcd.Server.Driver;
+using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Tests.Driver;
 

@@ -2,8 +2,9 @@ using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
+using Netcd.Server.Counters;
 using Netcd.Server.Driver;
-using Netcd.Server.Instruments;
+using Netcd.Server.Options;
 using Netcd.TestKit.Logging;
 using Netcd.TestKit.Time;
 

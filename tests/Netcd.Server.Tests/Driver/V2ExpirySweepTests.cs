@@ -1,5 +1,5 @@
-using Netcd.Server.Driver;
-using Netcd.Store;
+using Netcd.Server.V2;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests.Driver;
 

@@ -3,9 +3,9 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
-using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Persistence;
+using Netcd.Server.Entries;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Persistence;
 using Netcd.TestKit;
 using Netcd.Wire;
 

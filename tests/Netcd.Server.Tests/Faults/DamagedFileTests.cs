@@ -4,7 +4,7 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 

@@ -34,12 +34,12 @@ public class DiskFaultTests
 
         disk.IsFull = false;
         await running.TickUntilAsync(async () => await ProposeAsync(running, "/after") is ProposalResult.V2Applied);
-        var acknowledged = running.Member.Store.CurrentIndex;
+        var acknowledged = running.Member.V2Store.CurrentIndex;
         Assert.True(await IsHealthyAsync(running));
         await running.RestartAsync();
 
         Assert.Equal("x", running.Read("/after"));
-        Assert.Equal(acknowledged + 1, running.Member.Store.CurrentIndex);
+        Assert.Equal(acknowledged + 1, running.Member.V2Store.CurrentIndex);
     }
 
     [Fact]

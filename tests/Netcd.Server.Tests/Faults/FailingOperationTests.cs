@@ -1,6 +1,6 @@
 using Netcd.Disk.Files;
 using Netcd.Raft;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Netcd.Raft;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
 using Netcd.Wire;

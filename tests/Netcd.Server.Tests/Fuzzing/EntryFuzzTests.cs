@@ -2,9 +2,8 @@ using System.Buffers;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
-using Netcd.Server.Apply;
-using Netcd.Server.Membership;
-using Netcd.Server.Proposals;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Fuzzing;
@@ -101,8 +100,8 @@ public sealed class EntryFuzzTests
     private static byte[] V3Entry(Random random, ScriptedMember follower, bool mutatesBody)
     {
         var field = random.GetItems(random.Next(3) == 0 ? AuthKinds : [EntryKind.Put, EntryKind.Txn, EntryKind.Txn, .. StoreKinds], 1)[0];
-        var body = ValidEntries.V3Body(field, random, follower.Member.V3.Revisions.CurrentRevision);
-        var caller = new V3Identity(random.Next(4) > 0 ? "root" : "app", follower.Member.V3.Revisions.Auth.Revision);
+        var body = ValidEntries.V3Body(field, random, follower.Member.V3.Store.CurrentRevision);
+        var caller = new V3Identity(random.Next(4) > 0 ? "root" : "app", follower.Member.V3.Store.Auth.Revision);
         return V3CommandCodec.Encode(requestId: 1, field, mutatesBody ? ProtoMutation.Of(body, random, GrowthBytesMax) : body, caller)
             .ToArray();
     }
@@ -112,7 +111,7 @@ public sealed class EntryFuzzTests
     {
         var image = await member.V3.FreezeBackendAsync();
         image.Write(new ArrayBufferWriter<byte>());
-        var store = member.V3.Revisions;
+        var store = member.V3.Store;
         return $"{store.CurrentRevision} {store.Hash(revision: 0, out _)} {image.Hash()} {string.Join(',', member.V3.AlarmNames.Order())}";
     }
 }

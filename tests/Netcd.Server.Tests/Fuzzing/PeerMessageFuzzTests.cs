@@ -5,8 +5,8 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Raft.Wire;
-using Netcd.Server.Apply;
-using Netcd.Store;
+using Netcd.Server.Entries;
+using Netcd.Store.V2;
 using Netcd.TestKit;
 using Netcd.TestKit.Fuzzing;
 using Netcd.Wire;
@@ -121,7 +121,7 @@ public sealed class PeerMessageFuzzTests
     {
         await using var source = await BackendFuzzTests.FillAsync();
         ArrayBufferWriter<byte> data = new(), backend = new();
-        ((V2Store)source.Member.Store).Freeze().WriteTo(data);
+        ((V2Store)source.Member.V2Store).Freeze().WriteTo(data);
         (await source.Member.V3.FreezeBackendAsync()).Write(backend);
         var message = new Message
         {

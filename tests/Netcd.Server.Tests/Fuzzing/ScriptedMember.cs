@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;

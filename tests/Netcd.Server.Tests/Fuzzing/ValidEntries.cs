@@ -4,9 +4,9 @@ using Netcd.Mvcc.Auth;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
-using Netcd.Server.Membership;
-using Netcd.Server.Proposals;
-using Netcd.Store;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Store.V2;
 using Netcd.Wire;
 using static Netcd.TestKit.Fuzzing.ProtoMutation;
 

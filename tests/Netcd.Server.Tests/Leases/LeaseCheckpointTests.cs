@@ -1,6 +1,7 @@
 using System.Buffers;
-using Netcd.Server.Membership;
-using Netcd.Server.Proposals;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Wire;
 
@@ -107,5 +108,5 @@ public sealed class LeaseCheckpointTests
     }
 
     private static long CheckpointOf(Member member, long id) =>
-        member.V3.Revisions.Leases.TryFind(id, out var lease) ? lease.RemainingTtlSeconds : -1;
+        member.V3.Store.Leases.TryFind(id, out var lease) ? lease.RemainingTtlSeconds : -1;
 }

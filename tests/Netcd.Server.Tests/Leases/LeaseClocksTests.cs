@@ -1,6 +1,6 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Leases;
-using Netcd.Server.Leases;
+using Netcd.Server.V3.Leases;
 using Netcd.TestKit.Time;
 
 namespace Netcd.Server.Tests.Leases;

@@ -2,8 +2,8 @@ using System.Text;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
-using Netcd.Server.Membership;
-using Netcd.Store;
+using Netcd.Server.Cluster;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests.Membership;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Netcd.Raft;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Tests.Membership;
 

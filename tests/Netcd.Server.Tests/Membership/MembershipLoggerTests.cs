@@ -1,6 +1,6 @@
 using Netcd.Raft;
 using Netcd.Raft.Membership;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
 using Netcd.TestKit.Logging;
 
 namespace Netcd.Server.Tests.Membership;

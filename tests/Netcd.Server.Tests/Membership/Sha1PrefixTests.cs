@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Tests.Membership;
 

@@ -1,5 +1,5 @@
-using Netcd.Server.Proposals;
-using Netcd.Store;
+using Netcd.Server.Entries;
+using Netcd.Store.V2;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Proposals;

@@ -1,4 +1,4 @@
-using Netcd.Server.Reads;
+using Netcd.Server.V3;
 
 namespace Netcd.Server.Tests.Reads;
 

@@ -4,8 +4,9 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc;
 using Netcd.Raft.Log;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
 using Netcd.Wire;
@@ -41,7 +42,7 @@ public sealed class CarriedBucketsTests
         Assert.Superset(Carried.ToHashSet(), found.ToHashSet());
         Assert.Equal(found.Distinct(), found);
         await using var restarted = await RunningMember.StartAsync(disk);
-        Assert.False(restarted.Member.V3.Revisions.Auth.IsEnabled);
+        Assert.False(restarted.Member.V3.Store.Auth.IsEnabled);
     }
 
     [Fact]
@@ -54,7 +55,7 @@ public sealed class CarriedBucketsTests
         await replayed.Member.Published;
         await running.RestartAsync();
 
-        Assert.All([running, replayed], static member => Assert.Equal(["new"], member.Member.V3.Revisions.Auth.Roles.Keys));
+        Assert.All([running, replayed], static member => Assert.Equal(["new"], member.Member.V3.Store.Auth.Roles.Keys));
         Assert.Equal(
             ["authRevision", "new"],
             ReadDb(disk).Where(static pair => pair.Bucket.StartsWith("auth", StringComparison.Ordinal)).Select(static pair => pair.Key));
@@ -79,7 +80,7 @@ public sealed class CarriedBucketsTests
         await using var allowed = await RunningMember.StartAsync(
             disk, new MemberOptions { Name = "default", DataDirectory = "/data", AllowV3Keys = true, ServesV3 = true });
         await ProposeAsync<V3Result.Put>(allowed, EntryKind.Put, V3ReplicationTests.Put("k", "v"));
-        Assert.False(allowed.Member.V3.Revisions.Auth.IsUsed);
+        Assert.False(allowed.Member.V3.Store.Auth.IsUsed);
     }
 
     private static async Task<MemoryFileSystem> CreateDirectoryAsync()

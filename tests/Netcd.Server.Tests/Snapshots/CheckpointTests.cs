@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Files;
@@ -87,7 +88,7 @@ public sealed class CheckpointTests
         await PutAsync(forced, "b", "2");
 
         Assert.False(forced.Log.Has("discarding"), forced.Log.All);
-        Assert.Equal(3, forced.Member.V3.Revisions.CurrentRevision);
+        Assert.Equal(3, forced.Member.V3.Store.CurrentRevision);
     }
 
     [Fact]
@@ -121,7 +122,7 @@ public sealed class CheckpointTests
         await using var running = await RunningMember.StartAsync(_files, Options);
         await PutAsync(running, "a", "1");
 
-        Assert.Equal(2, running.Member.V3.Revisions.CurrentRevision);
+        Assert.Equal(2, running.Member.V3.Store.CurrentRevision);
     }
 
     private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.V3Applied>(

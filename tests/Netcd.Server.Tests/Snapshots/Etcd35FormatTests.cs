@@ -3,6 +3,7 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.Tests.Faults;
 using Netcd.TestKit.Files;

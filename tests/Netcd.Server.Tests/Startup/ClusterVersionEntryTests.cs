@@ -1,7 +1,7 @@
 using Netcd.Raft.Log;
-using Netcd.Server.Proposals;
+using Netcd.Server.Entries;
 using Netcd.Server.Startup;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests.Startup;
 

@@ -3,9 +3,11 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Server.Startup;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Tests.Startup;
 

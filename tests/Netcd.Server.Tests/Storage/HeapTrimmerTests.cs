@@ -1,4 +1,4 @@
-using Netcd.Server.Storage;
+using Netcd.Server.Memory;
 
 namespace Netcd.Server.Tests.Storage;
 

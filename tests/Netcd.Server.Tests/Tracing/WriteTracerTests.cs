@@ -1,6 +1,6 @@
 using Netcd.Raft.Log;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
-using Netcd.Server.Tracing;
 
 namespace Netcd.Server.Tests.Tracing;
 

@@ -1,4 +1,4 @@
-using Netcd.Server.Leases;
+using Netcd.Server.V3.Leases;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Faults;
 using Member = Netcd.Server.Member;
@@ -16,7 +16,7 @@ internal sealed class StaleRenewal : PlantedBug
     public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease)
     {
         var renewal = base.OnRenewal(leader, lease);
-        return leader.V3.LeaseClocks.IsRunning && leader.V3.Revisions.Leases.TryFind(lease, out var found)
+        return leader.V3.LeaseClocks.IsRunning && leader.V3.Store.Leases.TryFind(lease, out var found)
             ? new(new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: []))
             : renewal;
     }

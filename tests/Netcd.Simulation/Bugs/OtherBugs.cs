@@ -1,8 +1,8 @@
 using Netcd.Api.V3.Messages;
-using Netcd.Server.Leases;
+using Netcd.Server.V3.Leases;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
-using Netcd.Store.Events;
+using Netcd.Store.V2.Events;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Bugs;
@@ -41,7 +41,7 @@ internal sealed class LostRenewal : PlantedBug
     public override IReadOnlyList<Rule> DetectedBy => [Rule.LeasesLast];
 
     public override ValueTask<LeaseTtl?> OnRenewal(Member leader, long lease) =>
-        new(leader.V3.Revisions.Leases.TryFind(lease, out var found)
+        new(leader.V3.Store.Leases.TryFind(lease, out var found)
             ? new LeaseTtl(found.TtlSeconds, found.TtlSeconds, Keys: [])
             : LeaseTtl.NotFound);
 }

@@ -1,14 +1,14 @@
 using Netcd.Api.V3.Messages;
 using Netcd.Disk.Files;
 using Netcd.Raft.Messages;
-using Netcd.Server.Leases;
 using Netcd.Server.Proposals;
+using Netcd.Server.V3.Leases;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Disk;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
-using Netcd.Store.Events;
+using Netcd.Store.V2.Events;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Simulation.Bugs;

@@ -1,8 +1,9 @@
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Events;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
 using Netcd.TestKit.Histories;
 using ClientOperation = Netcd.Simulation.Clients.ClientOperation;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
-using Netcd.Store;
+using Netcd.Store.V2;
 using Netcd.TestKit.Histories;
 using Request = Netcd.Simulation.Clients.ClientOperation;
 

@@ -5,7 +5,7 @@ using Netcd.Raft.Roles;
 using Netcd.Server;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Simulation.Checks;
 
@@ -54,14 +54,14 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
         var (name, last) = (host.Name, SeenOf(host).StoreIndex);
         return copy =>
         {
-            var other = copy.Store.EventsAfter(0).Where(storeEvent => storeEvent.Index <= last)
+            var other = copy.V2Store.EventsAfter(0).Where(storeEvent => storeEvent.Index <= last)
                 .Select(V2EventRecord.Of).FirstOrDefault(record => history.At(record.Index) is { } known && known != record);
-            if (other is not null || copy.Store.CurrentIndex < last)
+            if (other is not null || copy.V2Store.CurrentIndex < last)
             {
                 throw new SimulationFailedException(
                     Rule.AcknowledgedWritesAreOnDisk,
                     $"{name} had applied all up to index {last} when its directory was copied; a forced new cluster from the copy "
-                        + (other is null ? $"is at {copy.Store.CurrentIndex}" : $"has {other} where {history.At(other.Index)} was"));
+                        + (other is null ? $"is at {copy.V2Store.CurrentIndex}" : $"has {other} where {history.At(other.Index)} was"));
             }
         };
     }
@@ -95,7 +95,7 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
     {
         var node = host.Process!.Driver!.Node;
         var seen = SeenOf(host);
-        ReadNewEvents(host, member.Store, node, seen);
+        ReadNewEvents(host, member.V2Store, node, seen);
         if (seen.Applied != node.AppliedIndex)
         {
             seen.Applied = node.AppliedIndex;
@@ -105,7 +105,7 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
 
     /// <summary>Compares a member's store with the other members' stores at the same applied index.</summary>
     public void CompareStore(Host host, Member member) => _stores.OnApplied(
-        host.Name, host.Process!.Driver!.Node.AppliedIndex, member.Store.CurrentIndex, member.Store.Peek(KeyPath.Root)!.Value);
+        host.Name, host.Process!.Driver!.Node.AppliedIndex, member.V2Store.CurrentIndex, member.V2Store.Peek(KeyPath.Root)!.Value);
 
     /// <summary>Records the term, vote or acknowledgement in a message before it enters the network.</summary>
     public void OnSend(SimulatedTransport from, Message message)
@@ -197,7 +197,7 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
             }
 
             NewEvent?.Invoke(record);
-            if (record.Action == Netcd.Store.Events.StoreAction.Expire)
+            if (record.Action == Netcd.Store.V2.Events.StoreAction.Expire)
             {
                 grace.OnExpired(record, AppliedSince(seen.Applied, node));
             }

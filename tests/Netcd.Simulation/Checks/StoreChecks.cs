@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Store.Tree;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Simulation.Checks;
 

@@ -1,4 +1,4 @@
-using Netcd.Store;
+using Netcd.Store.V2;
 
 namespace Netcd.Simulation.Checks;
 

@@ -1,6 +1,6 @@
 using Netcd.Server.Proposals;
-using Netcd.Store;
-using Netcd.Store.Tree;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
 using Netcd.TestKit.Histories;
 using ClientOperation = Netcd.Simulation.Clients.ClientOperation;
 
@@ -92,7 +92,7 @@ internal sealed class V2ResponseChecks(V2ReferenceHistory history, TimeSpan cloc
 
     public void OnEvent(V2EventRecord record, TimeSpan now)
     {
-        if (record.Action != Netcd.Store.Events.StoreAction.Expire)
+        if (record.Action != Netcd.Store.V2.Events.StoreAction.Expire)
         {
             return;
         }

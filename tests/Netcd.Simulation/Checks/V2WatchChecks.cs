@@ -1,5 +1,5 @@
-using Netcd.Store;
-using Netcd.Store.Events;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
 
 namespace Netcd.Simulation.Checks;
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Server;
+using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
+using Netcd.Server.Time;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
-using Netcd.Store;
+using Netcd.Store.V2;
 using Netcd.TestKit.Histories;
 
 namespace Netcd.Simulation.Clients;
@@ -95,8 +97,8 @@ internal sealed class SimulatedV2Client(
             return ResponseHandler(operation, index: null, value: null, Outcome.Unknown);
         }
 
-        var index = member.Store.CurrentIndex;
-        var node = member.Store.Peek(operation.Key);
+        var index = member.V2Store.CurrentIndex;
+        var node = member.V2Store.Peek(operation.Key);
         Simulation.Checks.Clients.OnRead(operation, index, node);
         var value = V2EventRecord.Text(node?.Value);
         return ResponseHandler(operation, index, value, node is { } found ? Outcome.Found(value!, found.ModifiedIndex) : Outcome.Missing());

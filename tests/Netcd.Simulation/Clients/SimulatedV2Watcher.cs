@@ -1,8 +1,8 @@
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
-using Netcd.Store;
-using Netcd.Store.Events;
-using Netcd.Store.Watching;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Watching;
 
 namespace Netcd.Simulation.Clients;
 
@@ -73,11 +73,11 @@ internal sealed class SimulatedV2Watcher(Simulation simulation, SimulationRandom
             return;
         }
 
-        var result = member.Store.Watch(prefix, recursive: true, stream: true, _checks.Since);
+        var result = member.V2Store.Watch(prefix, recursive: true, stream: true, _checks.Since);
         if (result is V2WatchResult.Refused)
         {
-            _checks.OnHistoryCleared(member.Store.CurrentIndex); // Like a client that rereads all keys.
-            result = member.Store.Watch(prefix, recursive: true, stream: true, _checks.Since);
+            _checks.OnHistoryCleared(member.V2Store.CurrentIndex); // Like a client that rereads all keys.
+            result = member.V2Store.Watch(prefix, recursive: true, stream: true, _checks.Since);
         }
 
         if (result is V2WatchResult.Watching { Watcher: var watcher })

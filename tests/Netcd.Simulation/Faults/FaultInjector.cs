@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Netcd.Server.Membership;
+using Netcd.Server.Cluster;
+using Netcd.Server.Options;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
 using Netcd.TestKit.Files;

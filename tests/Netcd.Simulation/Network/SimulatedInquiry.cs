@@ -1,8 +1,8 @@
 using System.Text;
 using Netcd.Raft;
 using Netcd.Server;
-using Netcd.Server.Leases;
 using Netcd.Server.Tests.Cluster;
+using Netcd.Server.V3.Leases;
 using Netcd.Simulation.Running;
 using Netcd.Transport.Inquiry;
 
@@ -28,7 +28,7 @@ internal sealed class SimulatedInquiry(
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,
         timeout,
-        static member => Encoding.UTF8.GetBytes($$"""{"v3AuthEnabled":false,"v3Revision":{{member.V3.Revisions.CurrentRevision}}}"""));
+        static member => Encoding.UTF8.GetBytes($$"""{"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}"""));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> SendLeaseRequestAsync(

@@ -1,13 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Server;
+using Netcd.Server.Entries;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Proposals;
-using Netcd.Server.Startup;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Disk;
 using Netcd.Simulation.Network;
-using Netcd.Store;
+using Netcd.Store.V2;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Simulation.Running;
@@ -54,7 +55,7 @@ internal sealed class ForceNewClusterCopy(Simulation simulation, Host original, 
             Run(files.Crash(crashKind, seed: 0), isForcedAgain, async restarted =>
             {
                 await restarted.Published;
-                if (restarted.Store.Peek(MarkerKey) is null)
+                if (restarted.V2Store.Peek(MarkerKey) is null)
                 {
                     Fail($"lost an acknowledged write, after {crashKind}{(isForcedAgain ? " and with the flag once more" : "")}");
                 }

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Raft;
 using Netcd.Server;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Disk;
 using Netcd.Simulation.Network;
@@ -110,7 +111,7 @@ internal sealed class Host
     /// </summary>
     public bool BackUp()
     {
-        if (Member is null or { Store.CurrentIndex: 0 })
+        if (Member is null or { V2Store.CurrentIndex: 0 })
         {
             return false;
         }

@@ -1,4 +1,4 @@
-using Netcd.Server.Driver;
+using Netcd.Server.Scheduling;
 using Netcd.Simulation.Checks;
 
 namespace Netcd.Simulation.Running;

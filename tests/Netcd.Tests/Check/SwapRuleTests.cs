@@ -1,6 +1,6 @@
 using Netcd.Check;
 using Netcd.Disk;
-using Netcd.Server.Storage;
+using Netcd.Server.Memory;
 
 namespace Netcd.Tests.Check;
 

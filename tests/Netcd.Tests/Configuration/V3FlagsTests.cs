@@ -1,6 +1,5 @@
 using Netcd.Configuration;
-using Netcd.Server;
-using Netcd.Server.Compaction;
+using Netcd.Server.Options;
 
 namespace Netcd.Tests.Configuration;
 

@@ -1,8 +1,8 @@
 using DnsClient;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Discovery;
-using Netcd.Server;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Tests.Discovery;
 

@@ -4,8 +4,8 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Rejoining;
-using Netcd.Server;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Options;
 
 namespace Netcd.Tests.Rejoining;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Configuration;
 using Netcd.Host.Ports;
 using Netcd.Rejoining;
-using Netcd.Server.Startup;
+using Netcd.Server.Lifecycle;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.Tests.Tls;

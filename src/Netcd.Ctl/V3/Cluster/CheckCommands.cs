@@ -42,15 +42,14 @@ internal static class CheckCommands
     internal static async Task<int> PerfAsync(Invocation call, Workload workload, TimeSpan duration)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var clients = await ConnectAsync(call, session, workload, quote: "'").ConfigureAwait(false);
+        var clients = await ConnectAsync(call, session, workload, quote: "'");
         var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 256, valueBytes: 1024);
         using (var timeout = new CancellationTokenSource(duration))
         {
-            await RunAsync(call, load, token => load.RunAsync(clients, long.MaxValue, workload.PutsPerSecond, token), timeout.Token)
-                .ConfigureAwait(false);
+            await RunAsync(call, load, token => load.RunAsync(clients, long.MaxValue, workload.PutsPerSecond, token), timeout.Token);
         }
 
-        await CleanUpAsync(call, session, clients[0]).ConfigureAwait(false);
+        await CleanUpAsync(call, session, clients[0]);
         var hasErrors = PrintErrors(session, load);
         var (isFast, isPrompt, isSteady) =
             (load.PutsPerSecond / workload.PutsPerSecond > 0.9, load.SlowestSeconds <= 0.5, load.DeviationSeconds <= 0.1);
@@ -65,8 +64,8 @@ internal static class CheckCommands
     internal static async Task<int> DatascaleAsync(Invocation call, Workload workload)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var clients = await ConnectAsync(call, session, workload, quote: "").ConfigureAwait(false);
-        if (await ReadMemoryAsync(session, clients[0].Options, "before").ConfigureAwait(false) is not { } before)
+        var clients = await ConnectAsync(call, session, workload, quote: "");
+        if (await ReadMemoryAsync(session, clients[0].Options, "before") is not { } before)
         {
             return V3Exit.Failure;
         }
@@ -76,10 +75,9 @@ internal static class CheckCommands
                 + $"{workload.Clients} concurrent clients].");
         var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 512, valueBytes: 512);
         var isComplete = await RunAsync(
-            call, load, token => load.RunAsync(clients, workload.Keys, double.PositiveInfinity, token), CancellationToken.None)
-            .ConfigureAwait(false);
-        var after = await ReadMemoryAsync(session, clients[0].Options, "after").ConfigureAwait(false);
-        await CleanUpAsync(call, session, clients[0]).ConfigureAwait(false);
+            call, load, token => load.RunAsync(clients, workload.Keys, double.PositiveInfinity, token), CancellationToken.None);
+        var after = await ReadMemoryAsync(session, clients[0].Options, "after");
+        await CleanUpAsync(call, session, clients[0]);
         if (PrintErrors(session, load) || after is null || !isComplete)
         {
             return V3Exit.Failure;
@@ -128,9 +126,9 @@ internal static class CheckCommands
             // Spread the clients over the endpoints.
             var (endpoints, first) = (session.Target.Endpoints, clients.Count % Math.Max(session.Target.Endpoints.Count, 1));
             var target = session.Target with { Endpoints = [.. endpoints.Skip(first), .. endpoints.Take(first)], Options = options };
-            clients.Add(await session.ConnectAsync(target).ConfigureAwait(false));
+            clients.Add(await session.ConnectAsync(target));
             var probe = new RangeRequest { Key = range.Key, RangeEnd = range.End, Limit = 1 };
-            if ((await clients[^1].Keys.RangeAsync(probe).ConfigureAwait(false)).Kvs.Count > 0)
+            if ((await clients[^1].Keys.RangeAsync(probe)).Kvs.Count > 0)
             {
                 throw V3Exit.Error(
                     V3Exit.InvalidInput,
@@ -147,7 +145,7 @@ internal static class CheckCommands
         using var stop = new CtrlCHandler(timeout);
         var progress = call.Console.IsErrorTerminal ? call.Console.Errors : TextWriter.Null;
         var running = run(stop.Token);
-        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None)).ConfigureAwait(false) != running)
+        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None)) != running)
         {
             progress.Write($"\r{load.Completed} writes");
             progress.Flush();
@@ -155,26 +153,25 @@ internal static class CheckCommands
 
         progress.Write("\r\u001b[K");
         progress.Flush();
-        await running.ConfigureAwait(false);
+        await running;
         return !stop.Token.IsCancellationRequested;
     }
 
     private static async Task CleanUpAsync(Invocation call, V3Session session, NetcdV3Client client)
     {
         var range = PrefixOf(call);
-        var revision = (await client.Keys.DeleteAsync(new() { Key = range.Key, RangeEnd = range.End })
-            .ConfigureAwait(false)).Header.Revision;
+        var revision = (await client.Keys.DeleteAsync(new() { Key = range.Key, RangeEnd = range.End })).Header.Revision;
         if (call.Flags.Switch("auto-compact"))
         {
             session.Output.Print($"Compacting with revision {revision}");
-            await client.Keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }).ConfigureAwait(false);
+            await client.Keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true });
             session.Output.Print($"Compacted with revision {revision}");
         }
 
         foreach (var endpoint in call.Flags.Switch("auto-defrag") ? session.Target.Endpoints : [])
         {
             session.Output.Print($"Defragmenting {GoStrings.Quote(endpoint)}");
-            await session.CreateClient(endpoint).Maintenance.DefragmentAsync().ConfigureAwait(false);
+            await session.CreateClient(endpoint).Maintenance.DefragmentAsync();
             session.Output.Print($"Defragmented {GoStrings.Quote(endpoint)}");
         }
     }
@@ -204,7 +201,7 @@ internal static class CheckCommands
         });
         try
         {
-            var line = (await client.Statistics.GetMetricsAsync().ConfigureAwait(false)).Split('\n')
+            var line = (await client.Statistics.GetMetricsAsync()).Split('\n')
                 .FirstOrDefault(line => line.StartsWith($"{MemoryMetric} ", StringComparison.Ordinal));
             if (double.TryParse(line?[MemoryMetric.Length..], CultureInfo.InvariantCulture, out var bytes))
             {

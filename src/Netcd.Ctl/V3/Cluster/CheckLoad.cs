@@ -46,9 +46,9 @@ internal sealed class CheckLoad(ByteString prefix, int keyBytes, int valueBytes)
                     return;
                 }
 
-                await PutAsync(client).ConfigureAwait(false);
+                await PutAsync(client);
             }
-        })).ConfigureAwait(false);
+        }));
         PutsPerSecond = Completed / clock.Elapsed.TotalSeconds;
     }
 
@@ -60,7 +60,7 @@ internal sealed class CheckLoad(ByteString prefix, int keyBytes, int valueBytes)
         var start = Stopwatch.GetTimestamp();
         try
         {
-            await client.Keys.PutAsync(new PutRequest { Key = UnsafeByteOperations.UnsafeWrap(key), Value = _value }).ConfigureAwait(false);
+            await client.Keys.PutAsync(new PutRequest { Key = UnsafeByteOperations.UnsafeWrap(key), Value = _value });
             var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
             lock (_lock)
             {

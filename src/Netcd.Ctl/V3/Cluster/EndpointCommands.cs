@@ -39,10 +39,10 @@ internal static class EndpointCommands
     /// <summary>Logs in, and returns the given endpoints or, with <c>--cluster</c>, the client URLs of all members.</summary>
     public static async Task<IReadOnlyList<string>> EndpointsAsync(V3Session session, bool isCluster)
     {
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         try
         {
-            var list = isCluster ? await client.Members.ListAsync(new() { Linearizable = true }).ConfigureAwait(false) : null;
+            var list = isCluster ? await client.Members.ListAsync(new() { Linearizable = true }) : null;
             return list is null ? session.Target.Endpoints : [.. list.Members.SelectMany(member => member.ClientURLs)];
         }
         catch (NetcdV3Exception failure)
@@ -55,10 +55,9 @@ internal static class EndpointCommands
     {
         using var session = new V3Session(call, waitsForever: false);
         var endpoints = call.Global.Switch("cluster") || session.Target.Endpoints.Count == 0
-            ? await EndpointsAsync(session, isCluster: true).ConfigureAwait(false)
+            ? await EndpointsAsync(session, isCluster: true)
             : session.Target.Endpoints;
-        var all = await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(session.CreateClient(endpoint), endpoint)))
-            .ConfigureAwait(false);
+        var all = await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(session.CreateClient(endpoint), endpoint)));
         session.Output.Print(new V3Report(output =>
         {
             output.Lines(all.Where(one => one.IsHealthy)
@@ -93,9 +92,9 @@ internal static class EndpointCommands
         long? start = null;
         try
         {
-            await V3Session.LoginAsync(client).ConfigureAwait(false);
+            await V3Session.LoginAsync(client);
             start = time.GetTimestamp();
-            await client.Keys.RangeAsync(new RangeRequest { Key = V3KeyCommands.BytesOf("health") }).ConfigureAwait(false);
+            await client.Keys.RangeAsync(new RangeRequest { Key = V3KeyCommands.BytesOf("health") });
         }
         catch (NetcdV3Exception failure)
         {
@@ -105,7 +104,7 @@ internal static class EndpointCommands
         var took = start is null ? "" : GoDuration.Format((long)time.GetElapsedTime(start.Value).TotalNanoseconds);
         try
         {
-            if (error.Length == 0 && await client.Maintenance.AlarmAsync(new()).ConfigureAwait(false) is { Alarms: [_, ..] alarms })
+            if (error.Length == 0 && await client.Maintenance.AlarmAsync(new()) is { Alarms: [_, ..] alarms })
             {
                 error = $"Active Alarm(s): {string.Concat(alarms.Select(alarm => $"{MaintenanceCommands.NameOf(alarm.Alarm)} "))}";
             }
@@ -121,7 +120,7 @@ internal static class EndpointCommands
     private static async Task<int> StatusAsync(Invocation call)
     {
         using var session = new V3Session(call, waitsForever: false);
-        var (all, failure) = await QueryAsync(call, session, "status", client => client.Maintenance.StatusAsync()).ConfigureAwait(false);
+        var (all, failure) = await QueryAsync(call, session, "status", client => client.Maintenance.StatusAsync());
         var table = new TextTable(
             ["endpoint", "ID", "version", "db size", "is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"],
             [.. all.Select(one => RowOf(one.Endpoint, one.Response))]);
@@ -166,8 +165,7 @@ internal static class EndpointCommands
     {
         using var session = new V3Session(call, waitsForever: false);
         var request = new HashKVRequest { Revision = call.Flags.Number("rev") };
-        var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request))
-            .ConfigureAwait(false);
+        var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request));
         var table = new TextTable(["endpoint", "hash"], [.. all.Select(one => (string[])[one.Endpoint, $"{one.Response.Hash}"])]);
         session.Output.Print(V3Report.OfTable(table) with
         {
@@ -191,11 +189,11 @@ internal static class EndpointCommands
         Invocation call, V3Session session, string subject, Func<NetcdV3Client, Task<T>> query)
     {
         var (responses, last) = (new List<(string, T)>(), default(string));
-        foreach (var endpoint in await EndpointsAsync(session, call.Global.Switch("cluster")).ConfigureAwait(false))
+        foreach (var endpoint in await EndpointsAsync(session, call.Global.Switch("cluster")))
         {
             try
             {
-                responses.Add((endpoint, await query(session.CreateClient(endpoint)).ConfigureAwait(false)));
+                responses.Add((endpoint, await query(session.CreateClient(endpoint))));
             }
             catch (NetcdV3Exception failure)
             {

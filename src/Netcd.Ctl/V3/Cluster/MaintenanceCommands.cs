@@ -2,7 +2,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Recovery;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V3.Printing;
 
 namespace Netcd.Ctl.V3.Cluster;
@@ -70,11 +70,11 @@ internal static class MaintenanceCommands
     private static async Task<AlarmResponse> DisarmAsync(NetcdV3Client client)
     {
         var disarmed = new AlarmResponse();
-        foreach (var alarm in (await client.Maintenance.AlarmAsync(new()).ConfigureAwait(false)).Alarms)
+        foreach (var alarm in (await client.Maintenance.AlarmAsync(new())).Alarms)
         {
             var request =
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm };
-            disarmed.Alarms.AddRange((await client.Maintenance.AlarmAsync(request).ConfigureAwait(false)).Alarms);
+            disarmed.Alarms.AddRange((await client.Maintenance.AlarmAsync(request)).Alarms);
         }
 
         return disarmed;
@@ -85,17 +85,17 @@ internal static class MaintenanceCommands
         if (call.Flags.Text("data-dir") is { Length: > 0 } directory)
         {
             call.Console.Errors.Write("Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n\n");
-            await OfflineDefrag.RunAsync(directory, call.Console).ConfigureAwait(false);
+            await OfflineDefrag.RunAsync(directory, call.Console);
             return ExitCode.Success;
         }
 
         using var session = new V3Session(call, waitsForever: false);
         var exitCode = ExitCode.Success;
-        foreach (var endpoint in await EndpointCommands.EndpointsAsync(session, call.Flags.Switch("cluster")).ConfigureAwait(false))
+        foreach (var endpoint in await EndpointCommands.EndpointsAsync(session, call.Flags.Switch("cluster")))
         {
             try
             {
-                await session.CreateClient(endpoint).Maintenance.DefragmentAsync().ConfigureAwait(false);
+                await session.CreateClient(endpoint).Maintenance.DefragmentAsync();
                 session.Output.Print($"Finished defragmenting etcd member[{endpoint}]");
             }
             catch (NetcdV3Exception failure)
@@ -113,13 +113,13 @@ internal static class MaintenanceCommands
         V3Exit.Require(call.Arguments.Count == 1, "move-leader command needs 1 argument");
         var target = GoStrings.ParseId(call.Arguments[0], V3Exit.Usage);
         using var session = new V3Session(call, waitsForever: false);
-        foreach (var endpoint in await EndpointCommands.EndpointsAsync(session, isCluster: false).ConfigureAwait(false))
+        foreach (var endpoint in await EndpointCommands.EndpointsAsync(session, isCluster: false))
         {
             var member = session.CreateClient(endpoint).Maintenance;
-            var status = await member.StatusAsync().ConfigureAwait(false);
+            var status = await member.StatusAsync();
             if (status.Leader == status.Header.MemberId)
             {
-                var moved = await member.MoveLeaderAsync(new MoveLeaderRequest { TargetID = target }).ConfigureAwait(false);
+                var moved = await member.MoveLeaderAsync(new MoveLeaderRequest { TargetID = target });
                 var line = $"Leadership transferred from {status.Leader:x} to {target:x}";
                 session.Output.Print(V3Report.Confirm(line, moved, moved.Header) with { Fields = null });
                 return ExitCode.Success;

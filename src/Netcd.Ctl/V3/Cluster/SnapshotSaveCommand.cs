@@ -31,8 +31,8 @@ internal static class SnapshotSaveCommand
         using var stop = new CtrlCHandler(timeout.Token) { HandlesSigterm = true };
         try
         {
-            await V3Session.LoginAsync(client).ConfigureAwait(false);
-            await SaveAsync(client, path, stop.Token).ConfigureAwait(false);
+            await V3Session.LoginAsync(client);
+            await SaveAsync(client, path, stop.Token);
         }
         catch (NetcdV3Exception failure)
         {
@@ -54,7 +54,7 @@ internal static class SnapshotSaveCommand
     private static async Task SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
     {
         using var file = Create(path);
-        var size = await client.Maintenance.SnapshotAsync(file.Stream, cancellationToken).ConfigureAwait(false);
+        var size = await client.Maintenance.SnapshotAsync(file.Stream, cancellationToken);
         if (size % SectorBytes != SHA256.HashSizeInBytes)
         {
             throw Failed($"sha256 checksum not found [bytes: {size}]");

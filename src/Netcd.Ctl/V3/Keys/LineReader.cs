@@ -23,7 +23,7 @@ internal sealed class LineReader(Stream input)
                 return ArgumentBytes.Decode([.. line]);
             }
 
-            (_start, _end) = (0, await input.ReadAsync(_buffer).ConfigureAwait(false));
+            (_start, _end) = (0, await input.ReadAsync(_buffer));
             if (_end == 0)
             {
                 return null;

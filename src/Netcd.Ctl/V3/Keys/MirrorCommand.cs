@@ -43,28 +43,27 @@ internal static class MirrorCommand
         to = to.IsEmpty && !call.Flags.Switch("no-dest-prefix") ? from : to;
 
         using var session = new V3Session(call, waitsForever: true);
-        var destination = await session.ConnectAsync(V3Target.Of(call, call.Arguments, call.Flags, "dest-", Timeout.InfiniteTimeSpan))
-            .ConfigureAwait(false);
-        var source = await session.ConnectAsync().ConfigureAwait(false);
+        var destination = await session.ConnectAsync(V3Target.Of(call, call.Arguments, call.Flags, "dest-", Timeout.InfiniteTimeSpan));
+        var source = await session.ConnectAsync();
         var (range, revision, total) = (V3KeyRange.Prefix(from), 0L, 0L);
         using var report = call.Clock.CreateTimer(
             _ => session.Output.Print($"{Interlocked.Read(ref total)}"), state: null, ReportInterval, ReportInterval);
-        await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }).ConfigureAwait(false))
+        await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }))
         {
             revision = page.Header.Revision;
             foreach (var key in page.Kvs)
             {
-                await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value }).ConfigureAwait(false);
+                await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value });
                 Interlocked.Increment(ref total);
             }
         }
 
         var watch = source.Watch(new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = revision + 1 });
-        await foreach (var response in watch.ConfigureAwait(false))
+        await foreach (var response in watch)
         {
             foreach (var changes in response.Events.GroupBy(change => change.Kv.ModRevision))
             {
-                await CommitAsync(destination, [.. changes.Select(RequestOf)]).ConfigureAwait(false);
+                await CommitAsync(destination, [.. changes.Select(RequestOf)]);
                 Interlocked.Add(ref total, changes.Count());
             }
         }
@@ -83,12 +82,12 @@ internal static class MirrorCommand
     {
         try
         {
-            await destination.Keys.TxnAsync(new TxnRequest { Success = { requests } }).ConfigureAwait(false);
+            await destination.Keys.TxnAsync(new TxnRequest { Success = { requests } });
         }
         catch (NetcdV3Exception failure) when (failure.Message == "etcdserver: too many operations in txn request" && requests.Length > 1)
         {
-            await CommitAsync(destination, requests[..(requests.Length / 2)]).ConfigureAwait(false);
-            await CommitAsync(destination, requests[(requests.Length / 2)..]).ConfigureAwait(false);
+            await CommitAsync(destination, requests[..(requests.Length / 2)]);
+            await CommitAsync(destination, requests[(requests.Length / 2)..]);
         }
     }
 }

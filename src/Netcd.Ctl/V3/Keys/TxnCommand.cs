@@ -25,12 +25,12 @@ internal static partial class TxnCommand
     {
         V3Exit.Require(call.Arguments.Count == 0, "txn command does not accept argument");
         using var session = new V3Session(call, waitsForever: true);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         var (input, txn) = (new LineReader(call.Console.Input), new TxnRequest());
-        await ReadAsync("compares:", line => txn.Compare.Add(ParseCompare(line))).ConfigureAwait(false);
-        await ReadAsync("success requests (get, put, del):", line => txn.Success.Add(ParseRequest(call, line))).ConfigureAwait(false);
-        await ReadAsync("failure requests (get, put, del):", line => txn.Failure.Add(ParseRequest(call, line))).ConfigureAwait(false);
-        session.Output.Print(KeyResults.Of(await client.Keys.TxnAsync(txn).ConfigureAwait(false)));
+        await ReadAsync("compares:", line => txn.Compare.Add(ParseCompare(line)));
+        await ReadAsync("success requests (get, put, del):", line => txn.Success.Add(ParseRequest(call, line)));
+        await ReadAsync("failure requests (get, put, del):", line => txn.Failure.Add(ParseRequest(call, line)));
+        session.Output.Print(KeyResults.Of(await client.Keys.TxnAsync(txn)));
         return ExitCode.Success;
 
         async Task ReadAsync(string prompt, Action<string> add)
@@ -40,7 +40,7 @@ internal static partial class TxnCommand
                 session.Output.Print(prompt);
             }
 
-            while ((await input.ReadAsync().ConfigureAwait(false) ?? throw Invalid("EOF")).Trim() is { Length: > 0 } line)
+            while ((await input.ReadAsync() ?? throw Invalid("EOF")).Trim() is { Length: > 0 } line)
             {
                 add(line);
             }

@@ -4,7 +4,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Keys;
+using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.V3.Keys;
 
@@ -22,9 +22,9 @@ internal static class V2KeyHint
         try
         {
             using var client = V3Clients.OpenV2AsGuest(v3);
-            var node = (await client.Keys.GetAsync(KeyInvocation.Clean(key), cancellationToken: timeout.Token).ConfigureAwait(false)).Node;
+            var node = (await client.Keys.GetAsync(V2KeyInvocation.Clean(key), cancellationToken: timeout.Token)).Node;
             if ((!node.IsDirectory || node.Nodes.Count > 0)
-                && (range is not { } keys || await IsEmptyAsync(v3, keys, timeout.Token).ConfigureAwait(false)))
+                && (range is not { } keys || await IsEmptyAsync(v3, keys, timeout.Token)))
             {
                 lock (call.Console.Errors)
                 {
@@ -44,6 +44,6 @@ internal static class V2KeyHint
     private static async Task<bool> IsEmptyAsync(NetcdV3Client client, V3KeyRange range, CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, CountOnly = true, Serializable = true };
-        return (await client.Keys.RangeAsync(request, cancellationToken).ConfigureAwait(false)).Count == 0;
+        return (await client.Keys.RangeAsync(request, cancellationToken)).Count == 0;
     }
 }

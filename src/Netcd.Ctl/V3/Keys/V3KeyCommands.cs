@@ -93,8 +93,8 @@ internal static class V3KeyCommands
 
             async Task<DeleteRangeResponse> DeleteAsync(NetcdV3Client client)
             {
-                var response = await client.Keys.DeleteAsync(request).ConfigureAwait(false);
-                await NoteMissAsync(call, client, response.Deleted).ConfigureAwait(false);
+                var response = await client.Keys.DeleteAsync(request);
+                await NoteMissAsync(call, client, response.Deleted);
                 return response;
             }
         },
@@ -219,10 +219,10 @@ internal static class V3KeyCommands
 
         async Task<RangeResponse> ReadAsync(NetcdV3Client client)
         {
-            var response = await client.Keys.RangeAsync(request).ConfigureAwait(false);
+            var response = await client.Keys.RangeAsync(request);
             if (request.Revision == 0)
             {
-                await NoteMissAsync(call, client, response.Count).ConfigureAwait(false);
+                await NoteMissAsync(call, client, response.Count);
             }
 
             return response;

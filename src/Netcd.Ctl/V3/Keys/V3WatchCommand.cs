@@ -36,10 +36,10 @@ internal static class V3WatchCommand
             $"ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END={GoStrings.Quote(end)}");
         var (keys, program) = call.Flags.Switch("interactive") ? ([], []) : SplitArguments(call, call.Flags);
         using var session = new V3Session(call, waitsForever: true);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         if (call.Flags.Switch("interactive"))
         {
-            return await InteractAsync(call, session, client).ConfigureAwait(false);
+            return await InteractAsync(call, session, client);
         }
 
         if (ProblemOf(keys, call.Flags) is { } problem)
@@ -50,7 +50,7 @@ internal static class V3WatchCommand
         // The hint must not delay the start of the watch.
         await Task.WhenAll(
             PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None),
-            V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags))).ConfigureAwait(false);
+            V2KeyHint.NoteAsync(call, client, keys[0], RangeOf(keys, call.Flags)));
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }
 
@@ -62,7 +62,7 @@ internal static class V3WatchCommand
         using var stop = new CancellationTokenSource();
         try
         {
-            while (await ReadAsync(input, printers).ConfigureAwait(false) is { } line)
+            while (await ReadAsync(input, printers) is { } line)
             {
                 switch (GoStrings.SplitWords(line))
                 {
@@ -73,10 +73,10 @@ internal static class V3WatchCommand
                         Report(call, $"Invalid command {line} (command type or key is not provided)");
                         break;
                     case ["watch", .. var words]:
-                        await StartAsync(line, words).ConfigureAwait(false);
+                        await StartAsync(line, words);
                         break;
                     case ["progress", ..]:
-                        await Task.WhenAll(watches.Select(watch => watch.RequestProgressAsync())).ConfigureAwait(false);
+                        await Task.WhenAll(watches.Select(watch => watch.RequestProgressAsync()));
                         break;
                     default:
                         Report(call, $"Invalid command {line} (only support watch)");
@@ -88,7 +88,7 @@ internal static class V3WatchCommand
         }
         finally
         {
-            await stop.CancelAsync().ConfigureAwait(false);
+            await stop.CancelAsync();
             await Task.WhenAll(printers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -107,7 +107,7 @@ internal static class V3WatchCommand
             var created = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             watches.Add(Watch(client, keys, flags));
             printers.Add(PrintAsync(call, session, watches[^1], program, created, stop.Token));
-            await Task.WhenAny(created.Task, printers[^1]).ConfigureAwait(false);
+            await Task.WhenAny(created.Task, printers[^1]);
         }
     }
 
@@ -115,13 +115,13 @@ internal static class V3WatchCommand
     private static async Task<string?> ReadAsync(LineReader input, List<Task> printers)
     {
         var reading = input.ReadAsync();
-        while (await Task.WhenAny([.. printers, reading]).ConfigureAwait(false) is var finished && finished != reading)
+        while (await Task.WhenAny([.. printers, reading]) is var finished && finished != reading)
         {
             printers.Remove(finished);
-            await finished.ConfigureAwait(false);
+            await finished;
         }
 
-        return await reading.ConfigureAwait(false);
+        return await reading;
     }
 
     private static (string[] Keys, string[] Program) SplitArguments(Invocation call, ParsedFlags flags)
@@ -168,7 +168,7 @@ internal static class V3WatchCommand
     {
         try
         {
-            await foreach (var response in watch.WithCancellation(stop).ConfigureAwait(false))
+            await foreach (var response in watch.WithCancellation(stop))
             {
                 if (response.Created)
                 {
@@ -184,7 +184,7 @@ internal static class V3WatchCommand
                 session.Output.Print(KeyResults.Of(response));
                 foreach (var change in program.Length > 0 ? response.Events : [])
                 {
-                    await ExecuteAsync(program, response.Header.Revision, change).ConfigureAwait(false);
+                    await ExecuteAsync(program, response.Header.Revision, change);
                 }
             }
         }
@@ -204,7 +204,7 @@ internal static class V3WatchCommand
             ["ETCD_WATCH_EVENT_TYPE"] = $"\"{KeyResults.TypeOf(change)}\"",
             ["ETCD_WATCH_KEY"] = GoQuote.Quote(change.Kv.Key.Span),
             ["ETCD_WATCH_VALUE"] = GoQuote.Quote(change.Kv.Value.Span),
-        }).ConfigureAwait(false);
+        });
         if (problem is not null)
         {
             throw new CommandException(V3Exit.Failure, $"command [{string.Join(' ', program.Select(GoStrings.Quote))}] error ({problem})");

@@ -43,15 +43,15 @@ internal static class ConcurrencyCommands
     private static async Task<int> HoldAsync(Invocation call, string value, long ttlSeconds, string[] program, string expired)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         var queue = client.QueueOf(V3KeyCommands.BytesOf(call.Arguments[0]));
-        var lease = await client.OpenSessionAsync(TimeSpan.FromSeconds(Math.Min(ttlSeconds, TtlSecondsMax))).ConfigureAwait(false);
-        await using var revoker = lease.ConfigureAwait(false);
+        var lease = await client.OpenSessionAsync(TimeSpan.FromSeconds(Math.Min(ttlSeconds, TtlSecondsMax)));
+        await using var revoker = lease;
         using var stop = new CtrlCHandler(lease.Lost) { HandlesSigterm = true };
         try
         {
-            var (own, _) = await queue.JoinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token).ConfigureAwait(false);
-            var won = await queue.WaitForTurnAsync(own, stop.Token).ConfigureAwait(false);
+            var (own, _) = await queue.JoinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token);
+            var won = await queue.WaitForTurnAsync(own, stop.Token);
             if (won.Kvs.Count == 0)
             {
                 throw V3Exit.Error(V3Exit.Failure, expired);
@@ -62,12 +62,12 @@ internal static class ConcurrencyCommands
                 session.Output.Print(KeyResults.Of(won));
                 await Task.Delay(Timeout.Infinite, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            else if (await ExecuteAsync(call, program, won, lease.Lost).ConfigureAwait(false) is (var exitCode, { } problem))
+            else if (await ExecuteAsync(call, program, won, lease.Lost) is (var exitCode, { } problem))
             {
                 throw V3Exit.Error(exitCode, problem);
             }
 
-            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = own.Key }, lease.Lost).ConfigureAwait(false);
+            await client.Keys.DeleteAsync(new DeleteRangeRequest { Key = own.Key }, lease.Lost);
             return ExitCode.Success;
         }
         catch (OperationCanceledException)
@@ -80,18 +80,17 @@ internal static class ConcurrencyCommands
     {
         var key = ArgumentBytes.Decode(won.Kvs[0].Key.Span);
         using var warning = lost.Register(() => V3Session.Warn(call, "the lock was lost while the command runs", "key", key));
-        return await ExternalCommand.RunAsync(program, new() { ["ETCD_LOCK_KEY"] = key, ["ETCD_LOCK_REV"] = $"{won.Header.Revision}" })
-            .ConfigureAwait(false);
+        return await ExternalCommand.RunAsync(program, new() { ["ETCD_LOCK_KEY"] = key, ["ETCD_LOCK_REV"] = $"{won.Header.Revision}" });
     }
 
     private static async Task<int> ObserveAsync(Invocation call)
     {
         using var session = new V3Session(call, waitsForever: true);
-        var queue = (await session.ConnectAsync().ConfigureAwait(false)).QueueOf(V3KeyCommands.BytesOf(call.Arguments[0]));
+        var queue = (await session.ConnectAsync()).QueueOf(V3KeyCommands.BytesOf(call.Arguments[0]));
         using var stop = new CtrlCHandler { HandlesSigterm = true };
         try
         {
-            await foreach (var leader in queue.ObserveAsync(stop.Token).ConfigureAwait(false))
+            await foreach (var leader in queue.ObserveAsync(stop.Token))
             {
                 if (leader.Kvs.Count > 0)
                 {

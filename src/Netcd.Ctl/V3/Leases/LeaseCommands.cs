@@ -108,15 +108,14 @@ internal static class LeaseCommands
         if (call.Flags.Switch("once"))
         {
             return await V3Session.RunAsync(
-                call, waitsForever: true, client => client.Leases.KeepAliveOnceAsync(id), ResultOf, BadConnection)
-                .ConfigureAwait(false);
+                call, waitsForever: true, client => client.Leases.KeepAliveOnceAsync(id), ResultOf, BadConnection);
         }
 
         using var session = new V3Session(call, waitsForever: true);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
+        var client = await session.ConnectAsync();
         try
         {
-            await foreach (var renewal in client.Leases.KeepAliveAsync(id).ConfigureAwait(false))
+            await foreach (var renewal in client.Leases.KeepAliveAsync(id))
             {
                 session.Output.Print(ResultOf(renewal));
             }

@@ -1,5 +1,5 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Recovery;
+using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V3.Cluster;
 using Netcd.Ctl.V3.Printing;
 
@@ -166,7 +166,7 @@ internal static class OfflineCommands
 
     private static async Task<int> SucceedAsync(Task work)
     {
-        await work.ConfigureAwait(false);
+        await work;
         return ExitCode.Success;
     }
 }

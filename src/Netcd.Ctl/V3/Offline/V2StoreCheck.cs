@@ -1,7 +1,7 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Recovery;
-using Netcd.Server.Apply;
-using Netcd.Store;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.V2;
+using Netcd.Store.V2;
 
 namespace Netcd.Ctl.V3.Offline;
 

@@ -19,8 +19,8 @@ internal static class V2UserHint
         try
         {
             using var client = V3Clients.OpenV2AsGuest(v3);
-            if (await client.Auth.IsEnabledAsync(timeout.Token).ConfigureAwait(false)
-                || (await client.Auth.ListUsersAsync(timeout.Token).ConfigureAwait(false)).Count > 0)
+            if (await client.Auth.IsEnabledAsync(timeout.Token)
+                || (await client.Auth.ListUsersAsync(timeout.Token)).Count > 0)
             {
                 call.Console.Errors.WriteLine("Note: This command uses the v3 API, and v2 has users. For v2, set ETCDCTL_API=2.");
             }

@@ -44,13 +44,13 @@ internal static class V3AuthCommands
     {
         try
         {
-            return await client.Auth.EnableAsync().ConfigureAwait(false);
+            return await client.Auth.EnableAsync();
         }
         catch (NetcdV3Exception failure) when (failure.Message == "etcdserver: root user does not have root role")
         {
-            await client.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = "root" }).ConfigureAwait(false);
-            await client.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" }).ConfigureAwait(false);
-            return await client.Auth.EnableAsync().ConfigureAwait(false);
+            await client.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = "root" });
+            await client.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+            return await client.Auth.EnableAsync();
         }
     }
 }

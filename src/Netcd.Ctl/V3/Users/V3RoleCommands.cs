@@ -111,8 +111,8 @@ internal static class V3RoleCommands
 
         async Task<AuthRoleListResponse> ReadAsync(NetcdV3Client client)
         {
-            var list = await client.Auth.RoleListAsync().ConfigureAwait(false);
-            await V2UserHint.NoteAsync(call, client, list.Roles.Count).ConfigureAwait(false);
+            var list = await client.Auth.RoleListAsync();
+            await V2UserHint.NoteAsync(call, client, list.Roles.Count);
             return list;
         }
     }

@@ -2,7 +2,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Users;
+using Netcd.Ctl.V2.Users;
 using Netcd.Ctl.V3.Printing;
 
 namespace Netcd.Ctl.V3.Users;
@@ -24,7 +24,7 @@ internal static class V3UserCommands
                     new(FlagKind.Text, "new-user-password", "Supply password from the command line flag"),
                     new(FlagKind.Switch, "no-password", "Create a user without password (CN based auth only)"),
                 ],
-                ExtraFlags = [UserCommands.NewPassword],
+                ExtraFlags = [V2UserCommands.NewPassword],
                 Run = AddAsync,
             },
             new("delete", "Deletes a user") { Arguments = "<user name>", Run = DeleteAsync },
@@ -39,7 +39,7 @@ internal static class V3UserCommands
             {
                 Arguments = "<user name> [options]",
                 Flags = [new(FlagKind.Switch, "interactive", "If true, read password from stdin instead of interactive terminal", "true")],
-                ExtraFlags = [UserCommands.NewPassword],
+                ExtraFlags = [V2UserCommands.NewPassword],
                 Run = ChangePasswordAsync,
             },
             new("grant-role", "Grants a role to a user") { Arguments = "<user name> <role name>", Run = GrantAsync },
@@ -88,8 +88,8 @@ internal static class V3UserCommands
     {
         var name = NameOf(call, "get");
         using var session = new V3Session(call, waitsForever: true);
-        var client = await session.ConnectAsync().ConfigureAwait(false);
-        var user = await client.Auth.UserGetAsync(new() { Name = name }).ConfigureAwait(false);
+        var client = await session.ConnectAsync();
+        var user = await client.Auth.UserGetAsync(new() { Name = name });
         if (!call.Flags.Switch("detail"))
         {
             var roles = string.Concat(user.Roles.Select(role => $" {role}"));
@@ -106,7 +106,7 @@ internal static class V3UserCommands
         {
             session.Output.Print("");
             session.Output.Print(
-                V3RoleCommands.ResultOf(role, await client.Auth.RoleGetAsync(new() { Role = role }).ConfigureAwait(false)));
+                V3RoleCommands.ResultOf(role, await client.Auth.RoleGetAsync(new() { Role = role })));
         }
 
         return ExitCode.Success;
@@ -124,8 +124,8 @@ internal static class V3UserCommands
 
         async Task<AuthUserListResponse> ReadAsync(NetcdV3Client client)
         {
-            var list = await client.Auth.UserListAsync().ConfigureAwait(false);
-            await V2UserHint.NoteAsync(call, client, list.Users.Count).ConfigureAwait(false);
+            var list = await client.Auth.UserListAsync();
+            await V2UserHint.NoteAsync(call, client, list.Users.Count);
             return list;
         }
     }
@@ -164,7 +164,7 @@ internal static class V3UserCommands
     /// <summary>Reads the file, prompts twice, or with <c>--interactive=false</c> reads the first word of the input.</summary>
     private static string ReadPassword(Invocation call, string name)
     {
-        if (call.Flags.Text(UserCommands.NewPassword.Name) is { Length: > 0 } file)
+        if (call.Flags.Text(V2UserCommands.NewPassword.Name) is { Length: > 0 } file)
         {
             return Credentials.PasswordFrom(call, file, variable: "", prompt: "") is { Length: > 0 } read
                 ? read

@@ -39,14 +39,14 @@ internal sealed class V3Checks
         var applied = host.Process!.Driver!.Node.AppliedIndex; // The member is running.
         if (ChecksAuth)
         {
-            Auth.Observe(host.Name, host.Process.Driver.Node, member.V3.Revisions.Auth);
+            Auth.Observe(host.Name, host.Process.Driver.Node, member.V3.Store.Auth);
         }
 
         if (member.V3.IsServed && _applied.GetValueOrDefault(host.Number) != applied)
         {
             _applied[host.Number] = applied;
-            _members.Observe(host.Number, host.Name, member.V3.Revisions);
-            Leases.Observe(host.Number, member.V3.Revisions.Leases, now);
+            _members.Observe(host.Number, host.Name, member.V3.Store);
+            Leases.Observe(host.Number, member.V3.Store.Leases, now);
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class V3Checks
     public Action<Member> CreateCopyCheck(Host host)
     {
         var check = _members.CreateCopyCheck(host.Number, host.Name);
-        return copy => check(copy.V3.Revisions);
+        return copy => check(copy.V3.Store);
     }
 
     /// <summary>
@@ -64,15 +64,15 @@ internal sealed class V3Checks
     public void AtEnd(IReadOnlyCollection<Host> hosts)
     {
         foreach (var states in
-            hosts.Select(host => (host.Name, State: StateOf(host.Member!.V3.Revisions))).GroupBy(host => host.State).Skip(1))
+            hosts.Select(host => (host.Name, State: StateOf(host.Member!.V3.Store))).GroupBy(host => host.State).Skip(1))
         {
             throw new SimulationFailedException(
                 Rule.EqualStores, $"in the end {states.First().Name} is "
-                    + $"at {states.Key}, and {hosts.First().Name} at {StateOf(hosts.First().Member!.V3.Revisions)}");
+                    + $"at {states.Key}, and {hosts.First().Name} at {StateOf(hosts.First().Member!.V3.Store)}");
         }
 
         Auth.AtEnd(Enumerable.Range(0, (int)History.Last + 1).SelectMany(revision => History.At(revision)));
-        Responses.AtEnd(hosts.First().Member!.V3.Revisions.CurrentRevision);
+        Responses.AtEnd(hosts.First().Member!.V3.Store.CurrentRevision);
     }
 
     private static string StateOf(Mvcc.MvccReader keys) =>

@@ -84,9 +84,9 @@ internal sealed class InProcessV3Api(Member member, string? user = null, V3Optio
         var authorizer = new CallAuthorizer(member, new CallAuthenticator(member, Options, static (_, _, _) => { }));
         return new(
             watches,
-            member.V3.Revisions,
-            new WatchHistoryReader(member.V3.Revisions, Options),
-            new WatchAccess(call, authorizer, member.V3.Revisions),
+            member.V3.Store,
+            new WatchHistoryReader(member.V3.Store, Options),
+            new WatchAccess(call, authorizer, member.V3.Store),
             new WatchResponseSender(new ResponseHeaders(member), member.V3.MvccCounters, watches, call, Options.MessageBytesMax),
             Options,
             member);

@@ -49,7 +49,7 @@ internal sealed class SimulatedV3Watcher(Simulation simulation, SimulationRandom
         var stream = new Stream(host.Process!); // A running member has a process.
         _stream = stream;
         stream.Process.Spawn(() => new InProcessV3Api(member, AuthModel.Root)
-            .Watch(response => ReceiveAsync(stream, response, member.V3.Revisions.CurrentRevision))
+            .Watch(response => ReceiveAsync(stream, response, member.V3.Store.CurrentRevision))
             .RunAsync(stream.Requests.Reader, CancellationToken.None));
         Send(stream, new WatchRequest
         {

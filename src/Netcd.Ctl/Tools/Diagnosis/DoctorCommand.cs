@@ -1,0 +1,197 @@
+using Netcd.Client;
+using Netcd.Client.Members;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.V2.Keys;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>The <c>doctor</c> command, which diagnoses a cluster and suggests fixes. It changes nothing.</summary>
+internal static class DoctorCommand
+{
+    private static readonly TimeSpan CertificateExpiryWarning = TimeSpan.FromDays(30);
+
+    public static Command Command { get; } = new("doctor", "diagnose cluster problems and suggest fixes")
+    {
+        Arguments = "[key]",
+        Description = "The key is one that the user of --username should be able to read.",
+        IsEtcdctlCommand = false,
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        var key = call.Arguments.Count > 0 ? V2KeyInvocation.KeyOf(call) : null;
+        var findings = new List<Finding>();
+        var options = V2Session.OptionsOf(call);
+        var (seeds, unreachable) = await ProbeEndpointsAsync(options);
+        if (seeds.Count == 0)
+        {
+            findings.AddRange(unreachable.Select(endpoint => endpoint.Finding));
+        }
+        else
+        {
+            // Clients skip an unreachable endpoint, so it is only a warning. Do not report the defaults, whose second is a rarely used
+            // legacy port, or member URLs, which are reported with their member.
+            findings.AddRange(unreachable
+                .Where(endpoint => EndpointList.IsGiven(call)
+                    && !seeds[0].Members.SelectMany(member => member.Endpoints).Contains(endpoint.Url))
+                .Select(endpoint => endpoint.Finding with { Level = FindingLevel.Warning }));
+            findings.AddRange(seeds.Skip(1).Where(seed => !seed.IsSameClusterAs(seeds[0])).Select(ForeignClusterFinding));
+            findings.AddRange(await LoginCheck.CheckAsync(options, seeds[0].Url, key));
+            await CheckMembersAsync(options, seeds, findings);
+        }
+
+        return DoctorReport.Print(
+            call, [.. findings.Select(found => found.Level == FindingLevel.Good ? found : Explained(found))]);
+
+        Finding Explained(Finding finding) => finding with { Text = call.PasswordHint.Explain(finding.Text) };
+    }
+
+    /// <summary>Probes each endpoint for the cluster behind it.</summary>
+    private static async Task<(List<SeedEndpoint> Entrances, List<(Uri Url, Finding Finding)> Silent)> ProbeEndpointsAsync(
+        NetcdClientOptions options)
+    {
+        var responses = await Task.WhenAll(options.Endpoints.Select(endpoint => ProbeEndpointAsync(options, endpoint)));
+        return (
+            [.. responses.Select(response => response.Entrance).OfType<SeedEndpoint>()],
+            [.. responses.Select((response, index) => (options.Endpoints[index], response.Silent!)).Where(
+                response => response.Item2 is not null)]);
+    }
+
+    /// <summary>Probes one endpoint. Returns what it reports, or a finding that says why it is unreachable.</summary>
+    private static async Task<(SeedEndpoint? Entrance, Finding? Silent)> ProbeEndpointAsync(NetcdClientOptions options, Uri endpoint)
+    {
+        try
+        {
+            return (await SeedEndpoint.ProbeAsync(options, endpoint), null);
+        }
+        catch (NetcdException problem)
+        {
+            return (null, await EndpointDiagnosis.ExplainAsync(options, endpoint, problem));
+        }
+    }
+
+    private static Finding ForeignClusterFinding(SeedEndpoint seed) => new(
+        FindingLevel.Fault,
+        $"{seed.Url.OriginalString} belongs to another cluster than the endpoints before it",
+        "Give endpoints of one cluster. If it should be one, a member was started with --initial-cluster-state new by "
+            + "mistake: remove its data directory and let it join with existing.");
+
+    private static async Task CheckMembersAsync(NetcdClientOptions options, List<SeedEndpoint> seeds, List<Finding> findings)
+    {
+        var members = seeds[0].Members;
+        var examined = await Task.WhenAll(members.Select(member => CheckMemberAsync(options, member, seeds)));
+        findings.AddRange(examined.SelectMany(member => member.Findings));
+        MemberProbeResult[] reached = [.. examined.Select(member => member.Response).OfType<MemberProbeResult>()];
+
+        bool[] voters = [.. members.Zip(examined).Where(pair => IsVoter(pair.First, seeds[0])).Select(
+            pair => pair.Second.Response is { IsHealthy: true })];
+        findings.Add(CheckQuorum(voters.Length, voters.Count(isHealthy => isHealthy)));
+
+        // gRPC does not tell which netcd a member is.
+        string[] versions = [.. reached.Where(member => !member.IsGrpcOnly).Select(member => member.VersionText).Distinct()];
+        if (versions.Length > 1)
+        {
+            findings.Add(new(
+                FindingLevel.Warning,
+                $"The members have different versions: {string.Join(", ", versions)}",
+                "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
+        }
+
+        findings.AddRange(await V3Diagnosis.CheckAsync(
+            options,
+            [.. members.Zip(examined).Where(pair => pair.Second.Response is { ServesV3: true })
+                .Select(pair => (MemberDiagnosis.NameOf(pair.First), pair.Second.Response!))]));
+    }
+
+    private static async Task<(MemberProbeResult? Response, List<Finding> Findings)> CheckMemberAsync(
+        NetcdClientOptions options, ClusterMember member, List<SeedEndpoint> seeds)
+    {
+        List<Finding> findings = [.. MemberDiagnosis.CheckEntry(member, IsVoter(member, seeds[0]), seeds[0].Members)];
+        var response = await ProbeMemberAsync(options, member, seeds, findings);
+        if (response is not null)
+        {
+            findings.AddRange(MemberDiagnosis.CheckProbe(member, response));
+            await CheckCertificateAsync(options, member, response.Url, findings);
+        }
+
+        return (response, findings);
+    }
+
+    private static bool IsVoter(ClusterMember member, SeedEndpoint seed) => !seed.Learners.Contains(member.Id);
+
+    /// <summary>Probes a member at its advertised client URLs. Falls back to the user's endpoint that led to it.</summary>
+    private static async Task<MemberProbeResult?> ProbeMemberAsync(
+        NetcdClientOptions options, ClusterMember member, List<SeedEndpoint> seeds, List<Finding> findings)
+    {
+        var unreachable = new List<Finding>();
+        foreach (var url in member.Endpoints)
+        {
+            try
+            {
+                var response = await MemberProbe.ProbeAsync(options, member, url);
+                findings.AddRange(unreachable.Select(finding => finding with { Level = FindingLevel.Warning }));
+                return response;
+            }
+            catch (NetcdException problem)
+            {
+                var finding = await EndpointDiagnosis.ExplainAsync(options, url, problem);
+                unreachable.Add(finding with { Text = $"Member {MemberDiagnosis.NameOf(member)}: {finding.Text}" });
+            }
+        }
+
+        if (unreachable.Count == 0 || seeds.FirstOrDefault(entrance => entrance.Self.Id == member.Id) is not { } entrance)
+        {
+            findings.AddRange(unreachable);
+            return null;
+        }
+
+        findings.Add(new(
+            FindingLevel.Fault,
+            $"Member {MemberDiagnosis.NameOf(member)} responds at {entrance.Url.OriginalString}, but not where it sends "
+                + $"clients: {string.Join(", ", member.ClientUrls)}",
+            "Start it with --advertise-client-urls and a URL by which clients reach it."));
+        return await TryProbeAsync(options, member, entrance.Url);
+    }
+
+    private static async Task<MemberProbeResult?> TryProbeAsync(NetcdClientOptions options, ClusterMember member, Uri url)
+    {
+        try
+        {
+            return await MemberProbe.ProbeAsync(options, member, url);
+        }
+        catch (NetcdException)
+        {
+            return null; // The member has gone down in the meantime.
+        }
+    }
+
+    private static async Task CheckCertificateAsync(
+        NetcdClientOptions options, ClusterMember member, Uri url, List<Finding> findings)
+    {
+        if (url.Scheme == "https" && await PresentedCertificate.FetchAsync(options, url) is { } certificate
+            && certificate.TimeLeft < CertificateExpiryWarning)
+        {
+            findings.Add(new(
+                FindingLevel.Warning,
+                $"The certificate of member {MemberDiagnosis.NameOf(member)} ends "
+                    + $"in {Math.Max(0, (int)certificate.TimeLeft.TotalDays)} days",
+                "Replace the file; netcd and etcd reload it for each connection."));
+        }
+    }
+
+    private static Finding CheckQuorum(int members, int healthy)
+    {
+        var majority = (members / 2) + 1;
+        return healthy < majority
+            ? new(
+                FindingLevel.Fault,
+                $"{healthy} of {members} members are healthy; writes need {majority}",
+                "Start the others. If they are lost for good, restore one with --force-new-cluster.")
+            : new(
+                healthy == members ? FindingLevel.Good : FindingLevel.Warning,
+                $"{healthy} of {members} members are healthy; {healthy - majority} more may fail",
+                healthy == members ? "" : "Start the missing ones, or replace them.");
+    }
+}

@@ -1,0 +1,68 @@
+using System.Net;
+using System.Net.Sockets;
+using Netcd.Client;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Explains why a client URL does not respond, and suggests a fix.</summary>
+internal static class EndpointDiagnosis
+{
+    public static async Task<Finding> ExplainAsync(NetcdClientOptions options, Uri url, NetcdException problem)
+    {
+        var failure = (problem as ClusterUnavailableException)?.Failures[^1];
+        var text = $"{url.OriginalString} does not respond like a member: {(failure?.Reason ?? problem.Message).TrimEnd('.')}";
+        return new Finding(FindingLevel.Fault, text, await AdviseAsync(options, url, failure?.Exception ?? problem));
+    }
+
+    private static async Task<string> AdviseAsync(NetcdClientOptions options, Uri url, Exception problem)
+    {
+        if (url.Scheme is "unix" or "unixs")
+        {
+            return "Check that the member is running, and that this socket is in its --listen-client-urls, which are relative to where "
+                + "it was started.";
+        }
+
+        switch (problem)
+        {
+            case NetcdException { StatusCode: HttpStatusCode.NotFound }:
+                return "It serves neither the v2 nor the v3 API. Check that it is a member's client URL, and not its peer URL. "
+                    + "Without v2, a URL of --listen-client-http-urls is not enough: add one of --listen-client-urls.";
+            case HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }:
+                return "Nothing listens there. Start the member, or check its --listen-client-urls.";
+            case HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }:
+                return "The host name does not resolve. Check the spelling, /etc/hosts and DNS.";
+            case OperationCanceledException { InnerException: TimeoutException }:
+                return "The host is unreachable. Check that it is up, that its address is correct, and that no firewall blocks it.";
+        }
+
+        var certificate = await PresentedCertificate.FetchAsync(options, url);
+        if (url.Scheme == "https" && certificate is null && await RespondsWithoutTlsAsync(options, url))
+        {
+            return $"It speaks no TLS. Use http://{url.Authority}";
+        }
+
+        return (url.Scheme, certificate, problem) switch
+        {
+            ("http", { }, _) => $"It speaks TLS. Use https://{url.Authority}",
+            ("https", { } presented, _) => presented.Advise(url),
+            (_, null, OperationCanceledException) =>
+                "The connection is accepted, but no response arrives. Check for a firewall, or a member that is suspended or out of "
+                    + "memory.",
+            _ => "Check that it is a member's client URL.",
+        };
+    }
+
+    private static async Task<bool> RespondsWithoutTlsAsync(NetcdClientOptions options, Uri url)
+    {
+        try
+        {
+            using var client = new NetcdClient(options with { Endpoints = [new Uri($"http://{url.Authority}")], UserName = null });
+            await client.Statistics.GetVersionAsync();
+            return true;
+        }
+        catch (NetcdException)
+        {
+            return false;
+        }
+    }
+}

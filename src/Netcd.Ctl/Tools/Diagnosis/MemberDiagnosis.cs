@@ -1,0 +1,115 @@
+using Netcd.Client.Members;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Checks one member, using its membership entry and its own responses.</summary>
+internal static class MemberDiagnosis
+{
+    private const double SlowSyncSeconds = 0.05;
+    private const double DiskUsageWarning = 0.8;
+
+    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromSeconds(1);
+
+    public static string NameOf(ClusterMember member) => member.Name.Length > 0 ? member.Name : member.Id;
+
+    /// <summary>Checks the member's entry in the member list.</summary>
+    public static IEnumerable<Finding> CheckEntry(ClusterMember member, bool isVoter, IReadOnlyList<ClusterMember> members)
+    {
+        if (member.Name.Length == 0)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"Member {member.Id} was added and never started",
+                $"Start it with --initial-cluster-state existing, or remove it with member remove {member.Id}"
+                + (isVoter ? " while a majority works. It already counts toward the quorum." : ". No other one can be added before."));
+        }
+        else if (member.Endpoints.Count == 0)
+        {
+            yield return new(
+                FindingLevel.Warning, $"Member {NameOf(member)} advertises no client URL", "Start it with --advertise-client-urls.");
+        }
+
+        var isOnSeveralMachines = members.SelectMany(other => other.PeerUrls).Any(peer => !new Uri(peer).IsLoopback);
+        foreach (var url in member.Endpoints)
+        {
+            if (url.Host is "0.0.0.0" or "[::]" || (members.Count > 1 && url.IsLoopback && isOnSeveralMachines))
+            {
+                yield return new(
+                    FindingLevel.Fault,
+                    $"Member {NameOf(member)} advertises {url.OriginalString}, which is a different address on each machine",
+                    "Start it with --advertise-client-urls and an address by which clients reach it.");
+            }
+        }
+    }
+
+    /// <summary>Checks the result of probing the member.</summary>
+    public static IEnumerable<Finding> CheckProbe(ClusterMember member, MemberProbeResult probe)
+    {
+        yield return probe.IsHealthy
+            ? new(FindingLevel.Good, $"Member {NameOf(member)} responds at {probe.Url.OriginalString}, version {probe.VersionText}")
+            : ExplainUnhealthy(NameOf(member), probe.Metrics);
+        if (probe.IsGrpcOnly)
+        {
+            yield return new(
+                FindingLevel.Good,
+                $"Member {NameOf(member)} serves only gRPC there, so its clock, disk and quota are not checked",
+                "To check them, add its URL of --listen-client-http-urls to --endpoints.");
+        }
+
+        if (probe.HasSpaceAlarm)
+        {
+            yield return SpaceAlarmFinding(NameOf(member));
+        }
+
+        if (probe.ClockSkew is { } ahead && ahead.Duration() > ClockSkewMax)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The clock of member {NameOf(member)} is {Math.Round(ahead.Duration().TotalSeconds)} s "
+                    + $"{(ahead > TimeSpan.Zero ? "ahead of" : "behind")} this machine's",
+                "Synchronize all clocks with NTP: keys with a TTL expire by the leader's clock.");
+        }
+
+        if (probe.Metrics.SyncSeconds is > SlowSyncSeconds and var seconds)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
+                "Each write waits for it. Move the WAL to a faster or dedicated disk with --wal-dir.");
+        }
+
+        if (probe.Metrics is { IsDiskFull: false, UsedBytes: { } used, FreeBytes: { } free } && used / (used + free) > DiskUsageWarning)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The disk of member {NameOf(member)} has {free / 1e6:0} MB left, beside {used / 1e6:0} MB of its data",
+                "Free space before it is full: a full disk rejects all writes.");
+        }
+    }
+
+    public static Finding SpaceAlarmFinding(string member) => new(
+        FindingLevel.Warning,
+        $"Member {member} has the alarm NOSPACE: v3 puts are rejected, and the v2 API still works",
+        "See what fills the store (netcdctl du). Run netcdctl compaction REVISION, netcdctl defrag and netcdctl alarm disarm.");
+
+    /// <summary>Explains why a member responds but accepts no writes.</summary>
+    private static Finding ExplainUnhealthy(string name, MemberHealthMetrics metrics) => metrics switch
+    {
+        { IsDiskFull: true } => new(
+            FindingLevel.Fault,
+            $"Member {name} takes no writes: its disk is full",
+            "Free space on the disk of its --data-dir. Writes then resume automatically."),
+        { HasLeader: false } => new(
+            FindingLevel.Fault,
+            $"Member {name} takes no writes: it has no leader",
+            "Start the members that are down. If a majority is running, check that they can reach each other at their peer URLs."),
+        { IsLearner: true } => new(
+            FindingLevel.Warning,
+            $"Member {name} still catches up with the others",
+            "Wait. If it takes long, its log says why. A standby stays a learner until you run 'member promote'."),
+        _ => new(
+            FindingLevel.Fault,
+            $"Member {name} responds, but accepts no writes",
+            "It has no leader, or its disk is full: its log names the cause."),
+    };
+}

@@ -1,0 +1,93 @@
+using System.Globalization;
+using Netcd.Client.V3.Messages;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>The values that <c>doctor</c> and <c>top</c> read from a member's metrics. Each is null if it is not exported.</summary>
+internal sealed record MemberHealthMetrics
+{
+    /// <summary>The average duration of a WAL fsync.</summary>
+    public double? SyncSeconds { get; private init; }
+
+    public bool? HasLeader { get; private init; }
+
+    /// <summary>Whether the member is a learner that is still catching up.</summary>
+    public bool? IsLearner { get; private init; }
+
+    /// <summary>Whether its disk is full. Only netcd reports this, and it resumes when there is space.</summary>
+    public bool? IsDiskFull { get; private init; }
+
+    /// <summary>The free space on its disk; netcd only.</summary>
+    public double? FreeBytes { get; private init; }
+
+    /// <summary>The size of its data directory; netcd only.</summary>
+    public double? UsedBytes { get; private init; }
+
+    /// <summary>The size of the v3 data that counts toward the quota.</summary>
+    public double? V3Bytes { get; private init; }
+
+    public double? QuotaBytes { get; private init; }
+
+    public double? V3Keys { get; private init; }
+
+    public double? Revision { get; private init; }
+
+    public double? CompactedRevision { get; private init; }
+
+    /// <summary>The v3 puts and deletes since the member started.</summary>
+    public double? V3Writes { get; private init; }
+
+    /// <summary>The v3 ranges since the member started.</summary>
+    public double? V3Reads { get; private init; }
+
+    public double? V3Watchers { get; private init; }
+
+    public bool? IsLeader { get; private init; }
+
+    /// <summary>Returns the few values that gRPC tells.</summary>
+    public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
+    {
+        HasLeader = status.Leader != 0,
+        IsLeader = status.Leader == status.Header.MemberId,
+        IsLearner = status.IsLearner,
+        V3Bytes = status.DbSize,
+    };
+
+    /// <param name="metrics">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
+    public static MemberHealthMetrics Parse(string metrics)
+    {
+        var lines = metrics.Split('\n');
+        double? Number(string name) =>
+            lines.FirstOrDefault(line => line.StartsWith($"{name} ", StringComparison.Ordinal)) is { } line
+                && double.TryParse(line[name.Length..], NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : null;
+        bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
+        double? Counter(string name) => Number($"etcd_mvcc_{name}") ?? Number($"etcd_debugging_mvcc_{name}");
+
+        var isDiskFull = Flag("netcd_server_refuses_writes");
+
+        // Older netcd versions export these under names that etcd uses for v3 keys.
+        var used = isDiskFull is null ? null : Number("netcd_data_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes");
+        return new MemberHealthMetrics
+        {
+            SyncSeconds = Number(
+                "etcd_disk_wal_fsync_duration_seconds_sum") / Number("etcd_disk_wal_fsync_duration_seconds_count") is { } seconds
+                && double.IsFinite(seconds) ? seconds : null,
+            HasLeader = Flag("etcd_server_has_leader"),
+            IsLearner = Flag("etcd_server_is_learner"),
+            IsDiskFull = isDiskFull,
+            FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
+            UsedBytes = used,
+            V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),
+            QuotaBytes = Number("etcd_server_quota_backend_bytes"),
+            V3Keys = Number("etcd_debugging_mvcc_keys_total"),
+            Revision = Number("etcd_debugging_mvcc_current_revision"),
+            CompactedRevision = Number("etcd_debugging_mvcc_compact_revision"),
+            V3Writes = Counter("put_total") + Counter("delete_total"),
+            V3Reads = Counter("range_total"),
+            V3Watchers = Number("etcd_debugging_mvcc_watcher_total"),
+            IsLeader = Flag("etcd_server_is_leader"),
+        };
+    }
+}

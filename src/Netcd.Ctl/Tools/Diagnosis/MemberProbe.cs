@@ -1,0 +1,67 @@
+using Netcd.Client;
+using Netcd.Client.Members;
+using Netcd.Client.Statistics;
+using Netcd.Ctl.Connections;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Queries one member's version, health, clock and metrics.</summary>
+internal static class MemberProbe
+{
+    /// <exception cref="NetcdException">The endpoint does not respond like a member.</exception>
+    public static async Task<MemberProbeResult> ProbeAsync(NetcdClientOptions options, ClusterMember member, Uri url)
+    {
+        try
+        {
+            return await ProbeHttpAsync(options, url);
+        }
+        catch (NetcdException problem)
+        {
+            if (await GrpcPort.ProbeAsync(options with { Endpoints = [url] }, problem) is not { } port)
+            {
+                throw;
+            }
+
+            if (await HttpPort.FindAsync(options, member) is { } http)
+            {
+                return await ProbeHttpAsync(options, http) with { Url = url };
+            }
+
+            // The v3 checks report the alarms.
+            var version = new VersionAnswer(port.Status?.Version ?? "unknown", Cluster: "");
+            var metrics = MemberHealthMetrics.Of(port.Status);
+            return new(url, version, port.IsHealthy, HasSpaceAlarm: false, ClockSkew: null, metrics) { IsGrpcOnly = true };
+        }
+    }
+
+    private static async Task<MemberProbeResult> ProbeHttpAsync(NetcdClientOptions options, Uri url)
+    {
+        var clock = default(ClockSkewHandler);
+        using var client = new NetcdClient(options with
+        {
+            Endpoints = [url],
+            Wrap = sockets => clock = new ClockSkewHandler(options.Wrap?.Invoke(sockets) ?? sockets),
+        });
+        var version = await client.Statistics.GetVersionAsync();
+        var isHealthy = await client.Statistics.IsHealthyAsync();
+        var hasSpaceAlarm = isHealthy && !await client.Statistics.IsHealthyAndAlarmFreeAsync();
+
+        // An operator may serve /metrics on another port, and a proxy may pass only etcd's paths.
+        var metrics = MemberHealthMetrics.Parse(await OptionalAsync(client.Statistics.GetMetricsAsync()) ?? "");
+        var netcd = await OptionalAsync(client.Statistics.GetNetcdInfoAsync());
+        var hasV2Auth = await OptionalAsync(client.Auth.IsEnabledAsync());
+        return new MemberProbeResult(url, version, isHealthy, hasSpaceAlarm, clock?.Skew, metrics) { Netcd = netcd, HasV2Auth = hasV2Auth };
+    }
+
+    private static async Task<T?> OptionalAsync<T>(Task<T> request)
+    {
+        try
+        {
+            return await request;
+        }
+        catch (NetcdException)
+        {
+            return default;
+        }
+    }
+}

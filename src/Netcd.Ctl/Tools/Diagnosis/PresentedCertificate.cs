@@ -1,0 +1,84 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Netcd.Client;
+using Netcd.SharedSource;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>The certificate that a server presents, and its validation errors.</summary>
+/// <param name="NotAfter">The expiry time.</param>
+/// <param name="Errors">Whether it matches the host and is signed by a trusted CA.</param>
+/// <param name="Chain">Why its chain is not trusted.</param>
+internal sealed record PresentedCertificate(DateTimeOffset NotAfter, SslPolicyErrors Errors, X509ChainStatusFlags Chain)
+{
+    public TimeSpan TimeLeft => NotAfter - DateTimeOffset.UtcNow;
+
+    /// <summary>Fetches the certificate. Returns null if the server does not use TLS or is unreachable.</summary>
+    public static async Task<PresentedCertificate?> FetchAsync(NetcdClientOptions options, Uri url)
+    {
+        var result = default(PresentedCertificate);
+        using var timeout = new CancellationTokenSource(options.ConnectTimeout);
+        try
+        {
+            using var socket = await TcpConnector.ConnectAsync(new DnsEndPoint(url.Host, url.Port), timeout.Token);
+            await using var tls = new SslStream(new NetworkStream(socket));
+            var settings = new SslClientAuthenticationOptions
+            {
+                TargetHost = url.Host,
+                CertificateChainPolicy = PolicyOf(options),
+                // Accept any certificate: this connection only inspects it and carries no data.
+#pragma warning disable CA5359
+                RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                {
+                    var flags = chain?.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+                    result = certificate is X509Certificate2 presented
+                        ? new PresentedCertificate(presented.NotAfter.ToUniversalTime(), errors, flags ?? X509ChainStatusFlags.NoError)
+                        : null;
+                    return true;
+                },
+#pragma warning restore CA5359
+            };
+            await tls.AuthenticateAsClientAsync(settings, timeout.Token);
+        }
+        catch (Exception problem) when (problem is SocketException or IOException or AuthenticationException or OperationCanceledException)
+        {
+            // The server does not use TLS, is unreachable, or demanded a client certificate after presenting its own.
+        }
+
+        return result;
+    }
+
+    /// <summary>Suggests a fix for a failed handshake with <paramref name="url"/>.</summary>
+    public string Advise(Uri url)
+    {
+        if (Chain.HasFlag(X509ChainStatusFlags.NotTimeValid))
+        {
+            return $"Its certificate is not valid now (it ends "
+                + $"{NotAfter:yyyy-MM-dd}). Replace it, and check the clocks of both machines.";
+        }
+
+        if (Errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            return $"Its certificate is not valid for {url.Host}. Use a name or address that is in it, or have it reissued.";
+        }
+
+        return Errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+            ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --ca-file."
+            : "It requires a client certificate. Give one with --cert-file and --key-file.";
+    }
+
+    private static X509ChainPolicy PolicyOf(NetcdClientOptions options)
+    {
+        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck };
+        if (options.Authorities is { } authorities)
+        {
+            policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            policy.CustomTrustStore.AddRange(authorities);
+        }
+
+        return policy;
+    }
+}

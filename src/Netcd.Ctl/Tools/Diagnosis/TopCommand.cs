@@ -1,0 +1,93 @@
+using Netcd.Client;
+using Netcd.Client.Members;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>The <c>top</c> command, which periodically shows the members' activity.</summary>
+internal static class TopCommand
+{
+    private const string ClearScreen = "\u001b[H\u001b[J";
+
+    public static Command Command { get; } = new("top", "show members, rates and watchers live, until CTRL+C")
+    {
+        Arguments = " ",
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            new(FlagKind.Number, "interval", "seconds between refreshes", "2"),
+            new(FlagKind.Number, "count", "number of refreshes; 0 for no limit", "0"),
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        using var interrupted = new CtrlCHandler();
+        using var cluster = await V2Session.OpenAsync(call);
+        var options = cluster.Options;
+        var interval = TimeSpan.FromSeconds(Math.Clamp(call.Flags.Number("interval"), 1, 3600));
+        var before = new Dictionary<string, MemberSample>();
+        IReadOnlyList<ClusterMember> members = [];
+        for (var refresh = 1L; ; refresh++)
+        {
+            members = await ListAsync(call, cluster, members);
+            var states = await Task.WhenAll(members.Select(async member =>
+                new MemberActivity(member, before.GetValueOrDefault(member.Id),
+                    await MemberSample.ReadAsync(options, member))));
+            Print(call, states);
+            before = states.Where(state => state.Now is not null).ToDictionary(state => state.Member.Id, state => state.Now!);
+            await call.Console.Output.FlushAsync(CancellationToken.None);
+            if (refresh == call.Flags.Number("count"))
+            {
+                return ExitCode.Success;
+            }
+
+            try
+            {
+                await Task.Delay(interval, interrupted.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                return ExitCode.Success;
+            }
+        }
+    }
+
+    /// <summary>Lists the members. Returns the previous list while no member responds, so that all of them are shown as down.</summary>
+    private static async Task<IReadOnlyList<ClusterMember>> ListAsync(
+        Invocation call, V2Session cluster, IReadOnlyList<ClusterMember> before)
+    {
+        try
+        {
+            return await cluster.Client.Members.ListAsync();
+        }
+        catch (ClusterUnavailableException) when (before.Count > 0)
+        {
+            return before;
+        }
+        catch (NetcdException problem)
+        {
+            var seed = GrpcPort.IsHttpMissing(problem) ? await V3MemberList.ReadAsync(cluster.Options) : null;
+            return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+        }
+    }
+
+    private static void Print(Invocation call, MemberActivity[] states)
+    {
+        if (call.WantsJson)
+        {
+            JsonLine.Print(call.Console.Output, json => json.WriteObjects("members", states, state => state.Write(json)));
+            return;
+        }
+
+        call.Console.Output.Write(call.Console.IsOutputTerminal ? ClearScreen : "");
+        call.Console.Output.WriteLine(MemberActivity.Heading);
+        foreach (var state in states)
+        {
+            call.Console.Output.WriteLine(state.ToString());
+        }
+    }
+}

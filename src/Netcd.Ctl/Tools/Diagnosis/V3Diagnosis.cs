@@ -1,0 +1,168 @@
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.V2.Users;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Checks the v3 store: its quota, compaction and alarms, whether the members agree, and whether it is open.</summary>
+internal static class V3Diagnosis
+{
+    private const double QuotaWarning = 0.8;
+    private const double UncompactedRevisionsMin = 100_000;
+    private const double UncompactedRevisionsPerKey = 10;
+
+    /// <param name="options">The client options, including the user if there is one.</param>
+    /// <param name="members">The name and probe of each member that responds and serves v3.</param>
+    public static async Task<IReadOnlyList<Finding>> CheckAsync(
+        NetcdClientOptions options, IReadOnlyList<(string Name, MemberProbeResult Probe)> members)
+    {
+        List<Finding> findings = [.. members.SelectMany(member => CheckQuota(member.Name, member.Probe.Metrics))];
+        findings.AddRange(members.Take(1).SelectMany(member => CheckCompaction(member.Probe.Metrics)));
+        if (members.Count == 0)
+        {
+            return findings;
+        }
+
+        var cluster = options with { Endpoints = [.. members.Select(member => member.Probe.Url)] };
+        try
+        {
+            findings.Add(await CheckAccessAsync(cluster, members[0].Probe));
+            if (await CheckLoginAsync(cluster, members[0].Probe) is { } refused)
+            {
+                return [.. findings, refused]; // The other checks would repeat the login, and failed ones are throttled.
+            }
+
+            var alarms = await V3Probe.SendAsync(cluster, (client, stop) => client.Maintenance.AlarmAsync(new AlarmRequest(), stop));
+            findings.AddRange(alarms?.Alarms.Where(alarm => alarm.Alarm == AlarmType.Corrupt).Select(CorruptAlarmFinding) ?? []);
+            if (alarms?.Alarms.FirstOrDefault(alarm => alarm.Alarm == AlarmType.Nospace) is { } full
+                && !members.Any(member => member.Probe.HasSpaceAlarm)) // etcd 3.4's health check does not tell it from other faults.
+            {
+                findings.Add(MemberDiagnosis.SpaceAlarmFinding($"{full.MemberID:x}"));
+            }
+
+            findings.AddRange(await CheckHashesAsync(options, members));
+        }
+        catch (NetcdV3Exception problem)
+        {
+            findings.Add(new(
+                FindingLevel.Warning,
+                $"The alarms and hashes of v3 are not fully checked: {problem.Message}",
+                problem.IsTransient ? "Run doctor again when the cluster has a leader."
+                : options.UserName is { } user ? $"Run doctor as a v3 user with the role root, which {user} is not."
+                : "Run doctor with --username, as v3's root."));
+        }
+
+        return findings;
+    }
+
+    public static IEnumerable<Finding> CheckQuota(string member, MemberHealthMetrics metrics)
+    {
+        if (metrics is { V3Bytes: { } used, QuotaBytes: > 0 and var quota } && used >= QuotaWarning * quota)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"Member {member} uses {100 * used / quota:0} % of its v3 quota of {quota / 1e6:0.#} MB; at 100 % v3 puts are rejected",
+                "See what fills it (netcdctl du). Run netcdctl compaction REVISION and netcdctl defrag, or raise --quota-backend-bytes.");
+        }
+    }
+
+    public static IEnumerable<Finding> CheckCompaction(MemberHealthMetrics metrics)
+    {
+        if (metrics is { Revision: { } revision, CompactedRevision: { } compacted }
+            && revision - compacted > Math.Max(UncompactedRevisionsMin, UncompactedRevisionsPerKey * (metrics.V3Keys ?? 0)))
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"v3 keeps {revision - compacted:0} revisions, because {(compacted > 0 ? "it is rarely" : "it was never")} compacted",
+                $"Start the members with --auto-compaction-retention 1h, or run netcdctl compaction {revision:0}.");
+        }
+    }
+
+    private static Finding CorruptAlarmFinding(AlarmMember alarm) => new(
+        FindingLevel.Fault,
+        $"The alarm CORRUPT stands{(alarm.MemberID == 0 ? "" : $" for member {alarm.MemberID:x}")}: v3 writes are rejected",
+        "Replace the member whose keys differ: remove it, and add it with an empty data directory. Then run netcdctl alarm disarm.");
+
+    private static async Task<Finding> CheckAccessAsync(NetcdClientOptions cluster, MemberProbeResult probe)
+    {
+        var all = new RangeRequest { Key = V3KeyRange.All.Key, RangeEnd = V3KeyRange.All.End, CountOnly = true, Serializable = true };
+        try
+        {
+            var keys = await V3Probe.SendAsync(cluster with { UserName = null }, (client, stop) => client.Keys.RangeAsync(all, stop));
+            if (keys is null)
+            {
+                return new(FindingLevel.Warning, "v3 is not checked: no member responds to gRPC", "Check for a proxy without HTTP/2.");
+            }
+
+            // A certificate may be root's, and only netcd says whether authentication is on. AuthStatus would crash an etcd 3.4.
+            var isOpen = cluster.Certificate is null || probe.Netcd is { IsV3AuthEnabled: false };
+            return isOpen && probe.HasV2Auth
+                ? new(FindingLevel.Warning, OpenV3Warning.Problem, OpenV3Warning.Remedy)
+                : new(
+                    FindingLevel.Good,
+                    $"v3 has {Pluralizer.Keys(keys.Count)} at revision {keys.Header.Revision}, "
+                        + (isOpen ? "open to every client that can connect" : "which this certificate may read"));
+        }
+        catch (NetcdV3Exception refused) when (V3Probe.IsDenied(refused))
+        {
+            return new(FindingLevel.Good, "v3 keys require a login");
+        }
+    }
+
+    /// <summary>Logs in even if a certificate or a guest may do all that the other checks need.</summary>
+    private static async Task<Finding?> CheckLoginAsync(NetcdClientOptions cluster, MemberProbeResult probe)
+    {
+        try
+        {
+            await V3Probe.LoginAsync(cluster);
+            return null;
+        }
+        catch (NetcdV3Exception refused) when (refused.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal))
+        {
+            // If v2 has users, the name may be one of them.
+            return new(
+                probe.HasV2Auth ? FindingLevel.Warning : FindingLevel.Fault,
+                $"v3 refuses user {cluster.UserName}: the name or the password is wrong",
+                "Give those of v3's root, to check the alarms and hashes too.");
+        }
+    }
+
+    /// <summary>Compares the hashes at a revision that all members have. They must be compacted alike.</summary>
+    private static async Task<IEnumerable<Finding>> CheckHashesAsync(
+        NetcdClientOptions options, IReadOnlyList<(string Name, MemberProbeResult Probe)> members)
+    {
+        var voters = members.Where(member => member.Probe.Metrics.IsLearner != true).ToArray();
+        if (voters.Length < 2)
+        {
+            return [];
+        }
+
+        var newest = await HashAllAsync(revision: 0);
+        var revision = newest.Min(hash => hash?.Header.Revision) ?? 0;
+        var hashes = newest.All(hash => hash?.Header.Revision == revision) ? newest : await HashAllAsync(revision);
+        var groups = voters.Zip(hashes).Where(pair => pair.Second is not null).GroupBy(pair => pair.Second!.CompactRevision)
+            .MaxBy(comparable => comparable.Count())?.GroupBy(pair => pair.Second!.Hash, pair => pair.First.Name).ToArray() ?? [];
+        return groups switch
+        {
+            [var all] when all.Count() == voters.Length =>
+                [new(FindingLevel.Good, $"All members have the same v3 hash at revision {revision}")],
+            [] or [_] => [new(FindingLevel.Warning, "Not all v3 hashes are compared: a member is down or compacting", "Run doctor again.")],
+            _ =>
+            [
+                new(
+                    FindingLevel.Fault,
+                    $"The members have different v3 keys at revision {revision}: "
+                        + string.Join("; ", groups.Select(group => $"hash {group.Key} at {string.Join(", ", group)}")),
+                    "Save a snapshot of each. Then replace the minority: remove each member, and add it with an empty data directory."),
+            ],
+        };
+
+        Task<HashKVResponse?[]> HashAllAsync(long revision) => Task.WhenAll(voters.Select(member => V3Probe.SendAsync(
+            options with { Endpoints = [member.Probe.Url] },
+            (client, stop) => client.Maintenance.HashKVAsync(new HashKVRequest { Revision = revision }, stop))));
+    }
+}

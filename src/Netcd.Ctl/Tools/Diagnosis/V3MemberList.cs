@@ -1,0 +1,39 @@
+using System.Globalization;
+using Netcd.Client;
+using Netcd.Client.Members;
+using Netcd.Client.Statistics;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Lists the members of a cluster that serves no v2 API.</summary>
+internal static class V3MemberList
+{
+    /// <returns>Null if it serves no v3 API either.</returns>
+    /// <exception cref="CommandException">The list requires a login.</exception>
+    public static async Task<SeedEndpoint?> ReadAsync(NetcdClientOptions options)
+    {
+        try
+        {
+            var list = await V3Probe.SendAsync(options, (client, stop) => client.Members.ListAsync(new MemberListRequest(), stop));
+            return list is null ? null : new SeedEndpoint(
+                options.Endpoints[0],
+                [.. list.Members.Select(member => new ClusterMember(Hex(member.ID), member.Name, member.PeerURLs, member.ClientURLs))],
+                [.. list.Members.Where(member => member.IsLearner).Select(member => Hex(member.ID))],
+                new MemberSelf(Hex(list.Header.MemberId), Name: "", StartTime: ""));
+        }
+        catch (NetcdV3Exception problem) when (problem.Message.StartsWith("etcdserver:", StringComparison.Ordinal))
+        {
+            throw ApiChoice.ErrorOf(problem, "The cluster serves only v3, and refuses to list its members. Check --username.\n");
+        }
+        catch (NetcdV3Exception)
+        {
+            return null;
+        }
+    }
+
+    private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
+}

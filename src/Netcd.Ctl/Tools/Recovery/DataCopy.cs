@@ -1,0 +1,129 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Entries;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.V2;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Persistence;
+using Netcd.Store.V2.Tree;
+using Netcd.Wire;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>A member's data for a new cluster: the whole v2 store as a snapshot, and the v3 entries that its <c>db</c> lacks.</summary>
+/// <remarks>
+/// Every entry is treated as committed, because the old cluster may have committed and acknowledged it without this member knowing.
+/// </remarks>
+internal sealed class DataCopy
+{
+    private const int EntriesPerSave = 1000;
+
+    private readonly SnapshotMetadata _snapshot;
+    private readonly V2StoreSnapshot _v2Store;
+    private readonly BackendMembership _cluster;
+    private readonly IReadOnlyList<BucketSource> _v3Buckets;
+    private readonly Entry[] _v3Entries;
+    private readonly HardState _state;
+
+    /// <param name="content">The old snapshot and log.</param>
+    /// <param name="initialMembers">The members that replace the old ones; none for a backup.</param>
+    /// <param name="dialect">The format of the copy.</param>
+    /// <param name="v3">The v3 data.</param>
+    /// <param name="v2Bump">How much to raise the index of the v2 store.</param>
+    public DataCopy(RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, V3Data v3, ulong v2Bump)
+    {
+        // Replay first: changing the members advances the store's index, which later writes may compare with.
+        var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+        store = v2Bump > 0 ? store.SkipIndexes(v2Bump) : store;
+        RestoredMember.ReplaceMembership(store, initialMembers);
+        if (dialect == Dialect.Etcd23)
+        {
+            RestoredMember.DowngradeTo23(store);
+        }
+
+        var start = content.Snapshot?.Id ?? new EntryId(Term: 1, Index: 1); // Index 0 means no snapshot.
+        _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(founder => founder.Id).Order()] };
+        _v2Store = store.Freeze();
+        V2Keys = CountKeys(store);
+        _cluster = RestoredMember.ClusterOf(store, initialMembers);
+        _v3Buckets = [.. v3.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)]; // A restore must not revive them.
+        _v3Entries =
+            [.. v3.Entries.Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } })];
+        _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);
+    }
+
+    /// <summary>The number of v2 keys, including hidden ones.</summary>
+    public int V2Keys { get; }
+
+    /// <summary>A random member or cluster ID, never zero.</summary>
+    public static ulong NewId() => BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
+
+    /// <summary>Whether an exception reports an unreadable source or an unwritable target.</summary>
+    public static bool IsDataError(Exception error) =>
+        error is IOException or WireFormatException or V2StoreFormatException or EntryNotApplicableException or MemberStartException
+            or MvccFormatException or UnauthorizedAccessException;
+
+    /// <summary>Creates data directories; durable on return. After a failure, none of them has a member.</summary>
+    public void WriteTo(IReadOnlyList<(DataDirectoryOptions Target, WalMetadata Identity)> members, Terminal console)
+    {
+        var staged = members.Select(static member => new StagedDirectory(member.Target)).ToList();
+        try
+        {
+            foreach (var (directory, member) in staged.Zip(members))
+            {
+                Write(directory.Prepare(), member.Identity, console);
+            }
+
+            staged.ForEach(static directory => directory.Publish());
+        }
+        finally
+        {
+            staged.ForEach(static directory => directory.Dispose());
+        }
+    }
+
+    private void Write(DataDirectoryOptions target, WalMetadata identity, Terminal console)
+    {
+        using var directory = DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance);
+        directory.Create(identity);
+        directory.MarkSnapshot(_snapshot.Id);
+        directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
+        using var progress = new ProgressLine(console, _v3Entries.Length);
+        var written = 0;
+        foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
+        {
+            directory.Wal.Save(default, entries);
+            progress.Show(written += entries.Length);
+        }
+
+        directory.Wal.Save(_state, []);
+        if (directory.KeepsV3Data && _v3Entries.Length == 0)
+        {
+            directory.MarkBackendCurrent();
+        }
+
+        directory.CloseCleanly();
+    }
+
+    private static int CountKeys(V2Store store)
+    {
+        var (count, pending) = (0, new Stack<StoreNode>(store.Peek(KeySpaces.Client) is { } root ? [root] : []));
+        while (pending.TryPop(out var node))
+        {
+            count += node.IsDirectory ? 0 : 1;
+            foreach (var child in node.Children)
+            {
+                pending.Push(child);
+            }
+        }
+
+        return count;
+    }
+}

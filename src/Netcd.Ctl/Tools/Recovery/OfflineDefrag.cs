@@ -1,0 +1,48 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
+using Netcd.Disk.Reading;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>Implements etcdutl's <c>defrag</c>, which rewrites the <c>db</c> of a stopped member without its free pages.</summary>
+internal static class OfflineDefrag
+{
+    /// <summary>Waits until no member runs on the directory, and then replaces the file atomically.</summary>
+    /// <exception cref="CommandException">The file is missing, corrupt or cannot be written.</exception>
+    public static async Task RunAsync(string dataDir, Terminal console)
+    {
+        var files = SourceDirectory.Files;
+        var path = new DirectoryReader(files, new DataDirectoryOptions { Path = dataDir }).Backend;
+        var waiting = $"waiting for etcd to close and release its lock on \"{path}\". To defrag a running etcd instance, omit --data-dir.";
+        try
+        {
+            if (!files.FileExists(path))
+            {
+                throw new IOException($"open {path}: no such file or directory");
+            }
+
+            // netcd locks the directory, and etcd the file.
+            using var netcdLock = await FileLockWaiter.AcquireAsync(
+                () => files.TryLockDirectory(Path.Combine(dataDir, "member")), () => Warn(console, waiting));
+            using var etcdLock = await FileLockWaiter.AcquireAsync(() => LockedBackend.TryLock(files, path), () => Warn(console, waiting));
+            using var file = files.Open(path, FileOpenMode.Observe);
+            var database = new BoltFile(file);
+            var before = file.Length;
+            var after = database.IsUnmodified ? before : database.WriteDefragmented(files, path, etcdLock.Index ?? 0);
+            console.Errors.WriteLine($"finished defragmenting directory: {path} had {before} bytes, and has {after}");
+        }
+        catch (IOException problem)
+        {
+            throw V3Exit.Fail($"Failed to defragment etcd data[{dataDir}] ({problem.Message})");
+        }
+    }
+
+    private static void Warn(Terminal console, string line)
+    {
+        console.Errors.WriteLine(line);
+        console.Errors.Flush();
+    }
+}

@@ -1,0 +1,80 @@
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>Offline commands for a member's data directory. They need no server.</summary>
+internal static class RecoveryCommands
+{
+    private static readonly CommandFlag DataDirectory = new(FlagKind.Text, "data-dir", "the data directory of a member, or a backup");
+    private static readonly CommandFlag WalDirectory = new(FlagKind.Text, "wal-dir", "its WAL directory, if separate");
+    private static readonly CommandFlag WithoutV3 = new(FlagKind.Switch, "without-v3", "omit v3 keys, leases and users");
+
+    private static readonly CommandFlag Snapshot =
+        new(FlagKind.Text, "snapshot", "a file of \"etcdctl snapshot save\", in place of --data-dir: v3 keys alone");
+
+    private static readonly CommandFlag Dialect =
+        new(FlagKind.Text, "dialect", "2.3 for a copy that etcd 2.3 can start with, 3.4 for one that etcd 3 can", "3.4")
+        {
+            Choices = ["2.3", "3.4"],
+        };
+
+    /// <summary>The <c>backup</c> command, as in etcdctl.</summary>
+    public static Command Backup { get; } = new("backup", "backup an etcd directory")
+    {
+        Arguments = " ",
+        Flags =
+        [
+            new(FlagKind.Text, "data-dir", "Path to the etcd data dir"),
+            new(FlagKind.Text, "wal-dir", "Path to the etcd wal dir"),
+            new(FlagKind.Text, "backup-dir", "Path to the backup dir"),
+            new(FlagKind.Text, "backup-wal-dir", "Path to the backup wal dir"),
+            new(FlagKind.Switch, "with-v3", "Backup v3 backend data"),
+        ],
+        ExtraFlags = [Dialect, WithoutV3],
+        Run = BackupCommand.RunAsync,
+    };
+
+    /// <summary>The commands that etcdctl does not have.</summary>
+    public static IReadOnlyList<Command> Others { get; } =
+    [
+        new("restore", "create the data directories of a new cluster from a backup")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Flags =
+            [
+                DataDirectory,
+                WalDirectory,
+                Snapshot,
+                new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
+                new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
+                WithoutV3,
+                new(FlagKind.Unsigned, "bump-revision", "raise the revision and the v2 index by this much, so that they never go back"),
+                new(FlagKind.Switch, "mark-compacted", "make every watcher list again; required with --bump-revision"),
+                Dialect,
+            ],
+            Run = RestoreCommand.RunAsync,
+        },
+        new("verify", "check a data directory or a snapshot file for corruption and suggest fixes")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Flags = [DataDirectory, WalDirectory, Snapshot],
+            Run = VerifyCommand.RunAsync,
+        },
+        new("repair", "truncate a torn write at the end of the WAL, keeping a copy")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Flags = [DataDirectory, WalDirectory],
+            Run = RepairCommand.RunAsync,
+        },
+        new("dump", "print the snapshots and the WAL of a data directory")
+        {
+            Arguments = " ",
+            IsEtcdctlCommand = false,
+            Flags = [DataDirectory, WalDirectory],
+            Run = DumpCommand.RunAsync,
+        },
+    ];
+}

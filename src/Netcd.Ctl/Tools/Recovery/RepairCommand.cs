@@ -1,0 +1,39 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Disk;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>The <c>repair</c> command: runs netcd's crash recovery offline and reports what it changed.</summary>
+internal static class RepairCommand
+{
+    public static Task<int> RunAsync(Invocation call)
+    {
+        var options = SourceDirectory.Of(call);
+        try
+        {
+            var reader = SourceDirectory.ReaderOf(call.Console, options);
+            if (reader.Read().Torn is null)
+            {
+                PrintResult($"The log in {options.Path} has no torn write. Nothing was changed.", isRepaired: false);
+                return Task.FromResult(ExitCode.Success);
+            }
+
+            using var directory = DataDirectory.Open(
+                SourceDirectory.Files, options, new RepairLogger(call.WantsJson ? call.Console.Errors : call.Console.Output));
+            directory.Recover(requiresEtcd3: _ => false); // The callback decides whether to create a backend, which a repair does not need.
+            directory.CloseCleanly();
+            PrintResult($"{options.Path} is ready to start.", isRepaired: true);
+            return Task.FromResult(ExitCode.Success);
+        }
+        catch (IOException problem)
+        {
+            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}");
+        }
+
+        void PrintResult(string line, bool isRepaired) => ResultPrinter.Print(call, line, json =>
+        {
+            json.WriteString("directory", options.Path);
+            json.WriteBoolean("repaired", isRepaired);
+        });
+    }
+}

@@ -1,0 +1,135 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Raft;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>The <c>restore</c> command: creates the data directories of a new cluster with the keys of an old one.</summary>
+/// <remarks>
+/// The members and the cluster get new IDs, so that no member of the old cluster, or of another restore, communicates with them.
+/// </remarks>
+internal static class RestoreCommand
+{
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        var saved = SourceDirectory.Optional(call, "snapshot");
+        var source = saved is null ? SourceDirectory.Of(call) : null;
+        var dialect = SourceDirectory.DialectOf(call);
+        var members = RestoredMember.Parse(call.Flags.Text("initial-cluster"));
+        var output = SourceDirectory.Optional(call, "output-dir")
+            ?? throw new CommandException(
+                ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
+        var targets = members.Select(founder => new DataDirectoryOptions
+        {
+            Path = Path.Combine(output, founder.Name),
+            PathFlag = "--output-dir",
+            Dialect = dialect,
+        }).ToArray();
+        foreach (var target in targets)
+        {
+            RequireEmpty(target);
+        }
+
+        var bump = BumpOf(call, dialect);
+        var cluster = new ClusterId(DataCopy.NewId());
+        V3Contents? contents;
+        try
+        {
+            using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
+            snapshot?.RequireValidHash();
+            contents = source is null
+                ? Write(SavedSnapshot.LogFor(members.Count), new V3Data(snapshot?.BucketsToRestore() ?? [], Entries: []))
+                : await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), call.Flags.Switch("without-v3"), Write);
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}\nNothing was changed.");
+        }
+
+        foreach (var (founder, target) in members.Zip(targets))
+        {
+            ResultPrinter.Print(call, $"{target.Path}: member {founder.Id} of cluster {cluster}", json =>
+            {
+                json.WriteString("directory", target.Path);
+                json.WriteString("name", founder.Name);
+                json.WriteString("member", $"{founder.Id}");
+                json.WriteString("cluster", $"{cluster}");
+                json.WriteTexts("peerURLs", founder.PeerUrls);
+            });
+        }
+
+        if (!call.WantsJson)
+        {
+            PrintNextSteps(call, members, targets);
+            call.Console.Output.WriteLine(bump > 0
+                ? $"Revisions and indexes are raised by {bump}, so every watcher is told to list again."
+                : "Revisions and indexes go back to those of the backup, and a watcher that is still running misses writes without an "
+                    + "error. Restart all clients, or restore again with --bump-revision 1000000000 --mark-compacted.");
+            if (contents is not null)
+            {
+                call.Console.Output.WriteLine($"They have {contents}.");
+                call.Console.Output.WriteLine($"{saved} has no keys of the v2 API; only \"netcdctl backup\" keeps those.");
+            }
+        }
+
+        return ExitCode.Success;
+
+        V3Contents? Write(RecoveredState content, V3Data v3)
+        {
+            if (!v3.IsEmpty && dialect == Dialect.Etcd23)
+            {
+                throw Error("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
+            }
+
+            v3 = bump == 0 ? v3 : v3.Bump(bump) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
+            var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
+            new DataCopy(content, members, dialect, v3, v2Bump: bump)
+                .WriteTo([.. targets.Zip(members.Select(founder => new WalMetadata(founder.Id, cluster)))], call.Console);
+            return counted;
+        }
+    }
+
+    private static ulong BumpOf(Invocation call, Dialect dialect) => call.Flags.Unsigned("bump-revision") switch
+    {
+        var bump when bump > 0 != call.Flags.Switch("mark-compacted") =>
+            throw Error("give both --bump-revision and --mark-compacted, or neither"),
+        > 0 when dialect == Dialect.Etcd23 => throw Error("etcd 2.3 has no revisions: leave out --bump-revision, or --dialect 2.3"),
+        var bump => bump,
+    };
+
+    private static void RequireEmpty(DataDirectoryOptions target)
+    {
+        if (!Directory.Exists(target.Path) || SourceDirectory.Files.List(target.Path).Count == 0)
+        {
+            return;
+        }
+
+        var owner = new OfflineDataDirectory(SourceDirectory.Files, target).ReadIdentity() is { } identity
+            ? $"holds member {identity.Member} of cluster {identity.Cluster}"
+            : "is not empty";
+        throw new CommandException(
+            ExitCode.BadArguments,
+            $"Error:  {target.Path} {owner}, and a restored member must not be mixed with it. Nothing was changed. Move it away, or "
+                + $"choose another --output-dir.");
+    }
+
+    private static SavedSnapshot OpenSnapshot(Invocation call, string saved) =>
+        SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3")
+            ? throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3")
+            : SavedSnapshot.Open(saved, call.Console);
+
+    private static CommandException Error(string reason) =>
+        new(ExitCode.BadArguments, $"Error:  {reason}. Nothing was changed.");
+
+    private static void PrintNextSteps(Invocation call, IReadOnlyList<RestoredMember> members, DataDirectoryOptions[] targets)
+    {
+        call.Console.Output.WriteLine(
+            "Bring each directory to the machine of its member, and start all of them, with the usual flags and:");
+        foreach (var (founder, target) in members.Zip(targets))
+        {
+            call.Console.Output.WriteLine(
+                $"  --name {founder.Name} --data-dir {target.Path} --listen-peer-urls {string.Join(',', founder.PeerUrls)}");
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Buffers.Binary;
+using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>Implements <c>--bump-revision</c> with <c>--mark-compacted</c>: revisions never go back, and watchers list again.</summary>
+internal static class RevisionBump
+{
+    /// <summary>Adds etcdutl's empty pair at the new revision, and a compaction there.</summary>
+    /// <returns>Null if that leaves no revision for later writes.</returns>
+    public static IReadOnlyList<BucketSource>? Apply(IReadOnlyList<BucketSource> buckets, ulong bump)
+    {
+        var revision = V3Contents.Read(buckets).Revision;
+        if (bump >= (ulong)(long.MaxValue - revision))
+        {
+            return null;
+        }
+
+        var stored = new byte[StoredChange.RevisionBytes];
+        BinaryPrimitives.WriteInt64BigEndian(stored, revision + (long)bump);
+        stored[sizeof(long)] = (byte)'_';
+        return
+        [
+            .. buckets.Select(bucket => bucket.Name switch
+            {
+                MvccBuckets.Keys => With(bucket, stored, []),
+                MvccBuckets.Meta => With(bucket, "scheduledCompactRev"u8.ToArray(), stored),
+                _ => bucket,
+            }),
+        ];
+    }
+
+    private static BucketSource With(BucketSource bucket, byte[] newKey, byte[] newValue) => new(bucket.Name, visit =>
+    {
+        bucket.Read((key, value) =>
+        {
+            if (!key.SequenceEqual(newKey))
+            {
+                visit(key, value);
+            }
+        });
+        visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
+    });
+}

@@ -1,0 +1,109 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using Netcd.Ctl.Output;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>A file from <c>etcdctl snapshot save</c>: a member's <c>db</c> followed by its SHA-256 hash. It contains no v2 keys.</summary>
+internal sealed class SavedSnapshot : IDisposable
+{
+    private const int ChunkBytes = 1024 * 1024;
+    private const int SectorBytes = 512; // The data before the hash is a multiple of this.
+
+    private static readonly string[] OldClusterBuckets = ["members", "members_removed", "cluster"];
+
+    private readonly IFile _file;
+
+    private SavedSnapshot(IFile file) => _file = file;
+
+    /// <summary>Whether the file ends with a hash. A copy of a member's <c>db</c> does not.</summary>
+    public bool HasHash => _file.Length > SHA256.HashSizeInBytes && _file.Length % SectorBytes == SHA256.HashSizeInBytes;
+
+    /// <exception cref="DataDirectoryException">The file is not a database, or is corrupt.</exception>
+    public BoltFile Database => field ??= new BoltFile(_file);
+
+    /// <summary>Opens a file. Reading it shows progress on a terminal.</summary>
+    /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>
+    public static SavedSnapshot Open(string path, Terminal console)
+    {
+        var file = Directory.Exists(path)
+            ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
+            : SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe);
+        if (CompressedFileException.FindFormat(file) is { } format)
+        {
+            file.Dispose();
+            throw new CompressedFileException(path, format);
+        }
+
+        return new SavedSnapshot(file);
+    }
+
+    /// <summary>Returns an empty log that starts where etcdutl's does: after one entry per member.</summary>
+    public static Disk.RecoveredState LogFor(int members) => new(
+        new WalMetadata(MemberId.None, default), new SnapshotMetadata { Id = new EntryId(Term: 1, (ulong)members), Voters = [] },
+        OpenSnapshotData: null, State: default, Entries: []);
+
+    /// <summary>Returns the buckets for a new cluster: all data, and nothing that describes the old cluster or its log.</summary>
+    public IReadOnlyList<BucketSource> BucketsToRestore()
+    {
+        var hasUsers = V3Contents.ReadAuth(Database.Buckets).IsUsed;
+        return
+        [
+            .. Database.Buckets.Where(bucket => !OldClusterBuckets.Contains(bucket.Name))
+                .Select(bucket => bucket.Name == MvccBuckets.Meta ? MetaToRestore(bucket, hasUsers) : bucket),
+        ];
+    }
+
+    /// <exception cref="DataDirectoryException">The hash is missing or wrong.</exception>
+    public void RequireValidHash()
+    {
+        var problem = !HasHash ? "is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing"
+            : FindHashMismatch() is not null ? "is damaged: its checksum does not match"
+            : null;
+        if (problem is not null)
+        {
+            throw new DataDirectoryException(_file.Path, problem, "Take another backup.");
+        }
+    }
+
+    /// <summary>Compares the trailing hash with the content. Returns null if they match.</summary>
+    public (byte[] Stored, byte[] Computed)? FindHashMismatch()
+    {
+        var end = _file.Length - SHA256.HashSizeInBytes;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        for (long offset = 0; offset < end; offset += ChunkBytes)
+        {
+            hash.AppendData(buffer, 0, _file.Read(offset, buffer.AsSpan(0, (int)Math.Min(ChunkBytes, end - offset))));
+        }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+        var (stored, computed) = (new byte[SHA256.HashSizeInBytes], hash.GetHashAndReset());
+        _file.Read(end, stored);
+        return stored.AsSpan().SequenceEqual(computed) ? null : (stored, computed);
+    }
+
+    public void Dispose() => _file.Dispose();
+
+    /// <remarks>In a file that an etcd wrote last, netcd's markers are out of date, and the users are enforced.</remarks>
+    private BucketSource MetaToRestore(BucketSource meta, bool hasUsers) => new(meta.Name, visit =>
+    {
+        meta.Read((key, value) =>
+        {
+            if (MvccLoader.Owns(meta.Name, key) || (Database.IsUnmodified && key.StartsWith("netcd_"u8)))
+            {
+                visit(key, value);
+            }
+        });
+        if (hasUsers && !Database.IsUnmodified)
+        {
+            visit(UsersMarker.Key, []);
+        }
+    });
+}

@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>A new data directory that gets its <c>member</c> only when that is complete, so that no tool takes a part for all.</summary>
+/// <param name="target">The directory, without a member.</param>
+internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
+{
+    private const string Member = "member";
+
+    private readonly string _staging = Path.Combine(target.Path, "netcdctl.part");
+    private readonly bool _isNew = !Directory.Exists(target.Path);
+    private bool _isPrepared;
+
+    /// <summary>Creates the directory, and returns where to write.</summary>
+    public DataDirectoryOptions Prepare()
+    {
+        try
+        {
+            SourceDirectory.Files.CreateDirectory(target.Path);
+        }
+        catch (DiskFailedException)
+        {
+            DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance).Dispose(); // It says why, and names the flag.
+            throw;
+        }
+
+        DeleteStaging(); // That of a run that was killed.
+        _isPrepared = true;
+        var wal = Path.Combine(Path.GetFullPath(target.Path), Member, "wal");
+        var isSeparate = target.WalPath is { } path && Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)) != wal;
+        return target with { Path = _staging, WalPath = isSeparate ? target.WalPath : null };
+    }
+
+    /// <summary>Moves the member into place. Durable on return.</summary>
+    public void Publish()
+    {
+        var member = Path.Combine(target.Path, Member);
+        foreach (var empty in new[] { Path.Combine(member, "snap"), Path.Combine(member, "wal"), member }.Where(Directory.Exists))
+        {
+            Directory.Delete(empty);
+        }
+
+        SourceDirectory.Files.Rename(Path.Combine(_staging, Member), member);
+        _isPrepared = false;
+        DeleteStaging();
+        SourceDirectory.Files.SyncDirectory(target.Path);
+        if (_isNew && Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(target.Path))) is { } parent)
+        {
+            SourceDirectory.Files.SyncDirectory(parent);
+        }
+    }
+
+    /// <summary>Removes what was written, unless it is published.</summary>
+    public void Dispose()
+    {
+        if (!_isPrepared)
+        {
+            return;
+        }
+
+        try
+        {
+            DeleteStaging();
+            foreach (var segment in Directory.Exists(target.WalPath) ? Directory.GetFiles(target.WalPath, "*.wal") : [])
+            {
+                File.Delete(segment); // The directory was empty before.
+            }
+
+            if (_isNew)
+            {
+                Directory.Delete(target.Path);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The failure that has led here says more.
+        }
+    }
+
+    private void DeleteStaging()
+    {
+        if (Directory.Exists(_staging))
+        {
+            Directory.Delete(_staging, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text;
+using System.Text.Json;
+using Netcd.Ctl.Output;
+using Netcd.Disk.Backend;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Persistence;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>A count of the v3 data in a database. Reading it keeps only the key names in memory.</summary>
+internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnlyList<string> Alarms, V3AuthState Auth)
+{
+    /// <exception cref="MvccFormatException">A pair is malformed.</exception>
+    public static V3Contents Read(IReadOnlyList<BucketSource> buckets)
+    {
+        var store = Load(buckets, MvccLoader.Buckets.Where(name => name != MvccBuckets.Keys));
+        var (revision, keys) = (store.CurrentRevision, new HashSet<string>(StringComparer.Ordinal));
+        StoredChange.ReadAll(buckets, change =>
+        {
+            revision = Math.Max(revision, change.Revision);
+            if (change.IsTombstone)
+            {
+                keys.Remove(Encoding.Latin1.GetString(change.Key));
+            }
+            else if (!change.Key.IsEmpty)
+            {
+                keys.Add(Encoding.Latin1.GetString(change.Key));
+            }
+        });
+        return new V3Contents(
+            revision, keys.Count, store.Leases.Count,
+            [.. store.Alarms.List(AlarmKind.None).Select(alarm => alarm.Name).Distinct()], store.Auth);
+    }
+
+    public static V3AuthState ReadAuth(IReadOnlyList<BucketSource> buckets) =>
+        Load(buckets, [MvccBuckets.Auth, MvccBuckets.Users, MvccBuckets.Roles]).Auth;
+
+    /// <summary>Loads some of the buckets into a store, as a starting member does.</summary>
+    public static MvccStore Load(IReadOnlyList<BucketSource> buckets, IEnumerable<string> names)
+    {
+        var loader = new MvccLoader();
+        foreach (var bucket in names.SelectMany(name => buckets.Where(bucket => bucket.Name == name)))
+        {
+            bucket.Read((key, value) => loader.Add(bucket.Name, key, value));
+        }
+
+        return loader.Finish();
+    }
+
+    public override string ToString() =>
+        $"{Pluralizer.Of(Keys, "v3 key", "v3 keys")} at revision {Revision}, {Pluralizer.Of(Leases, "lease", "leases")}, "
+        + $"{Pluralizer.Of(Auth.Users.Count, "user", "users")} and {Pluralizer.Of(Auth.Roles.Count, "role", "roles")}"
+        + (Auth.IsEnabled ? ", with authentication on" : "") + string.Concat(Alarms.Select(alarm => $", with the alarm {alarm}"));
+
+    public void Write(Utf8JsonWriter json)
+    {
+        json.WriteNumber("revision", Revision);
+        json.WriteNumber("v3Keys", Keys);
+        json.WriteNumber("leases", Leases);
+        json.WriteNumber("users", Auth.Users.Count);
+        json.WriteNumber("roles", Auth.Roles.Count);
+        json.WriteTexts("alarms", Alarms);
+    }
+}

@@ -1,0 +1,72 @@
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Reading;
+using Netcd.Raft.Log;
+using Netcd.Server.Entries;
+using Netcd.Server.V3;
+using Netcd.Wire;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>A member's v3 data, which is in <c>db</c> up to the consistent index and in the log after it.</summary>
+/// <param name="Buckets">The content of the <c>db</c>.</param>
+/// <param name="Entries">The requests that it lacks.</param>
+internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<Entry> Entries)
+{
+    private const int AttemptsMax = 120;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    public static V3Data None { get; } = new([], []);
+
+    /// <summary>The last entry of the old log that the buckets include.</summary>
+    public ulong Index { get; private init; }
+
+    public bool IsEmpty => Buckets.Count + Entries.Count == 0;
+
+    public static bool IsV3(Entry entry) =>
+        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && V2CommandCodec.Decode(entry.Data) is null;
+
+    /// <summary>Reads the directory of a netcd or an etcd, which may be running, and passes its log and v3 data to a function.</summary>
+    /// <param name="reader">The directory.</param>
+    /// <param name="withoutV3">Whether to leave the <c>db</c> unread, and pass no v3 data.</param>
+    /// <param name="use">It is called again if a compaction of etcd interrupts it, so it must then leave nothing behind.</param>
+    /// <exception cref="IOException">The data is corrupt or lost.</exception>
+    public static async Task<T> UseAsync<T>(DirectoryReader reader, bool withoutV3, Func<RecoveredState, V3Data, T> use)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
+                using var stored = found;
+                return use(member.Content, withoutV3 ? None : Of(member.Content, stored, reader.Backend));
+            }
+            catch (BackendChangedException) when (attempt < AttemptsMax)
+            {
+                await Task.Delay(RetryDelay);
+            }
+        }
+    }
+
+    /// <summary>Applies the entries, which may compare revisions, and then raises the revision.</summary>
+    /// <returns>Null if that leaves no revision for later writes.</returns>
+    public V3Data? Bump(ulong bump)
+    {
+        var (buckets, entries) = Entries.Count == 0 && Buckets.Count > 0 ? (Buckets, []) : V3LogReplay.Run(Buckets, Entries);
+        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, entries) : null;
+    }
+
+    private static V3Data Of(RecoveredState content, StoredV3Data? stored, string path)
+    {
+        Entry[] entries = [.. content.Entries.Where(entry => entry.Index > (stored?.Index ?? 0) && IsV3(entry) && !IsOfOldCluster(entry))];
+        var createsData = entries.Any(static entry => UnservedV3Request.CreatesStoreData(EntryEnvelope.Decode(entry.Data)));
+        return stored is null && createsData && content.Snapshot is not null ? throw DataDirectoryException.BackendLost(path)
+            : stored?.Buckets.Count > 0 || createsData ? new V3Data(stored?.Buckets ?? [], entries) { Index = stored?.Index ?? 0 }
+            : None;
+    }
+
+    /// <summary>Whether an entry is a login, or etcd 3.6's update of a member. Neither belongs in a new cluster.</summary>
+    private static bool IsOfOldCluster(Entry entry) =>
+        EntryEnvelope.Decode(entry.Data).Kind is EntryKind.Authenticate or EntryKind.ClusterMemberAttrSet;
+}

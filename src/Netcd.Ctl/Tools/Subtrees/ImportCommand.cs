@@ -1,0 +1,179 @@
+using Netcd.Client;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.V2.Keys;
+
+namespace Netcd.Ctl.Tools.Subtrees;
+
+/// <summary>
+/// The <c>import</c> command: writes the keys of a file that differ from the cluster's. Rerunning it after a failure resumes where it
+/// stopped.
+/// </summary>
+internal static class ImportCommand
+{
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        if (ApiChoice.IsV3(call))
+        {
+            return await ImportV3Async(call);
+        }
+
+        if (call.Flags.IsGiven("snap"))
+        {
+            return await SnapshotImport.RunAsync(call);
+        }
+
+        var clients = ClientsOf(call);
+        var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required"), isV3: false);
+        var top = V2KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
+        if (wanted.FirstOrDefault(entry => entry.IsUnreadable) is { } marked)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments, $"{InvalidUtf8.Show(marked.Path)} has the noncharacter U+FFFF. Write that key with netcdctl set.");
+        }
+
+        if (top == "/" && wanted.Any(entry => entry is { Path: "", IsDirectory: true, TimeToLive: not null }))
+        {
+            call.Console.Errors.WriteLine("Warning: the exported directory had a TTL, and / cannot have one. Name another directory.");
+        }
+
+        using var cluster = await V2Session.OpenAsync(call);
+        using var subtree = Subtree.In(cluster, top);
+        var existing = await subtree.ReadAsync(call, cluster.TimeoutToken);
+        await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true);
+        var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
+        if (call.Flags.Switch("dry-run"))
+        {
+            ChangePrinter.Print(call, changes, top);
+            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {top}.");
+            return ExitCode.Success;
+        }
+
+        await ApplyAsync(call, subtree, changes, clients);
+        call.Console.Errors.WriteLine(
+            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made "
+                + $"to {top}; {Pluralizer.Of(wanted.Count, "key is", "keys are")} as in the file.");
+        return ExitCode.Success;
+    }
+
+    /// <summary>Returns the number of concurrent writers: <c>-c</c>.</summary>
+    /// <exception cref="CommandException">The number is less than 1.</exception>
+    public static int ClientsOf(Invocation call) => call.Flags.Number("c") is >= 1 and <= int.MaxValue and var clients
+        ? (int)clients
+        : throw new CommandException(ExitCode.BadArguments, $"Error:  -c {call.Flags.Text("c")}: at least one client has to write");
+
+    /// <summary>
+    /// Applies the changes and shows the progress: key deletions in parallel, then directory changes in order, then key writes in
+    /// parallel.
+    /// </summary>
+    /// <exception cref="CommandException">A change failed. The message says how many were applied.</exception>
+    public static async Task ApplyAsync(Invocation call, Subtree subtree, IReadOnlyList<SubtreeChange> changes, int clients)
+    {
+        using var progress = new ProgressLine(call.Console, changes.Count);
+        var (progressGate, done, failed) = (new Lock(), 0, default(SubtreeChange));
+        try
+        {
+            foreach (var (phase, parallelism) in new[]
+            {
+                (changes.Where(change => change.IsValueDeletion), clients),
+                (changes.Where(change => !change.IsValueDeletion && !change.IsValueWrite), 1),
+                (changes.Where(change => change.IsValueWrite), clients),
+            })
+            {
+                await Parallel.ForEachAsync(phase, new ParallelOptions { MaxDegreeOfParallelism = parallelism }, async (change, _) =>
+                {
+                    try
+                    {
+                        await subtree.ApplyAsync(change, CancellationToken.None);
+                    }
+                    catch (NetcdException)
+                    {
+                        Interlocked.CompareExchange(ref failed, change, comparand: null);
+                        throw;
+                    }
+
+                    lock (progressGate)
+                    {
+                        progress.Show(++done);
+                    }
+                });
+            }
+        }
+        catch (NetcdException problem)
+        {
+            throw new CommandException(
+                ExitCode.ServerError,
+                $"{done} of {changes.Count} changes are "
+                    + $"made; {failed?.Describe(subtree.Top)} failed.\n{FailureMessages.Describe(call, problem)}")
+            {
+                IsTransient = FailureMessages.IsTransient(problem),
+            };
+        }
+    }
+
+    private static async Task<int> ImportV3Async(Invocation call)
+    {
+        if (call.Flags.IsGiven("snap"))
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                "Error:  --snap imports only v2 keys. For a file of \"snapshot save\", use netcdctl restore.");
+        }
+
+        var file = call.Argument(index: 0, "file required");
+        var directory = call.Argument(index: 1, "key required: the v3 prefix to import into, or \"\" for the keys as they are in the file");
+        var entries = await ReadFileAsync(call, file, isV3: true);
+        if (entries.FirstOrDefault(entry => entry.IsDirectory || directory.Length + entry.Path.Length == 0) is { } unfit)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"{file} can't be imported: v3 has no directories and no empty key. Remove \"{SingleLine.Escape(unfit.Path)}\" from it, or "
+                    + "use netcdctl migrate.");
+        }
+
+        var options = V2Session.OptionsOf(call);
+        using var client = V3Clients.Open(options);
+        var subtree = new V3Subtree(client, directory);
+        await ApiChoice.NoteV2KeysAsync(call, options, directory);
+        SubtreeEntry[] absolute = [.. entries.Where(entry => entry.Path.StartsWith('/'))];
+        if (absolute is [var doubled, ..] && (directory == "/" || (directory.Length > 0 && absolute.Length == entries.Count)))
+        {
+            call.Console.Errors.WriteLine(
+                $"Warning: keys get two slashes, such as {SingleLine.Escape(subtree.Prefix + doubled.Path)}. "
+                    + "For the keys as they are in the file, give the prefix \"\".");
+        }
+
+        var changes = V3Subtree.Diff(await subtree.ReadAsync(), entries, call.Flags.Switch("delete"));
+        if (call.Flags.Switch("dry-run"))
+        {
+            ChangePrinter.Print(call, changes, subtree.Prefix);
+            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {subtree.Name}.");
+            return ExitCode.Success;
+        }
+
+        await subtree.CheckSizeAsync(changes);
+        await subtree.ApplyAsync(changes, call.Console);
+        call.Console.Errors.WriteLine(
+            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {subtree.Name}; "
+                + $"{Pluralizer.Of(entries.Count, "key is", "keys are")} as in the file.");
+        return ExitCode.Success;
+    }
+
+    private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file, bool isV3)
+    {
+        try
+        {
+            call.Console.IsInputConsumed = file == "-";
+            using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
+            using var content = new MemoryStream();
+            await input.CopyToAsync(content);
+            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)), isV3);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
+        {
+            throw new CommandException(ExitCode.BadArguments, $"{file} can't be imported: {SingleLine.Escape(problem.Message)}");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+
+namespace Netcd.Ctl.Tools.Subtrees;
+
+/// <summary>A v3 prefix and its copy.</summary>
+internal sealed class V3Mirror : IMirror
+{
+    private readonly Invocation _call;
+    private readonly string _key;
+    private readonly NetcdClientOptions _options;
+    private readonly NetcdV3Client _sourceClient;
+    private readonly NetcdV3Client _targetClient;
+    private readonly V3Subtree _source;
+    private readonly V3Subtree _target;
+    private readonly CancellationTokenSource _ended = new();
+    private readonly Task _renewals;
+    private long _skippedKeys;
+
+    public V3Mirror(Invocation call)
+    {
+        (_call, _key, _options) = (call, call.Argument(index: 0, "key required"), V2Session.OptionsOf(call));
+        (_targetClient, _sourceClient) = (V3Clients.Open(CopyCommand.TargetOf(call, _options)), V3Clients.Open(_options));
+        _source = new V3Subtree(_sourceClient, _key);
+        _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : _key)
+        {
+            RenewsLeases = !call.Flags.Switch("once"),
+        };
+
+        // Renew from the first write to the comparison: either may take longer than a TTL.
+        _renewals = _target.RenewsLeases ? _target.RenewLeasesAsync(_ended.Token) : Task.CompletedTask;
+    }
+
+    public string TargetTop => _target.Prefix;
+
+    public Task Expired => _target.LeaseLost;
+
+    public async Task<MirrorDiff> StartAsync()
+    {
+        await ApiChoice.NoteV2KeysAsync(_call, _options, _key);
+        _skippedKeys = await ApiChoice.NoteSkippedV3KeysAsync(_call, _sourceClient, _source.Prefix);
+        var diff = await DiffAsync();
+        if (diff.Keys == 0)
+        {
+            throw new CommandException(
+                ExitCode.ServerError, $"There is no key in {_source.Name}. Nothing was changed at the other cluster.");
+        }
+
+        var overlaps = _source.Prefix.StartsWith(_target.Prefix, StringComparison.Ordinal)
+            || _target.Prefix.StartsWith(_source.Prefix, StringComparison.Ordinal);
+        var between = _target.Header;
+        if (overlaps && _source.Header.ClusterId == between.ClusterId && _source.Header.Revision <= between.Revision)
+        {
+            // Clusters that were started with the same settings have the same ID, but are unlikely to have the same revision.
+            diff = await DiffAsync();
+            if (between.Revision <= _source.Header.Revision)
+            {
+                throw new CommandException(
+                    ExitCode.BadArguments, "--to leads to the same cluster, where the prefixes overlap. Name another with --to-key.");
+            }
+        }
+
+        await _target.CheckSizeAsync(diff.Changes);
+        return diff;
+    }
+
+    public async Task<MirrorDiff> DiffAsync()
+    {
+        var wanted = await _source.ReadAsync();
+        return new MirrorDiff(V3Subtree.Diff(await _target.ReadAsync(), wanted, prune: true), wanted.Count, []);
+    }
+
+    public Task ApplyAsync(IReadOnlyList<SubtreeChange> changes) => _target.ApplyAsync(changes, _call.Console);
+
+    public IAsyncEnumerable<IReadOnlyList<SubtreeChange>> WatchAsync(CancellationToken cancellationToken) =>
+        _source.WatchAsync(cancellationToken);
+
+    public string DescribeEqual(int keys) => $"Both sides have the same {Pluralizer.Of(keys, "v3 key", "v3 keys")}"
+        + (_skippedKeys == 0 ? "." : $" in {_source.Name}. Not copied: {Pluralizer.Keys(_skippedKeys)} outside it.");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ended.CancelAsync();
+        await _renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ended.Dispose();
+        _sourceClient.Dispose();
+        _targetClient.Dispose();
+    }
+}

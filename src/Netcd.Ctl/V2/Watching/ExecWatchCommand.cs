@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.V2.Keys;
+using Netcd.Platform;
+
+namespace Netcd.Ctl.V2.Watching;
+
+/// <summary>The <c>exec-watch</c> command, which runs a program for each change of a key.</summary>
+/// <remarks>As in etcdctl, the programs run concurrently unless <c>--queue</c> or <c>--restart</c> is given.</remarks>
+internal static class ExecWatchCommand
+{
+    private const string ValueVariable = "ETCD_WATCH_VALUE";
+
+    // The system's limit, minus the name, the equals sign and the terminating NUL.
+    private static readonly int ValueLengthMax = SystemProcess.Current.VariableBytesMax - ValueVariable.Length - 2;
+
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        if (call.Arguments.Count < 2)
+        {
+            throw new CommandException(ExitCode.BadArguments, "Error:  key and command to exec required");
+        }
+
+        var key = V2KeyInvocation.KeyOf(call);
+        var program = call.Arguments.Skip(1).SkipWhile(word => word == "--").ToArray();
+        var isRestarted = call.Flags.Switch("restart");
+        using var terminated = new CancellationTokenSource();
+        using var terminate = isRestarted ? PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+        {
+            signal.Cancel = true;
+            terminated.Cancel();
+        }) : null;
+        var last = default(Process);
+        try
+        {
+            await foreach (var response in WatchEventReader.ReadAsync(call, key, hintsAtV3: false, terminated.Token))
+            {
+                if (response.Node.IsDirectory)
+                {
+                    call.Console.Errors.WriteLine($"Ignored dir {response.Node.Key} change");
+                    await call.Console.Errors.FlushAsync();
+                    continue;
+                }
+
+                if (last is not null && isRestarted)
+                {
+                    await ProcessTerminator.TerminateAsync(last);
+                }
+
+                last?.Dispose();
+                last = Start(call, program, response.Event);
+                if (call.Flags.Switch("queue"))
+                {
+                    await last.WaitForExitAsync();
+                }
+            }
+        }
+        finally
+        {
+            // Nothing else would stop the process that --restart keeps running.
+            await (last is not null && isRestarted ? ProcessTerminator.TerminateAsync(last) : Task.CompletedTask);
+            last?.Dispose();
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static Process Start(Invocation call, string[] program, KeyEvent keyEvent)
+    {
+        var start = new ProcessStartInfo(program[0], program[1..]) { UseShellExecute = false };
+        start.Environment["ETCD_WATCH_ACTION"] = ActionName.Of(keyEvent.Action);
+        start.Environment["ETCD_WATCH_MODIFIED_INDEX"] = keyEvent.Node.ModifiedIndex.ToString(CultureInfo.InvariantCulture);
+        start.Environment["ETCD_WATCH_KEY"] = keyEvent.Node.Key;
+        var value = keyEvent.Node.Value ?? "";
+        if (Encoding.UTF8.GetByteCount(value) <= ValueLengthMax)
+        {
+            start.Environment[ValueVariable] = value;
+        }
+        else
+        {
+            start.Environment.Remove(ValueVariable);
+            call.Console.Errors.WriteLine(
+                $"The value of {keyEvent.Node.Key} is too long for a variable: {program[0]} starts without {ValueVariable}, and may get "
+                    + $"the key itself.");
+            call.Console.Errors.Flush();
+        }
+
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception problem)
+        {
+            throw new CommandException(ExitCode.BadArguments, $"{program[0]} can't be started: {problem.Message}");
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace Netcd.Server.Auth;
-
-/// <summary>The cluster did not apply a change to users or roles in time. The message is etcd's cause.</summary>
-internal sealed class AuthNotReplicatedException(string cause) : IOException(cause);

@@ -1,0 +1,129 @@
+using Google.Protobuf;
+using Netcd.Api.V3.Auth;
+using Netcd.Api.V3.Responses;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>The handlers of the KV service. Thread-safe.</summary>
+/// <remarks>A rejected request throws an <see cref="Grpc.Core.RpcException"/> with etcd's code and message.</remarks>
+internal sealed class KvCalls(
+    Member member, ResponseHeaders headers, RaftRequests raft, CallAuthorizer authorizer, V3Quota quota, V3Options options)
+{
+    public ValueTask<V3Result> RangeAsync(RangeRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        return ReadAsync(request, request.IsSerializable, call);
+    }
+
+    public async ValueTask<V3Result> PutAsync(PutRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        await AuthorizeAsync(request, isCurrent: false, call);
+        using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        return await raft.ProposeKeysAsync(request, completeInline: true, call);
+    }
+
+    public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
+    {
+        KvRequestValidator.Check(request);
+        await AuthorizeAsync(request, isCurrent: false, call);
+        return await raft.ProposeKeysAsync(request, completeInline: true, call);
+    }
+
+    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) => TxnAsync(request, completeInline: true, call);
+
+    /// <summary>Executes a transaction that another service has composed, as if the caller had sent it.</summary>
+    public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call) =>
+        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), completeInline: false, call);
+
+    public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
+    {
+        var compacted = await raft.ProposeAsync<V3Result.Compacted>(EntryKind.Compaction, request, call);
+        return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
+    }
+
+    private async ValueTask<V3Result> TxnAsync(TxnRequest request, bool completeInline, V3Call call)
+    {
+        await KvWorkEstimate.ToCheck(request);
+        KvRequestValidator.Check(request, options.TxnOpsMax);
+        V3Result result;
+        if (request.IsReadOnly)
+        {
+            result = await ReadAsync(request, request.Operations.All(static read => read is RangeRequest { IsSerializable: true }), call);
+        }
+        else
+        {
+            // Where the applier may skip a permission, this is its only check. So it must not be made on a lagging state.
+            var isOnlyCheck = member.V3.Store.Auth.IsEnabled && member.Proposals.MaySkipPermissions && request.HasUncheckedOperations;
+            if (isOnlyCheck)
+            {
+                await raft.WaitForReadIndexAsync(call);
+            }
+
+            await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
+            using var space = await quota.ReserveAsync(request, call.CancellationToken);
+            if (request.ReadsAtRevision)
+            {
+                await CheckRevisionsAsync(request, call);
+            }
+
+            result = await raft.ProposeKeysAsync(request, completeInline, call);
+        }
+
+        return result switch
+        {
+            V3Result.Txn { IsTooLarge: true } => throw RpcErrors.TxnReadsTooMuch(wasApplied: !request.IsReadOnly),
+            V3Result.Txn { RangeError: { } error } => throw RpcErrors.TxnRangeSkipped(error),
+            _ => result,
+        };
+    }
+
+    /// <summary>In the log, a range that fails would not stop the writes: etcd skips it where no client waits.</summary>
+    private async ValueTask CheckRevisionsAsync(TxnRequest request, V3Call call)
+    {
+        await raft.WaitForReadIndexAsync(call);
+        await KvWorkEstimate.ForRead(member.V3.Store, request);
+        if (member.V3.Store.FindError(request) is { } error)
+        {
+            throw RpcErrors.Of(error);
+        }
+    }
+
+    /// <summary>Executes a range or a read-only transaction, without a log entry.</summary>
+    private async ValueTask<V3Result> ReadAsync(MvccRequest request, bool isSerializable, V3Call call)
+    {
+        if (!isSerializable)
+        {
+            await raft.WaitForReadIndexAsync(call);
+        }
+
+        var store = member.V3.Store;
+        var auth = store.Auth;
+        await AuthorizeAsync(request, isCurrent: true, call);
+        await KvWorkEstimate.ForRead(store, request);
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);
+        if (store.Auth != auth)
+        {
+            await authorizer.RecheckAsync(call); // The read may have seen writes that followed a revocation.
+        }
+
+        var result = RaftRequests.Unwrap<V3Result>(read);
+        member.V3.MvccCounters.Count(result);
+        return result;
+    }
+
+    /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>
+    private async ValueTask AuthorizeAsync(MvccRequest request, bool isCurrent, V3Call call)
+    {
+        await authorizer.RequireAsync(call, a => a.Check(request), isCurrent);
+        if (request is TxnRequest txn && !member.V3.Store.IsWithinScanLimit(txn))
+        {
+            throw RpcErrors.TxnScansTooMuch();
+        }
+    }
+}

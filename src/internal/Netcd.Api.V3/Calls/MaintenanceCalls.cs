@@ -1,0 +1,154 @@
+using Google.Protobuf;
+using Netcd.Api.V3.Responses;
+using Netcd.Api.V3.Messages;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Raft;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>Implements the Maintenance service: status, hashes, alarms and leadership transfer. Thread-safe.</summary>
+internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, RaftRequests raft)
+{
+    private const int AlarmsMax = 1024; // A client may name any member ID.
+
+    public ValueTask<IMessage> StatusAsync(StatusRequest request, V3Call call)
+    {
+        var progress = member.Progress;
+        var size = member.V3.Store.ReadSize();
+        var response = new StatusResponse
+        {
+            Header = headers.AtCurrentRevision(),
+            Version = member.Version.ForClients.ToString(),
+            DbSize = size.Bytes,
+            DbSizeInUse = size.Bytes,
+            Leader = progress.Leader.Value,
+            RaftIndex = progress.CommitIndex,
+            RaftTerm = progress.Term,
+            RaftAppliedIndex = progress.AppliedIndex,
+            IsLearner = member.IsLearner,
+        };
+        if (progress.Leader == MemberId.None)
+        {
+            response.Errors.Add("etcdserver: no leader");
+        }
+
+        response.Errors.AddRange(member.V3.Store.Alarms.List(AlarmKind.None).Select(
+            static alarm => $"memberID:{alarm.Member} alarm:{alarm.Name} "));
+        return new(response);
+    }
+
+    public async ValueTask<IMessage> HashKeysAsync(HashKVRequest request, V3Call call)
+    {
+        await KvWorkEstimate.ForFullScan(member.V3.Store);
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var startedAt = member.Clock.GetTimestamp();
+        if (member.V3.Store.Hash(request.Revision, out var error) is not { } hash)
+        {
+            throw RpcErrors.Of(error);
+        }
+
+        member.V3.MvccCounters.Times.RecordKeyHash(member.Clock.GetElapsedTime(startedAt));
+        var response = new HashKVResponse
+        {
+            Header = headers.At(hash.Revision),
+            Hash = hash.Hash,
+            CompactRevision = hash.Compacted,
+        };
+        return response;
+    }
+
+    /// <summary>Hashes everything that this member stores. Other members have the same hash at the same revision.</summary>
+    public async ValueTask<IMessage> HashAsync(HashRequest request, V3Call call)
+    {
+        var startedAt = member.Clock.GetTimestamp();
+        var image = await member.V3.FreezeBackendAsync();
+        await KvWorkEstimate.ForFullScan(member.V3.Store);
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var hash = image.Hash();
+        member.V3.MvccCounters.Times.RecordHash(member.Clock.GetElapsedTime(startedAt));
+        return new HashResponse { Header = headers.AtCurrentRevision(), Hash = hash };
+    }
+
+    /// <summary>Lists, raises or clears alarms. As in etcd, the response has a header from cluster version 3.5 on.</summary>
+    public async ValueTask<IMessage> AlarmAsync(AlarmRequest request, V3Call call)
+    {
+        IEnumerable<Alarm> alarms;
+        if (request.Action == AlarmRequest.Types.AlarmAction.Get)
+        {
+            // Unlike etcd, do not go through the log: health checks call this, and members of older versions would stop at the entry.
+            await raft.WaitForReadIndexAsync(call);
+            alarms = member.V3.Store.Alarms.List((AlarmKind)request.Alarm);
+        }
+        else if (!Enum.IsDefined(request.Action))
+        {
+            throw RpcErrors.InvalidAlarmAction(); // In the log, this request would crash every etcd member that applies it.
+        }
+        else if (request is { Action: AlarmRequest.Types.AlarmAction.Activate, Alarm: not (AlarmType.Nospace or AlarmType.Corrupt) })
+        {
+            alarms = []; // Ignored, and not proposed: older members would store it.
+        }
+        else if (request.Action == AlarmRequest.Types.AlarmAction.Activate && member.V3.AlarmNames.Count() >= AlarmsMax)
+        {
+            throw RpcErrors.TooManyAlarms();
+        }
+        else
+        {
+            alarms = (await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List;
+        }
+
+        var response = new AlarmResponse { Header = member.Cluster.IsEtcd35 ? headers.AtCurrentRevision() : null };
+        response.Alarms.AddRange(
+            alarms.Select(static alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }));
+        return response;
+    }
+
+    /// <summary>Transfers leadership to another member. As in etcd, the response has no header.</summary>
+    public async ValueTask<IMessage> MoveLeaderAsync(MoveLeaderRequest request, V3Call call)
+    {
+        var transferee = new MemberId(request.TargetID);
+        if (member.Progress.Leader != member.Id)
+        {
+            throw RpcErrors.NotLeader();
+        }
+
+        if (!member.Cluster.Members.TryGetValue(transferee, out var known) || known.IsLearner)
+        {
+            throw RpcErrors.BadLeaderTransferee();
+        }
+
+        return transferee == member.Id || await member.TransferLeadershipAsync(transferee)
+            ? new MoveLeaderResponse()
+            : throw RpcErrors.LeaderTransferTimedOut();
+    }
+
+    /// <summary>Validates a downgrade as etcd 3.5 does, but never starts one: no etcd 3.4 or 3.5 would start on the result.</summary>
+    public ValueTask<IMessage> DowngradeAsync(DowngradeRequest request, V3Call call)
+    {
+        if (request.Action == DowngradeRequest.Types.DowngradeAction.Cancel)
+        {
+            throw RpcErrors.NoDowngradeJob();
+        }
+
+        if (!Version.TryParse(request.Version, out var target))
+        {
+            throw RpcErrors.WrongDowngradeVersionFormat();
+        }
+
+        if (!Version.TryParse(member.Cluster.Version, out var current)
+            || (target.Major, target.Minor + 1) != (current.Major, current.Minor))
+        {
+            throw RpcErrors.InvalidDowngradeTarget();
+        }
+
+        return request.Action == DowngradeRequest.Types.DowngradeAction.Validate
+            ? new(new DowngradeResponse { Header = headers.AtCurrentRevision(), Version = member.Cluster.Version })
+            : throw RpcErrors.DowngradeNotSupported();
+    }
+
+    /// <summary>Does nothing: the space of deleted and compacted keys is reclaimed automatically.</summary>
+    public static ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call) =>
+        new(new DefragmentResponse());
+}

@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using Google.Protobuf;
+using Netcd.Api.V3.Auth;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Entries;
+using Netcd.Server.Proposals;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>Proposals and read indexes for the handlers. A failure is thrown as etcd's status. Thread-safe.</summary>
+internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3Options options)
+{
+    public static TResult Unwrap<TResult>(V3Result result)
+        where TResult : V3Result => result switch
+        {
+            V3Result.Rejected rejected => throw RpcErrors.Of(rejected.Error),
+            TResult accepted => accepted,
+            _ => throw new UnreachableException($"{typeof(TResult).Name} was expected, not {result.GetType().Name}."),
+        };
+
+    public ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, IMessage request, V3Call call)
+        where TResult : V3Result => ProposeAsync<TResult>(field, request.ToByteArray(), call);
+
+    public async ValueTask<TResult> ProposeAsync<TResult>(EntryKind field, byte[] request, V3Call call)
+        where TResult : V3Result =>
+        Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request), completeInline: false, call));
+
+    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, bool completeInline, V3Call call) =>
+        ProposeAsync(ProposalBody.Of(request), completeInline, call);
+
+    /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
+    public async ValueTask WaitForReadIndexAsync(V3Call call)
+    {
+        if (await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is { } failed)
+        {
+            throw RpcErrors.Of(failed);
+        }
+    }
+
+    /// <summary>Proposes again if users or roles changed before the entry was applied. A rejected entry has changed nothing.</summary>
+    private async ValueTask<V3Result> ProposeAsync(ProposalBody body, bool completeInline, V3Call call)
+    {
+        while (true)
+        {
+            var (caller, auth) = (call.Identity, member.V3.Store.Auth);
+            var result = ResultOf(await member.Proposals.ProposeRequestAsync(
+                body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
+            if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
+            {
+                await authorizer.RecheckAsync(call);
+                if (call.Identity != caller || member.V3.Store.Auth != auth) // Authentication may have gone on and off again.
+                {
+                    continue;
+                }
+            }
+
+            return result is V3Result.Rejected rejected ? throw RpcErrors.Of(rejected.Error) : result;
+        }
+    }
+
+    private static V3Result ResultOf(ProposalResult proposal) => proposal switch
+    {
+        ProposalResult.V3Applied applied => applied.Result,
+        ProposalResult.Failed failed => throw RpcErrors.Of(failed),
+        ProposalResult.Malformed malformed => throw RpcErrors.Malformed(malformed.Reason),
+        _ => throw new UnreachableException($"A v3 request ended as {proposal}."),
+    };
+}

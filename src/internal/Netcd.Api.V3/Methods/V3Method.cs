@@ -1,0 +1,41 @@
+using Google.Protobuf.Reflection;
+using Netcd.Api.V3.Calls;
+using Netcd.Server.Counters;
+
+namespace Netcd.Api.V3.Methods;
+
+/// <summary>One method of the v3 API, as gRPC, JSON and WebSockets all serve it.</summary>
+/// <param name="Descriptor">Its name, its message types, and whether they are streamed.</param>
+/// <param name="JsonPaths">Its paths below <c>/v3/</c>.</param>
+/// <param name="AccessOf">Who may make a request. The request is null for a client stream.</param>
+/// <param name="Decode">Decodes one request.</param>
+/// <param name="HandleAsync">Executes an admitted request and sends the responses.</param>
+/// <param name="Metrics">Counts its calls.</param>
+internal sealed record V3Method(
+    MethodDescriptor Descriptor,
+    string[] JsonPaths,
+    Func<object?, V3Access> AccessOf,
+    Func<ReadOnlyMemory<byte>, object> Decode,
+    Func<object?, V3Call, ValueTask> HandleAsync,
+    GrpcMethodCounters Metrics)
+{
+    /// <summary>The gRPC path, such as <c>/etcdserverpb.KV/Range</c>.</summary>
+    public string Path { get; } = PathOf(Descriptor);
+
+    public bool HasRequestStream { get; } = Descriptor.IsClientStreaming;
+
+    public bool HasResponseStream { get; } = Descriptor.IsServerStreaming;
+
+    /// <summary>Whether a call may last without limit, so that the transport must watch for its deadline and its client's close.</summary>
+    public bool IsLongLived { get; init; } = Descriptor.IsServerStreaming;
+
+    /// <summary>Whether the operator has opened it to anybody.</summary>
+    public bool IsOpen { get; init; }
+
+    public bool IsAudited { get; init; } = true;
+
+    /// <summary>Whether the request contains a password, so that its bytes must be zeroed.</summary>
+    public bool HasSecret { get; init; }
+
+    public static string PathOf(MethodDescriptor method) => $"/{method.Service.FullName}/{method.Name}";
+}

@@ -1,0 +1,128 @@
+using Netcd.Api.V3.Calls;
+using Netcd.Api.V3.Messages;
+using Netcd.Api.V3.Responses;
+using Netcd.Mvcc.History;
+using Netcd.Server.Counters;
+
+namespace Netcd.Api.V3.Watching;
+
+/// <summary>Sends the responses of a watch stream, one at a time.</summary>
+/// <param name="headers">Builds response headers.</param>
+/// <param name="counters">The metrics for events and slow watches.</param>
+/// <param name="watches">The watches of the stream.</param>
+/// <param name="call">The stream.</param>
+/// <param name="bytesMax">The maximum response size for a watch that allows fragments.</param>
+internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters counters, WatchSet watches, V3Call call, int bytesMax)
+{
+    private const long NoWatchId = -1;
+    private const int BufferedBytesMax = 64 * 1024;
+
+    private long _bufferedBytes;
+    private Task _pendingFlush = Task.CompletedTask;
+
+    public ValueTask SendCreatedAsync(long id, long revision) =>
+        SendAsync(new WatchResponse { WatchId = id, Created = true }, revision);
+
+    public ValueTask SendRejectedAsync(string reason, long revision) => SendAsync(
+        new WatchResponse { WatchId = NoWatchId, Created = true, Canceled = true, CancelReason = reason }, revision);
+
+    public ValueTask SendCanceledAsync(long id, long revision, string reason = "") =>
+        SendAsync(new WatchResponse { WatchId = id, Canceled = true, CancelReason = reason }, revision);
+
+    /// <summary>Reports that a watch is canceled because revisions that it has not received were compacted.</summary>
+    public ValueTask SendCompactedAsync(long id, long compacted) =>
+        SendAsync(new WatchResponse { WatchId = id, Canceled = true, CompactRevision = compacted }, revision: 0);
+
+    /// <summary>Sends a progress notification: the watch has received all events up to the revision.</summary>
+    public ValueTask SendProgressAsync(long id, long revision) => SendAsync(new WatchResponse { WatchId = id }, revision);
+
+    /// <summary>Sends a progress notification for all watches of the stream.</summary>
+    public ValueTask SendStreamProgressAsync(long revision) => SendProgressAsync(NoWatchId, revision);
+
+    /// <summary>Sends events to a watch.</summary>
+    /// <param name="watch">The watch.</param>
+    /// <param name="changes">At least one change.</param>
+    /// <param name="revision">The latest revision that was examined.</param>
+    public async ValueTask SendEventsAsync(V3Watch watch, List<MvccChange> changes, long revision)
+    {
+        watch.HasSentEvents = true;
+        counters.CountEvents(changes.Count);
+        counters.AddPendingEvents(changes.Count);
+        try
+        {
+            await SendAsync(watch, changes, revision);
+        }
+        finally
+        {
+            counters.AddPendingEvents(-changes.Count);
+        }
+    }
+
+    /// <summary>
+    /// Starts flushing the buffered responses. Call it before any wait; flushing each response would cost one system call each. The
+    /// next send waits for the flush if the client is slow.
+    /// </summary>
+    public void Flush()
+    {
+        if (_bufferedBytes > 0)
+        {
+            _bufferedBytes = 0;
+            _pendingFlush = call.FlushAsync();
+        }
+    }
+
+    private async ValueTask SendAsync(V3Watch watch, List<MvccChange> changes, long revision)
+    {
+        for (var (first, next) = (0, 0); next < changes.Count; first = next)
+        {
+            next = watch.AllowsFragments ? EndOfFragment(changes, first, watch.WithPrevious) : changes.Count;
+            await SendAsync(new EventsResponse(headers, revision, watch.Id, changes, first..next, watch.WithPrevious));
+        }
+    }
+
+    /// <summary>A fragment has at least one event, and otherwise stays below the message limit.</summary>
+    private int EndOfFragment(List<MvccChange> changes, int first, bool withPrevious)
+    {
+        var (end, bytes) = (first + 1, (long)EventsResponse.SizeOf(changes[first], withPrevious));
+        while (end < changes.Count && (bytes += EventsResponse.SizeOf(changes[end], withPrevious)) < bytesMax)
+        {
+            end++;
+        }
+
+        return end;
+    }
+
+    private ValueTask SendAsync(WatchResponse response, long revision)
+    {
+        response.Header = headers.At(revision);
+        return SendAsync(new MessageResponse(response));
+    }
+
+    private async ValueTask SendAsync(V3Response response)
+    {
+        await WaitAsync(new ValueTask(_pendingFlush));
+        await WaitAsync(call.SendAsync(response));
+        _bufferedBytes += response.Length;
+        if (_bufferedBytes > BufferedBytesMax)
+        {
+            Flush();
+        }
+    }
+
+    /// <summary>Waits for the client to read, and counts its watches as slow in the meantime.</summary>
+    private ValueTask WaitAsync(ValueTask write) => write.IsCompleted ? write : WaitForClientAsync(write);
+
+    private async ValueTask WaitForClientAsync(ValueTask write)
+    {
+        var slow = watches.All.Count;
+        counters.AddSlowWatches(slow);
+        try
+        {
+            await write;
+        }
+        finally
+        {
+            counters.AddSlowWatches(-slow);
+        }
+    }
+}

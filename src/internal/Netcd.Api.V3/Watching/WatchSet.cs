@@ -1,0 +1,106 @@
+using System.Diagnostics.CodeAnalysis;
+using Netcd.Mvcc.Watching;
+using Netcd.Server;
+using Netcd.Server.Counters;
+using Netcd.Server.V3;
+
+namespace Netcd.Api.V3.Watching;
+
+/// <summary>The watches of a stream, indexed by ID and by key range, and the queue of new revisions for them.</summary>
+internal sealed class WatchSet : IDisposable
+{
+    private readonly MvccCounters _counters;
+    private readonly RevisionSignal _signal;
+    private readonly ChangeFeed _feed;
+    private readonly Dictionary<long, V3Watch> _byId = [];
+    private readonly IntervalTree<V3Watch> _byKeys = new();
+    private readonly HashSet<V3Watch> _unsynced = [];
+    private readonly List<HashSet<V3Watch>> _found = [];
+    private long _nextId; // Never decreases, as in etcd.
+
+    public WatchSet(V3Components member, V3Options options)
+    {
+        (_counters, _signal) = (member.MvccCounters, member.CreateWatchSignal());
+        _feed = new ChangeFeed(member.Store, options.WatchQueueBytesMax, _signal.Notify);
+    }
+
+    public IReadOnlyCollection<V3Watch> All => _byId.Values;
+
+    /// <summary>The watches that are still catching up from history.</summary>
+    public IReadOnlyCollection<V3Watch> Unsynced => _unsynced;
+
+    /// <summary>Completes when <see cref="TakeChanges"/> has new changes.</summary>
+    public Task Changed => _signal.Next;
+
+    public FeedBatch TakeChanges() => _feed.Take();
+
+    /// <summary>Returns the next automatic watch ID, skipping IDs that are in use.</summary>
+    public long AllocateId()
+    {
+        while (_byId.ContainsKey(_nextId))
+        {
+            _nextId++;
+        }
+
+        return _nextId++;
+    }
+
+    public bool Contains(long id) => _byId.ContainsKey(id);
+
+    public void Add(V3Watch watch)
+    {
+        _byId.Add(watch.Id, watch);
+        _counters.AddWatches(1);
+        if (_byKeys.Add(watch.Keys, watch))
+        {
+            _feed.Subscribe(watch.Keys);
+        }
+    }
+
+    public void MarkUnsynced(V3Watch watch)
+    {
+        watch.IsUnsynced = true;
+        _unsynced.Add(watch);
+    }
+
+    public void MarkSynced(V3Watch watch)
+    {
+        watch.IsUnsynced = false;
+        _unsynced.Remove(watch);
+    }
+
+    public bool TryRemove(long id, [NotNullWhen(true)] out V3Watch? watch)
+    {
+        if (!_byId.Remove(id, out watch))
+        {
+            return false;
+        }
+
+        _counters.AddWatches(-1);
+        MarkSynced(watch); // Stop reading history for it.
+        if (_byKeys.Remove(watch.Keys, watch))
+        {
+            _feed.Unsubscribe(watch.Keys);
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns the watches that cover a key, grouped by range. The list is valid until the next call.</summary>
+    public List<HashSet<V3Watch>> Find(ReadOnlySpan<byte> key)
+    {
+        _found.Clear();
+        _byKeys.Find(key, _found);
+        return _found;
+    }
+
+    public void Dispose()
+    {
+        foreach (var id in _byId.Keys)
+        {
+            TryRemove(id, out _);
+        }
+
+        _feed.Dispose();
+    }
+}

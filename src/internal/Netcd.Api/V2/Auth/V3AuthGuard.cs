@@ -1,0 +1,93 @@
+using System.Text;
+using Netcd.Api.Audit;
+using Netcd.Http;
+using Netcd.Server;
+using Netcd.Server.Admission;
+using Netcd.Server.V2.Auth;
+
+namespace Netcd.Api.V2.Auth;
+
+/// <summary>Keeps the routes outside the v3 API from bypassing v3 authentication (decision 39). Thread-safe.</summary>
+internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthenticator basic, ApiOptions options)
+{
+    public const string RootAdvice = "v3 authentication is on: give the name and password, a token or the client certificate "
+        + "of a v3 user with the role root";
+
+    public const string UnusedAdvice = "v3 authentication is on, and this cluster has not used the v2 API: write as a v3 user with the "
+        + "role root, or start the members with --enable-v2 to let everybody write v2 keys";
+
+    private readonly V2Usage _usage = new(member.V2Store, member.Proposals);
+
+    /// <summary>Whether a v2 write must pass <see cref="CheckWriteAsync"/>. False in clusters that use v2 or have no v3 users.</summary>
+    public bool GuardsWrites => member.V3.HasUsers ? !_usage.IsUsed : _usage.IsMarkedUnused;
+
+    /// <summary>Authorizes a change of this member alone, which must also work without a quorum.</summary>
+    public ValueTask<AccessDecision> CheckLocalChangeAsync(HttpExchange exchange) =>
+        member.V3.IsAuthEnabled ? CheckRootAsync(exchange, denial: AccessDecision.NeedsV3Root) : new(AccessDecision.Granted);
+
+    /// <summary>Authorizes a membership change by the rule of v3 if its authentication is on, and otherwise by that of v2.</summary>
+    public async ValueTask<AccessDecision> CheckMembershipChangeAsync(HttpExchange exchange)
+    {
+        // Without v3 users and a quorum, go on: the safety checks of the change then say which members are missing.
+        if ((member.V3.HasUsers || (member.Version.HasV3Api && member.Changes.IsQuorumConnected)) && !await TryCatchUpAsync())
+        {
+            return AccessDecision.NoQuorum;
+        }
+
+        return await (member.V3.IsAuthEnabled ? CheckRootAsync(exchange, denial: AccessDecision.NeedsV3Root)
+            : V2AuthRecords.IsEnabledIn(member.V2Store) ? v2.CheckRootForChangeAsync(exchange)
+            : v2.CheckRootAsync(exchange));
+    }
+
+    /// <summary>Authorizes a write of v2 keys, users or roles that v2 authentication has allowed.</summary>
+    public async ValueTask<AccessDecision> CheckWriteAsync(HttpExchange exchange)
+    {
+        if (!await TryCatchUpAsync())
+        {
+            return AccessDecision.NoQuorum;
+        }
+
+        var isClosed = member.V3.IsAuthEnabled && !options.IsV2Requested && !_usage.IsUsed;
+        var decision = !isClosed ? AccessDecision.Granted
+            : !V2AuthRecords.IsEnabledIn(member.V2Store) ? await CheckRootAsync(exchange, denial: AccessDecision.V2Unused)
+            : await v2.IsUserAsync(exchange) ? AccessDecision.Granted
+            : AccessDecision.Denied;
+        return decision != AccessDecision.Granted || await _usage.TryMarkAsync(isUnused: isClosed) ? decision : AccessDecision.NoQuorum;
+    }
+
+    private static bool HasScheme(ReadOnlySpan<byte> header, ReadOnlySpan<byte> scheme) =>
+        header.Length > scheme.Length && Ascii.EqualsIgnoreCase(header[..scheme.Length], scheme);
+
+    private async ValueTask<bool> TryCatchUpAsync() => await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None) is null;
+
+    private async ValueTask<AccessDecision> CheckRootAsync(HttpExchange exchange, AccessDecision denial)
+    {
+        var header = exchange.Header("Authorization"u8);
+        string? user;
+        if (header.IsEmpty)
+        {
+            user = options.ClientCertAuth && !exchange.IsRelayed ? exchange.ClientCommonName : null;
+        }
+        else if (HasScheme(header, "Basic "u8))
+        {
+            var caller = await basic.IdentifyAsync(exchange, member.V3.Passwords);
+            if (caller.Status == LoginStatus.TooMany)
+            {
+                return AccessDecision.Busy;
+            }
+
+            user = caller.User?.Name;
+        }
+        else
+        {
+            user = options.FindV3TokenUser?.Invoke(header.ToArray());
+        }
+
+        if (AuditEntry.Of(exchange) is { } entry)
+        {
+            entry.User = user;
+        }
+
+        return user is not null && member.V3.IsRoot(user) ? AccessDecision.Granted : denial;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Buffers.Text;
+using System.Text;
+using Netcd.Api.Audit;
+using Netcd.Http;
+using Netcd.Server;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Json;
+
+namespace Netcd.Api.V2.Keys;
+
+/// <summary>Writes the responses of the v2 keys API: the store and Raft index headers, and the bodies.</summary>
+internal sealed class V2ResponseWriter(Member member)
+{
+    private const int NumberBytesMax = 20;
+
+    /// <summary>The size of the chunks in which a large response is sent.</summary>
+    public const int ChunkBytes = 64 * 1024;
+
+    /// <summary>Adds the headers of a successful response. The index is the store index at the time of the read or write.</summary>
+    public void AddSuccessHeaders(HttpExchange exchange, ulong storeIndex)
+    {
+        var progress = member.Progress;
+        exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        AddNumber(exchange, "X-Etcd-Index"u8, storeIndex);
+        AuditEntry.Of(exchange)?.RecordIndex(storeIndex);
+        AddNumber(
+            exchange,
+            "X-Raft-Index"u8,
+            member.Version.ReportsCommitIndex ? progress.CommitIndex : progress.AppliedIndex);
+        AddNumber(exchange, "X-Raft-Term"u8, progress.Term);
+    }
+
+    /// <summary>Writes the response to a read. Streams a large listing in chunks, with backpressure from the client.</summary>
+    public ValueTask WriteReadAsync(HttpExchange exchange, V2GetResult.Found found, bool recursive, long nowNs)
+    {
+        AddSuccessHeaders(exchange, found.Index);
+        if (!found.Node.IsDirectory)
+        {
+            V2ResponseJson.WriteGet(exchange.Body, found.Node, recursive, nowNs);
+            return ValueTask.CompletedTask;
+        }
+
+        var listing = new ListingJson(found.Node, recursive, nowNs);
+        return listing.Write(exchange.Body, ChunkBytes) ? ValueTask.CompletedTask : WriteRestAsync(exchange, listing);
+    }
+
+    /// <summary>Writes the response to a successful write.</summary>
+    public void WriteSuccess(HttpExchange exchange, StoreEvent done, bool noValue)
+    {
+        var isNew = done.Action == StoreAction.Create || (done.Action == StoreAction.Set && done.PrevNode is null);
+        exchange.StatusCode = isNew ? 201 : 200;
+        AddSuccessHeaders(exchange, done.Index);
+        if (noValue && HasNewValue(done.Action))
+        {
+            V2ResponseJson.WriteAction(exchange.Body, done.Action);
+        }
+        else
+        {
+            V2ResponseJson.WriteEvent(exchange.Body, done);
+        }
+    }
+
+    /// <summary>Writes an error from the store.</summary>
+    public static void WriteError(HttpExchange exchange, V2StoreError error)
+    {
+        AddErrorHeaders(exchange, (int)error.Code, error.Index);
+        V2ResponseJson.WriteError(exchange.Body, error);
+    }
+
+    /// <summary>Writes the error of a request that never reached the store.</summary>
+    public static void WriteError(HttpExchange exchange, V2Error error)
+    {
+        AddErrorHeaders(exchange, error.Code, index: 0);
+        V2ResponseJson.WriteError(
+            exchange.Body, error.Code, error.Message, Encoding.UTF8.GetBytes(error.Cause), index: 0);
+    }
+
+    private static async ValueTask WriteRestAsync(HttpExchange exchange, ListingJson listing)
+    {
+        do
+        {
+            await exchange.FlushAsync();
+            await Task.Yield(); // This may be the socket thread, which also serves other clients.
+        }
+        while (!exchange.IsResponseAborted && !listing.Write(exchange.Body, ChunkBytes));
+    }
+
+    private static bool HasNewValue(StoreAction action) =>
+        action is StoreAction.Set or StoreAction.Create or StoreAction.Update or StoreAction.CompareAndSwap;
+
+    internal static void AddErrorHeaders(HttpExchange exchange, int code, ulong index)
+    {
+        exchange.StatusCode = V2Error.StatusOf(code);
+        AuditEntry.Of(exchange)?.RecordError(code, index);
+        exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        AddNumber(exchange, "X-Etcd-Index"u8, index);
+    }
+
+    internal static void AddNumber(HttpExchange exchange, ReadOnlySpan<byte> name, ulong value)
+    {
+        Span<byte> text = stackalloc byte[NumberBytesMax];
+        Utf8Formatter.TryFormat(value, text, out var bytes);
+        exchange.AddHeader(name, text[..bytes]);
+    }
+}

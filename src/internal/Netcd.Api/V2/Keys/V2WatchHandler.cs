@@ -1,0 +1,83 @@
+using Netcd.Api.Audit;
+using Netcd.Http;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Watching;
+
+namespace Netcd.Api.V2.Keys;
+
+/// <summary>Serves <c>?wait=true</c>: sends events to a client as they occur, until it disconnects.</summary>
+internal sealed class V2WatchHandler(V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints)
+{
+    /// <summary>Completes after one event. A streaming watch completes when the client disconnects or falls too far behind.</summary>
+    public ValueTask WatchAsync(HttpExchange exchange, KeyPath path, V2Request request)
+    {
+        switch (store.Watch(path, request.Recursive, request.Stream, request.WaitIndex))
+        {
+            case V2WatchResult.Watching watching:
+                return SendEventsAsync(exchange, watching.Watcher, request.Stream, request.Hints);
+            case V2WatchResult.Refused refused when request.Hints:
+                WatchHints.WriteError(exchange, refused);
+                return ValueTask.CompletedTask;
+            case V2WatchResult.Refused refused:
+                V2ResponseWriter.WriteError(exchange, refused.Error);
+                return ValueTask.CompletedTask;
+            default:
+                throw new InvalidOperationException("Unexpected watch result.");
+        }
+    }
+
+    private async ValueTask SendEventsAsync(HttpExchange exchange, V2Watcher watcher, bool isStream, bool hasHints)
+    {
+        // Register for cancellation once per watch, not once per event.
+        using var watcherScope = watcher;
+        using var abortRegistration = exchange.Aborted.UnsafeRegister(static state => ((V2Watcher)state!).Dispose(), watcher);
+        responseWriter.AddSuccessHeaders(exchange, watcher.StartIndex);
+        AuditEntry.Of(exchange)?.Write(exchange); // Audit now, because the watch may last for days.
+        await exchange.FlushAsync();
+        var lastIndex = watcher.StartIndex;
+        do
+        {
+            var next = hasHints && isStream ? hints.NextAsync(exchange, watcher) : watcher.NextAsync(CancellationToken.None);
+            if (await next is not { } storeEvent)
+            {
+                End(exchange, watcher, hasHints, lastIndex);
+                return;
+            }
+
+            lastIndex = storeEvent.Index;
+            var json = storeEvent.SharedClientJson;
+            if (json.Length > V2ResponseWriter.ChunkBytes)
+            {
+                await SendInChunksAsync(exchange, json);
+            }
+            else
+            {
+                exchange.Write(json.Span);
+                await exchange.FlushAsync();
+            }
+        }
+        while (isStream);
+    }
+
+    private static void End(HttpExchange exchange, V2Watcher watcher, bool hasHints, ulong lastIndex)
+    {
+        if (watcher.Overflowed && hasHints)
+        {
+            WatchHints.WriteOverflow(exchange, lastIndex);
+        }
+        else if (watcher.Overflowed)
+        {
+            exchange.Abort(); // Events were lost, so the response must not end cleanly.
+        }
+    }
+
+    /// <summary>Sends a large event in chunks. All watchers share the event, so a slow client holds a copy of only one chunk.</summary>
+    private static async ValueTask SendInChunksAsync(HttpExchange exchange, ReadOnlyMemory<byte> json)
+    {
+        for (; !json.IsEmpty && !exchange.IsResponseAborted; json = json[Math.Min(json.Length, V2ResponseWriter.ChunkBytes)..])
+        {
+            exchange.Write(json.Span[..Math.Min(json.Length, V2ResponseWriter.ChunkBytes)]);
+            await exchange.FlushAsync();
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Netcd.Api;
+using Netcd.Api.Metrics;
+using Netcd.Api.V2.Auth;
+using Netcd.Api.V3;
+using Netcd.Host.Ports;
+using Netcd.Http;
+using Netcd.Server;
+using Netcd.Transport;
+using Netcd.Transport.Inbound;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Host;
+
+/// <summary>One running member with its peer, v2 and v3 APIs.</summary>
+public sealed class MemberHost : IAsyncDisposable
+{
+    private readonly ClusterInquiry _inquiry;
+    private readonly PeerApi _peerApi;
+    private readonly ClientApi _clientApi;
+    private readonly V3Api? _v3Api;
+    private readonly ILogger _logger;
+
+    private MemberHost(
+        Member member, PeerEndpoints raft, ClusterInquiry inquiry, MemberHostOptions options, MeterReader meters, ILoggerFactory loggers)
+    {
+        (Member, _inquiry, _logger) = (member, inquiry, loggers.CreateLogger<MemberHost>());
+        var apiLogger = loggers.CreateLogger<ClientApi>();
+        _v3Api = member.V3.IsServed && options.V3 is { } v3
+            ? new V3Api(
+                member, v3 with { ClientCertAuth = options.Api.ClientCertAuth }, options.Api.WriteAudit,
+                new FailedLoginLogger(member.Clock, apiLogger).LogFailure)
+            : null;
+        var api = _v3Api is null
+            ? options.Api
+            : options.Api with { V3 = options.ServesJsonGateway ? _v3Api.Gateway : null, FindV3TokenUser = _v3Api.FindTokenUser };
+        _clientApi = new ClientApi(member, meters, api, apiLogger);
+        _peerApi = new PeerApi(member, raft);
+    }
+
+    public Member Member { get; }
+
+    /// <summary>Handles all client requests but gRPC.</summary>
+    public IHttpHandler ClientApi => _clientApi;
+
+    /// <summary>Opens the data directory and starts Raft. Nothing is served until <see cref="ServeAsync"/>.</summary>
+    /// <exception cref="IOException">The data directory cannot be used.</exception>
+    /// <exception cref="Server.Lifecycle.MemberStartException">The options do not fit the data directory or the cluster.</exception>
+    public static async Task<MemberHost> StartAsync(
+        MemberHostOptions options, HostDependencies dependencies, MeterReader meters, ILoggerFactory loggers,
+        CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(dependencies);
+        ArgumentNullException.ThrowIfNull(meters);
+        ArgumentNullException.ThrowIfNull(loggers);
+        var inquiry = new ClusterInquiry(dependencies.Time, loggers, options.PeerTls);
+        PeerEndpoints? raft = null;
+        Member? member = null;
+        try
+        {
+            member = await Member.StartAsync(
+                options.Member with { Meter = meters.Meter }, dependencies.Files, dependencies.Time, loggers, CreateTransport,
+                dependencies.WrapInquiry(inquiry), cancellationToken);
+            return new MemberHost(
+                member, raft ?? throw new UnreachableException("A started member has a transport."), inquiry, options, meters, loggers);
+        }
+        catch
+        {
+            await (member?.DisposeAsync() ?? ValueTask.CompletedTask);
+            inquiry.Dispose();
+            throw;
+        }
+
+        IPeerTransport CreateTransport(TransportOptions transportOptions, IPeerReceiver receiver)
+        {
+            var transport = new PeerTransport(transportOptions, receiver, dependencies.Time, loggers, options.PeerTls);
+            raft = transport.Endpoints;
+            return dependencies.WrapTransport(transportOptions.Id, receiver, transport);
+        }
+    }
+
+    /// <summary>
+    /// Serves peers and metrics immediately, and clients as soon as the member is published or finds no quorum. Completes when the
+    /// member has stopped, by itself or on request.
+    /// </summary>
+    /// <param name="server">Serves the ports.</param>
+    /// <param name="clients"><see cref="ClientApi"/>, optionally wrapped by the caller.</param>
+    /// <param name="onReady">Called once, when clients are served and the member is published.</param>
+    /// <param name="stop">Requests a graceful stop.</param>
+    public async Task ServeAsync(PortServer server, ClientHandlers clients, Action onReady, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(server);
+        ArgumentNullException.ThrowIfNull(onReady);
+        await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
+        await using var peerListeners = await server.ServePeersAsync(_peerApi);
+        var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
+        await Task.WhenAny(Member.Published, Member.StartedWithoutQuorum, end);
+        if (!end.IsCompleted && (Member.Published.IsCompletedSuccessfully || Member.StartedWithoutQuorum.IsCompleted))
+        {
+            await using var clientListeners = await server.ServeClientsAsync(clients, _v3Api?.Grpc);
+            await ReportReadyAsync(onReady, end);
+            await end;
+            await Member.HandOverAsync(); // Before the clients reconnect elsewhere: during the election they would get "no leader".
+        }
+
+        await end;
+        await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_v3Api?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await Member.DisposeAsync();
+        _inquiry.Dispose();
+    }
+
+    private async Task ReportReadyAsync(Action onReady, Task end)
+    {
+        if (!Member.Published.IsCompleted)
+        {
+            MemberHostLog.ServesWithoutLeader(_logger);
+        }
+
+        await Task.WhenAny(Member.Published, end);
+        if (Member.Published.IsCompletedSuccessfully)
+        {
+            onReady();
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using System.Security.Cryptography;
+
+namespace Netcd.Server.Admission;
+
+/// <summary>Checks a password against a bcrypt hash. Slow.</summary>
+internal delegate bool PasswordVerifier(ReadOnlySpan<byte> password, string hash);
+
+/// <summary>
+/// Verifies passwords, which is slow by design, on a few dedicated threads. Password guessing thus delays other guessers but not
+/// legitimate users. Users who log in from a known origin get a priority lane. Each lane serves origins round-robin, so that none can
+/// monopolize it. Thread-safe.
+/// </summary>
+internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
+{
+    /// <summary>
+    /// How many attempts from the known lane may run before one from the other lane. Otherwise a user who guesses passwords from a
+    /// known origin could starve new users.
+    /// </summary>
+    private const int KnownInARowMax = 8;
+
+    private readonly Lock _gate = new();
+    // Keyed by password digest, so identical attempts are verified once.
+    private readonly Dictionary<string, LoginAttempt> _attempts = new(StringComparer.Ordinal);
+    private readonly LoginLane _known = new();
+    private readonly LoginLane _others = new();
+    private int _knownInARow; // Counts only while the other lane is not empty.
+    private int _threads;
+
+    /// <summary>Queues a verification. Returns null at once if the queue is full.</summary>
+    /// <param name="origin">The client's origin, for round-robin scheduling.</param>
+    /// <param name="isKnown">Whether this user has logged in from this origin before.</param>
+    /// <param name="digest">A digest that is equal only for identical attempts.</param>
+    /// <param name="password">The password. It is copied, and the copy is zeroed after verification.</param>
+    /// <param name="hash">The bcrypt hash to compare with.</param>
+    /// <param name="cancellationToken">Cancels the wait. An attempt without waiters is not verified.</param>
+    public Task<bool>? VerifyAsync(
+        LoginOrigin origin,
+        bool isKnown,
+        ReadOnlySpan<byte> digest,
+        ReadOnlySpan<byte> password,
+        string hash,
+        CancellationToken cancellationToken)
+    {
+        var key = Convert.ToHexString(digest);
+        LoginAttempt? attempt;
+        lock (_gate)
+        {
+            if (!_attempts.TryGetValue(key, out attempt))
+            {
+                attempt = new LoginAttempt(key, CopyPinned(password), hash) { IsKnown = isKnown };
+                if (!(isKnown ? _known : _others).TryAdd(origin, attempt))
+                {
+                    CryptographicOperations.ZeroMemory(attempt.Password);
+                    return null;
+                }
+
+                _attempts.Add(key, attempt);
+                StartThread();
+            }
+            else if (isKnown && !attempt.IsKnown && !attempt.IsTaken)
+            {
+                attempt.IsKnown = _known.TryAdd(origin, attempt); // Its entry in the other lane stays there until it is dequeued.
+            }
+
+            attempt.Waiters++;
+        }
+
+        return WaitAsync(attempt, cancellationToken);
+    }
+
+    private void StartThread()
+    {
+        if (_threads < threadsMax)
+        {
+            _threads++;
+            new Thread(Run) { Name = "netcd passwords", IsBackground = true }.Start();
+        }
+    }
+
+    private async Task<bool> WaitAsync(LoginAttempt attempt, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await attempt.Result.Task.WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                attempt.Waiters--;
+            }
+        }
+    }
+
+    private void Run()
+    {
+        while (Take() is { } attempt)
+        {
+            var verified = Verify(attempt);
+            lock (_gate)
+            {
+                RemoveAndWipe(attempt); // Remove it first, so that a client that retries after this result is verified again.
+            }
+
+            attempt.Result.SetFromTask(verified);
+        }
+    }
+
+    private Task<bool> Verify(LoginAttempt attempt)
+    {
+        try
+        {
+            return Task.FromResult(verify(attempt.Password, attempt.Hash));
+        }
+        catch (Exception failure) // Passed to the waiters. The thread continues with the next attempt.
+        {
+            return Task.FromException<bool>(failure);
+        }
+    }
+
+    /// <summary>Returns the next attempt that still has waiters. Returns null if there is none, and the thread must exit.</summary>
+    private LoginAttempt? Take()
+    {
+        lock (_gate)
+        {
+            while (TakeFromLanes() is { } attempt)
+            {
+                if (attempt.IsTaken)
+                {
+                    continue;
+                }
+
+                attempt.IsTaken = true;
+                if (attempt.Waiters > 0)
+                {
+                    return attempt;
+                }
+
+                RemoveAndWipe(attempt);
+            }
+
+            _threads--;
+            return null;
+        }
+    }
+
+    /// <summary>Copies to pinned memory, since the GC would leave copies behind when it moves an array.</summary>
+    private static byte[] CopyPinned(ReadOnlySpan<byte> password)
+    {
+        password = password[..Math.Min(password.Length, PasswordHash.KeyBytesMax)]; // bcrypt ignores the rest.
+        var copy = GC.AllocateUninitializedArray<byte>(password.Length, pinned: true);
+        password.CopyTo(copy);
+        return copy;
+    }
+
+    private LoginAttempt? TakeFromLanes()
+    {
+        if (_knownInARow < KnownInARowMax && _known.Take() is { } known)
+        {
+            _knownInARow = _others.IsEmpty ? 0 : _knownInARow + 1;
+            return known;
+        }
+
+        _knownInARow = 0;
+        return _others.Take() ?? _known.Take();
+    }
+
+    private void RemoveAndWipe(LoginAttempt attempt)
+    {
+        _attempts.Remove(attempt.Key);
+        CryptographicOperations.ZeroMemory(attempt.Password);
+    }
+}

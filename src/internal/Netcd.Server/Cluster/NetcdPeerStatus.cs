@@ -1,0 +1,30 @@
+using System.Text.Json;
+using Netcd.Transport;
+
+namespace Netcd.Server.Cluster;
+
+/// <summary>What a netcd's <c>/netcd/members</c> reveals about its program.</summary>
+/// <param name="KeepsV3">Whether it keeps v3 data.</param>
+/// <param name="KeepsUsers">Whether it enforces v3 users.</param>
+/// <param name="EtcdRelease">The release of the etcds that it has last shared its log with; null for none.</param>
+internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease)
+{
+    /// <summary>Returns null if the response is not such a status.</summary>
+    public static NetcdPeerStatus? Parse(byte[] json)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(json);
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root
+                ? new NetcdPeerStatus(
+                    root.TryGetProperty("v3Revision", out _),
+                    root.TryGetProperty("v3AuthEnabled", out _),
+                    root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

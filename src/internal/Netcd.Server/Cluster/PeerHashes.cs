@@ -1,0 +1,44 @@
+using Netcd.Raft;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Cluster;
+
+/// <summary>Fetches the hashes of other members. Thread-safe.</summary>
+internal sealed class PeerHashes(MemberId self, ClusterId cluster, Func<ClusterView> currentView, IClusterInquiry inquiry)
+{
+    public PeerHashes(ClusterMembership membership, IClusterInquiry inquiry)
+        : this(membership.Id, membership.ClusterId, () => membership.Current, inquiry)
+    {
+    }
+
+    public MemberId Self => self;
+
+    /// <summary>Compares this member's hash with those that start from the same compacted revision. Null if all are equal.</summary>
+    public HashDispute? Compare(uint hash, long compacted, Dictionary<MemberId, RemoteHash> others) => HashDispute.Find(
+        others.Where(other => other.Value.Compacted == compacted).Select(static other => (other.Key, $"hash {other.Value.Hash}"))
+            .Prepend((self, $"hash {hash}")),
+        currentView().Members.Count);
+
+    /// <summary>Queries all other members at once. Leaves out those that have no hash for the revision.</summary>
+    public async Task<Dictionary<MemberId, RemoteHash>> FetchAllAsync(long revision, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var others = currentView().Members.Values.Where(other => other.Id != self).ToArray();
+        var hashes = await Task.WhenAll(others.Select(other => FetchAsync(other, revision, timeout, cancellationToken)));
+        return others.Zip(hashes).Where(static pair => pair.Second is not null)
+            .ToDictionary(static pair => pair.First.Id, static pair => pair.Second!);
+    }
+
+    /// <summary>Queries one member. Returns null if it is unreachable, or has not reached the revision, or has compacted it.</summary>
+    public async Task<RemoteHash?> FetchAsync(MemberRecord other, long revision, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        foreach (var url in other.PeerUrls)
+        {
+            if (await inquiry.GetHashAsync(url, cluster, revision, timeout, cancellationToken) is { } hash)
+            {
+                return hash;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,40 @@
+using Netcd.Raft;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Cluster;
+
+/// <summary>The program that runs as another member, as it describes itself.</summary>
+/// <param name="Id">The member.</param>
+/// <param name="Release">The etcd release that it is, or announces.</param>
+/// <param name="Cluster">The cluster version that it knows, or <c>not_decided</c>.</param>
+/// <param name="Status">What a netcd adds; null for an etcd, and in the 2.3 dialect.</param>
+internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster, NetcdPeerStatus? Status)
+{
+    private static readonly Version FirstWithoutV2 = new(3, 6, 0);
+
+    public bool IsEtcd3 => Status is null && Release.Major >= 3;
+
+    /// <summary>Whether it panics at a v2 entry.</summary>
+    public bool LacksV2 => Release >= FirstWithoutV2;
+
+    /// <summary>Returns null if the member does not respond at any of its URLs.</summary>
+    public static async Task<PeerProgram?> QueryAsync(
+        MemberRecord member, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        foreach (var url in member.PeerUrls)
+        {
+            if (await inquiry.GetVersionAsync(url, timeout, cancellationToken) is { } version
+                && EtcdVersion.TryParse(version.Server, out var release))
+            {
+                // Only a response tells an etcd from a netcd. A timeout tells nothing.
+                if ((release.Major >= 3 ? await inquiry.GetStatusAsync(url, timeout, cancellationToken) : []) is { } status)
+                {
+                    return new PeerProgram(member.Id, release, version.Cluster, status is [] ? null : NetcdPeerStatus.Parse(status));
+                }
+            }
+        }
+
+        return null;
+    }
+}

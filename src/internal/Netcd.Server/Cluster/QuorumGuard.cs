@@ -1,0 +1,132 @@
+using Netcd.Raft;
+
+namespace Netcd.Server.Cluster;
+
+/// <summary>Rejects membership changes that could cost the cluster its quorum (--strict-reconfig-check).</summary>
+/// <remarks>
+/// The rules for voters are those of etcd 3.4, which counts the members that have ever started and those connected now. Adding a second
+/// voter is an exception: a single-member cluster that does so is unavailable until that voter runs.
+/// </remarks>
+internal static class QuorumGuard
+{
+    private static readonly TimeSpan ConnectedTimeMin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns why a voter cannot be added now, or null if it can.</summary>
+    /// <param name="view">The membership.</param>
+    /// <param name="self">The member that handles the request.</param>
+    /// <param name="activeSince">Returns when another member connected, or null if it is not connected.</param>
+    /// <param name="now">The current time.</param>
+    public static MembershipResult.Failed? ValidateAddVoter(
+        ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
+    {
+        var voters = VotersOf(view);
+        var started = voters.Count(voter => voter.IsStarted);
+        var quorum = QuorumOf(voters.Length + 1);
+        if (started < quorum)
+        {
+            return Rejected(
+                MembershipFailure.NotEnoughStarted,
+                $"with one more voter {quorum} of {voters.Length + 1} must run, but only {started} ever started; start the "
+                + "members that were added before, or remove them");
+        }
+
+        return ConnectedCount(voters, self, activeSince, now - ConnectedTimeMin) == voters.Length
+            ? null
+            : Rejected(
+                MembershipFailure.Unhealthy,
+                "not all members have been connected for 5 s; wait, or repair "
+                + FormatNames(voters.Where(voter => voter.Id != self && !(activeSince(voter.Id) < now - ConnectedTimeMin))));
+    }
+
+    /// <summary>Returns why a learner cannot be added now, or null. It has no vote, so this needs only a connected quorum.</summary>
+    public static MembershipResult.Failed? ValidateAddLearner(
+        ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
+    {
+        if (HasQuorum(view, self, activeSince))
+        {
+            return null;
+        }
+
+        var voters = VotersOf(view);
+        var connected = ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue);
+        return Rejected(
+            MembershipFailure.Unhealthy,
+            $"{connected} of {voters.Length} voters are connected and {QuorumOf(voters.Length)} are needed; start or "
+            + $"repair {FormatNames(voters.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+    }
+
+    /// <summary>Whether a quorum of the voters is connected.</summary>
+    public static bool HasQuorum(ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince)
+    {
+        var voters = VotersOf(view);
+        return ConnectedCount(voters, self, activeSince, DateTimeOffset.MaxValue) >= QuorumOf(voters.Length);
+    }
+
+    /// <summary>Returns why <paramref name="target"/> cannot be removed now, or null if it can.</summary>
+    public static MembershipResult.Failed? ValidateRemove(
+        MemberId target, ClusterView view, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset now)
+    {
+        if (view.Members.TryGetValue(target, out var known) && known.IsLearner)
+        {
+            return null;
+        }
+
+        var voters = VotersOf(view);
+        var others = voters.Where(voter => voter.Id != target).ToArray();
+        var started = others.Count(voter => voter.IsStarted);
+        if (started < QuorumOf(others.Length))
+        {
+            return Rejected(
+                MembershipFailure.NotEnoughStarted,
+                others.Length == 0
+                    ? "it is the only voter; add another one first"
+                    : $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but only "
+                        + $"{started} ever started; start or remove those that did not");
+        }
+
+        if (target != self && activeSince(target) is null)
+        {
+            return null; // It is already down, so the quorum does not depend on it.
+        }
+
+        var remaining = ConnectedCount(voters, self, activeSince, now) - 1;
+        return remaining >= QuorumOf(voters.Length - 1)
+            ? null
+            : Rejected(
+                MembershipFailure.Unhealthy,
+                $"of the {others.Length} voters that would be left {QuorumOf(others.Length)} must run, but {remaining} are "
+                + $"connected; start or repair {FormatNames(others.Where(voter => voter.Id != self && activeSince(voter.Id) is null))}");
+    }
+
+    /// <summary>
+    /// Returns why a voter cannot be moved to a URL at which it does not respond yet, or null if it can. All other voters must be at
+    /// their registered URLs. Voters moved one by one to URLs they never use would be lost at their next restart.
+    /// </summary>
+    /// <param name="others">The other voters.</param>
+    /// <param name="isReachable">For each of them, whether it responds at its URL.</param>
+    public static MembershipResult.Failed? ValidateUpdate(MemberRecord[] others, bool[] isReachable)
+    {
+        var missing = others.Where((_, i) => !isReachable[i]).ToArray();
+        return missing.Length == 0
+            ? null
+            : Rejected(
+                MembershipFailure.UnsafeMove,
+                $"nothing listens at the new URL yet, and {missing.Length} of the {others.Length} other voters do not respond at "
+                + $"theirs; first start {FormatNames(missing)} at its registered URL, or update that URL to where it runs");
+    }
+
+    public static int QuorumOf(int voters) => (voters / 2) + 1;
+
+    private static MemberRecord[] VotersOf(ClusterView view) =>
+        [.. view.Members.Values.Where(member => !member.IsLearner)];
+
+    private static int ConnectedCount(
+        MemberRecord[] voters, MemberId self, Func<MemberId, DateTimeOffset?> activeSince, DateTimeOffset since) =>
+        voters.Count(voter => voter.Id == self || activeSince(voter.Id) < since);
+
+    private static string FormatNames(IEnumerable<MemberRecord> members) => string.Join(
+        ", ", members.Select(member => member.IsStarted ? $"{member.Name} ({member.Id})" : member.Id.ToString()));
+
+    private static MembershipResult.Failed Rejected(MembershipFailure failure, string explanation) =>
+        new(failure) { Explanation = explanation };
+}

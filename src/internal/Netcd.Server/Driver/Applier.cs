@@ -1,0 +1,163 @@
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Raft.Wire;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Logging;
+using Netcd.Server.Proposals;
+using Netcd.Server.V2;
+using Netcd.Server.V3;
+using Netcd.Wire;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>Decodes committed entries and dispatches their commands, deterministically on every member. Driver thread only.</summary>
+/// <param name="v2Applier">Applies v2 requests.</param>
+/// <param name="v3Applier">Applies v3 requests; null if the data directory keeps no v3 data.</param>
+/// <param name="membership">The cluster membership, which some entries change.</param>
+/// <param name="etcdReleaseAt">Returns the etcd release whose rules hold for the membership change at an index, or null.</param>
+/// <param name="roster">The peers that this member communicates with.</param>
+/// <param name="pending">The proposals that wait for a result.</param>
+/// <param name="tracer">Traces the apply step of a write.</param>
+/// <param name="allowV3">Whether to skip v3 writes that cannot be applied, instead of failing.</param>
+/// <param name="membershipLog">Logs membership changes.</param>
+/// <param name="logger">Logs skipped requests.</param>
+internal sealed class Applier(
+    V2Applier v2Applier,
+    V3Applier? v3Applier,
+    ClusterMembership membership,
+    Func<ulong, Version?> etcdReleaseAt,
+    PeerRoster roster,
+    PendingProposals pending,
+    WriteTracer tracer,
+    bool allowV3,
+    MembershipLogger membershipLog,
+    ILogger logger)
+{
+    private bool _hasLoggedV3Skip;
+
+    /// <summary>Frees some compacted memory.</summary>
+    /// <returns>Whether to call again at once.</returns>
+    public bool FreeCompacted() => v3Applier is not null && v3Applier.FreeCompacted();
+
+    /// <summary>
+    /// Applies an entry and completes its local waiter, if any. Returns the v2 command, or null if the entry is empty or for v3.
+    /// </summary>
+    /// <param name="entry">A committed entry of type <see cref="EntryType.Normal"/>.</param>
+    /// <param name="nowNs">The current time, used only for the remaining TTLs in results. No stored state depends on it.</param>
+    public V2Command? ApplyCommand(Entry entry, long nowNs)
+    {
+        membershipLog.BeginEntry(entry.Index);
+        var (envelope, v2) = DecodeOrThrow(entry, static e => Decode(e));
+        if (v2 is not null)
+        {
+            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Id, nowNs));
+            return v2;
+        }
+
+        if (v3Applier is null && UnservedV3Request.CreatesNetcdUsers(envelope))
+        {
+            throw new EntryNotApplicableException(entry.Id, UnservedV3Request.UsersNotKeptError);
+        }
+
+        if (UnservedV3Request.CreatesUsers(envelope) && v3Applier is { HasInactiveUsers: true }
+            && !UnservedV3Request.CreatesNetcdUsers(envelope))
+        {
+            SkipV3Write(entry.Id, UnservedV3Request.InactiveUsersError); // An etcd adds to users that this member has not loaded.
+        }
+        else if (v3Applier is not null && V3CommandCodec.Decode(envelope) is { } v3)
+        {
+            ApplyV3(v3Applier, v3 is V3Command.Login login ? login with { Index = entry.Index } : v3, entry.Id);
+        }
+        else if (UnservedV3Request.FindWrite(envelope) is { } written)
+        {
+            SkipV3Write(entry.Id, UnservedV3Request.DescribeError(written));
+        }
+
+        return null;
+
+        static (EntryEnvelope, V2Command?) Decode(Entry entry)
+        {
+            var envelope = EntryEnvelope.Decode(entry.Data);
+            return (envelope, V2CommandCodec.Decode(envelope));
+        }
+    }
+
+    /// <summary>Applies a configuration change entry. Returns the change, or null if it was rejected.</summary>
+    public ConfChange? ApplyConfChange(Entry entry, long nowNs)
+    {
+        membershipLog.BeginEntry(entry.Index);
+        var change = DecodeOrThrow(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
+        var result = DecodeOrThrow(entry, _ => membership.Apply(change, etcdReleaseAt(entry.Index), nowNs));
+        pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
+        if (result is MembershipResult.Done done)
+        {
+            roster.Apply(change.Type, done.Member);
+            membershipLog.LogChange(change, done.Member);
+            return change;
+        }
+
+        membershipLog.LogRejectedChange(change, entry.Index);
+        return null;
+    }
+
+    private ProposalResult ApplyV2(V2Command command, EntryId entry, long nowNs)
+    {
+        using var step = tracer.StartApply(entry.Index, command.RequestId);
+        try
+        {
+            return v2Applier.Apply(command, nowNs);
+        }
+        catch (JsonException malformed)
+        {
+            throw new EntryNotApplicableException(entry, $"the attributes of a member are malformed: {malformed.Message}");
+        }
+    }
+
+    private void ApplyV3(V3Applier applier, V3Command command, EntryId entry)
+    {
+        var index = entry.Index;
+        if (applier.HasApplied(index)) // After a restart, the backend may be ahead of the snapshot.
+        {
+            return;
+        }
+
+        if (command is V3Command.Malformed malformed)
+        {
+            MemberLog.MalformedRequestSkipped(logger, index, malformed.Field, malformed.Reason);
+        }
+
+        using var step = tracer.StartApply(index, command.RequestId);
+        pending.Complete(command.RequestId, applier.Apply(command, entry, hasWaiter: pending.IsWaiting(command.RequestId)));
+    }
+
+    private void SkipV3Write(EntryId entry, string error)
+    {
+        if (!allowV3)
+        {
+            throw new EntryNotApplicableException(entry, error);
+        }
+
+        if (!_hasLoggedV3Skip)
+        {
+            _hasLoggedV3Skip = true;
+            MemberLog.V3RequestsPassedOver(logger, entry.Index);
+        }
+    }
+
+    /// <summary>Runs a decoder, and adds the entry's ID to any format error.</summary>
+    private static T DecodeOrThrow<T>(Entry entry, Func<Entry, T> decode)
+    {
+        try
+        {
+            return decode(entry);
+        }
+        catch (Exception malformed) when (malformed is WireFormatException or JsonException)
+        {
+            throw new EntryNotApplicableException(entry.Id, malformed.Message);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Proposals;
+using Netcd.Transport;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>Receives messages from other members and queues them for the driver. Thread-safe.</summary>
+internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, DriverInbox inbox) : IPeerReceiver
+{
+    private MemberDriver? _driver;
+    private SnapshotReceiver? _snapshots;
+
+    /// <summary>Call it before any message can arrive.</summary>
+    public void Connect(MemberDriver driver, SnapshotReceiver snapshots)
+    {
+        _driver = driver;
+        _snapshots = snapshots;
+    }
+
+    /// <summary>
+    /// Drops messages addressed to a former member at the same URL, whose removal others have yet to learn of. They assume entries on
+    /// disk that this member lacks. etcd accepts such messages and panics.
+    /// </summary>
+    public bool TryReceive(Message message) =>
+        (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(Canonical(message));
+
+    public Task ReceiveSnapshotAsync(
+        Stream data,
+        Func<Message> readMessage,
+        Func<Memory<byte>, ValueTask<int>> readBackend,
+        CancellationToken cancellationToken) =>
+        _snapshots is { } snapshots
+            ? snapshots.ReceiveAsync(data, readMessage, readBackend, cancellationToken)
+            : throw new IOException("the member is just starting");
+
+    public void ReportUnreachable(MemberId member) => inbox.Post(() => _driver?.ReportUnreachable(member));
+
+    public void ReportConnectionRefused(MemberId member) => inbox.Post(() => _driver?.ReportConnectionRefused(member));
+
+    public void ReportSnapshot(MemberId member, bool isReceived) =>
+        inbox.Post(() => _driver?.ReportSnapshot(member, isReceived));
+
+    public bool IsRemoved(MemberId member) => membership.Current.Removed.Contains(member);
+
+    public void ReportOwnRemoval() => inbox.Post(() => _driver?.StopAsRemoved());
+
+    private static Message Canonical(Message message) =>
+        message.Type is MessageType.Append or MessageType.Propose
+        && CanonicalEntries.Of(message.Entries, out _) is var entries && entries != message.Entries
+            ? message with { Entries = entries }
+            : message;
+
+    /// <summary>Finds a snapshot message without its data, and an empty configuration change, which the log cannot store.</summary>
+    private static bool IsMalformed(Message message) => message.Type == MessageType.Snapshot
+        || (message.Entries.Count > 0 && message.Entries.Any(static entry => entry.Type != EntryType.Normal && entry.Data.IsEmpty));
+}

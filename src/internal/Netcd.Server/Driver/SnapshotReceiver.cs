@@ -1,0 +1,144 @@
+using System.Buffers;
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Snapshots;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+using Netcd.Server.Memory;
+using Netcd.Server.Proposals;
+using Netcd.Server.Scheduling;
+using Netcd.Server.Snapshots;
+using Netcd.Server.State;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Persistence;
+
+namespace Netcd.Server.Driver;
+
+/// <summary>Receives snapshots. Writes and loads them off the driver thread, so the driver only has to swap them in.</summary>
+internal sealed class SnapshotReceiver(
+    DataDirectory directory,
+    MemberDriver driver,
+    V2StoreReader keys,
+    DriverInbox inbox,
+    Task driverStopped,
+    IMemberThreads threads,
+    MemoryBudget memory,
+    ILogger logger)
+{
+    private const int BufferBytes = 64 * 1024;
+
+    /// <summary>Completes when Raft has processed the snapshot. Any thread.</summary>
+    /// <exception cref="IOException">The snapshot could not be stored.</exception>
+    public async Task ReceiveAsync(
+        Stream data,
+        Func<Message> readMessage,
+        Func<Memory<byte>, ValueTask<int>> readBackend,
+        CancellationToken cancellationToken)
+    {
+        var file = directory.ReceiveSnapshot();
+        var backend = directory.ReceiveBackend();
+        ReceivedSnapshot received;
+        try
+        {
+            var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
+            var message = readMessage();
+            var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
+            MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
+            file.Finish(metadata);
+            if (backend is not null)
+            {
+                bytes += await CopyAsync(readBackend, backend.Data);
+            }
+
+            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes));
+        }
+        catch
+        {
+            file.Dispose();
+            backend?.Dispose();
+            throw;
+        }
+
+        await PassToDriverAsync(received);
+    }
+
+    private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to)
+    {
+        var total = 0L;
+        while (true)
+        {
+            var count = await readAsync(to.GetMemory(BufferBytes));
+            await Task.Yield(); // Leave the socket thread, which also carries heartbeats: the next steps block on the disk.
+            if (count == 0)
+            {
+                return total;
+            }
+
+            to.Advance(count);
+            total += count;
+        }
+    }
+
+    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, EntryId snapshot, long bytes)
+    {
+        try
+        {
+            var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish);
+            if (backend is not null && state.ConsistentIndex != snapshot.Index)
+            {
+                throw new IOException(
+                    $"the v3 keys sent with the snapshot are at index {state.ConsistentIndex}, not {snapshot.Index}");
+            }
+
+            var cluster = ClusterViewReader.Read(state.V2Store); // Reject a bad member here, before the driver depends on it.
+            backend?.ConvertToCheckpoint(cluster.ToBackend(snapshot.Term));
+            return state;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new IOException(memory.DescribeShortage(bytes));
+        }
+        catch (Exception malformed) when (malformed is V2StoreFormatException or MemberStartException)
+        {
+            throw new IOException($"the snapshot's data is not a store: {malformed.Message}", malformed);
+        }
+        catch (MvccFormatException malformed)
+        {
+            throw new IOException($"the v3 keys sent with the snapshot cannot be read: {malformed.Message}", malformed);
+        }
+    }
+
+    private async Task PassToDriverAsync(ReceivedSnapshot received)
+    {
+        var done = new TaskCompletionSource(threads.CompletionOptions);
+        inbox.Post(() =>
+        {
+            var v2Index = received.State.V2Store.CurrentIndex;
+            if (received.Message.Snapshot?.Id.Index > driver.Node.CommitIndex && v2Index < keys.CurrentIndex)
+            {
+                received.Dispose();
+                done.SetException(new IOException($"its v2 index {v2Index} is behind this member's {keys.CurrentIndex}"));
+            }
+            else if (driver.TryInstallSnapshot(received))
+            {
+                done.SetResult();
+            }
+            else
+            {
+                done.SetException(new IOException("no space is left for an earlier snapshot"));
+            }
+        });
+        if (await Task.WhenAny(done.Task, driverStopped) != done.Task)
+        {
+            received.Dispose();
+            throw new IOException("the member stops");
+        }
+
+        await done.Task;
+    }
+}

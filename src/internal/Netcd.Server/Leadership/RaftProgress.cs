@@ -1,0 +1,40 @@
+using Netcd.Raft;
+using Netcd.Raft.Roles;
+
+namespace Netcd.Server.Leadership;
+
+/// <summary>The Raft status, published by the driver thread for all other threads to read.</summary>
+public sealed class RaftProgress
+{
+    private ulong _term;
+    private ulong _commitIndex;
+    private ulong _appliedIndex;
+    private ulong _leader;
+    private int _role;
+    private long _leaderChanges;
+
+    public ulong Term => Volatile.Read(ref _term);
+
+    public ulong CommitIndex => Volatile.Read(ref _commitIndex);
+
+    public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
+
+    /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>
+    public MemberId Leader => new(Volatile.Read(ref _leader));
+
+    public RaftRole Role => (RaftRole)Volatile.Read(ref _role);
+
+    /// <summary>The number of elected leaders that this member has seen. A re-elected leader counts again.</summary>
+    public long LeaderChanges => Interlocked.Read(ref _leaderChanges);
+
+    internal void CountLeaderChange() => Interlocked.Increment(ref _leaderChanges);
+
+    internal void Publish(RaftNode node)
+    {
+        Volatile.Write(ref _term, node.Term);
+        Volatile.Write(ref _commitIndex, node.CommitIndex);
+        Volatile.Write(ref _appliedIndex, node.AppliedIndex);
+        Volatile.Write(ref _role, (int)node.Role);
+        Volatile.Write(ref _leader, node.Leader.Value);
+    }
+}

@@ -1,0 +1,387 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Raft.Membership;
+using Netcd.Wire;
+
+namespace Netcd.Server.Logging;
+
+/// <summary>All log messages of a member. Event IDs are 3000 to 3999 and are never reused.</summary>
+internal static partial class MemberLog
+{
+    private const string NoSpaceRemedy = "Delete keys, compact, then run etcdctl alarm disarm";
+
+    [LoggerMessage(EventId = 3000, Level = LogLevel.Information,
+        Message = "starting member {Member} in cluster {Cluster}")]
+    public static partial void Starting(ILogger logger, MemberId member, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3001, Level = LogLevel.Information,
+        Message = "restarting member {Member} in cluster {Cluster} at commit index {Commit}")]
+    public static partial void Restarting(ILogger logger, MemberId member, ClusterId cluster, ulong commit);
+
+    [LoggerMessage(EventId = 3002, Level = LogLevel.Information,
+        Message = "recovered store from snapshot at index {Index}")]
+    public static partial void Recovered(ILogger logger, ulong index);
+
+    [LoggerMessage(EventId = 3004, Level = LogLevel.Information,
+        Message = "published {Attributes} to cluster {Cluster}")]
+    public static partial void Published(ILogger logger, string attributes, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3010, Level = LogLevel.Information,
+        Message = "added member {Member} [{PeerUrls}] to cluster {Cluster}")]
+    public static partial void MemberAdded(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3055, Level = LogLevel.Information,
+        Message = "added member {Member} [{PeerUrls}] to cluster {Cluster} as a learner: start it, and it becomes a voter "
+            + "when it has caught up")]
+    public static partial void LearnerAdded(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3056, Level = LogLevel.Information,
+        Message = "promoted member {Member} of cluster {Cluster}: it is a voter now")]
+    public static partial void MemberPromoted(ILogger logger, MemberId member, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3057, Level = LogLevel.Information,
+        Message = "learner {Member} has caught up; proposing to make it a voter")]
+    public static partial void Promotes(ILogger logger, MemberId member);
+
+    [LoggerMessage(EventId = 3058, Level = LogLevel.Information,
+        Message = "leader {Leader} made learner {Member} a voter at this member's request")]
+    public static partial void PromotedOnRequest(ILogger logger, MemberId leader, MemberId member);
+
+    [LoggerMessage(EventId = 3052, Level = LogLevel.Information,
+        Message = "updated member {Member} [{PeerUrls}] in cluster {Cluster}")]
+    public static partial void MemberUpdated(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3053, Level = LogLevel.Information,
+        Message = "removed member {Member} from cluster {Cluster}")]
+    public static partial void MemberRemoved(ILogger logger, MemberId member, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3080, Level = LogLevel.Information,
+        Message = "added member {Member} [{PeerUrls}] to cluster {Cluster} from store")]
+    public static partial void MemberKnown(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3081, Level = LogLevel.Information, Message = "set the cluster version to {Version} from store")]
+    public static partial void VersionKnown(ILogger logger, string version);
+
+    [LoggerMessage(EventId = 3082, Level = LogLevel.Warning,
+        Message = "member {Member} is not among the members of cluster {Cluster} in its data directory, and waits for them "
+            + "to add it. If the directory was restored from a backup, start it once with --force-new-cluster")]
+    public static partial void NotAmongMembers(ILogger logger, MemberId member, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3054, Level = LogLevel.Information,
+        Message = "{Self} became candidate at term {Term}: it heard from no leader for an election timeout")]
+    public static partial void BecameCandidate(ILogger logger, MemberId self, ulong term);
+
+    [LoggerMessage(EventId = 3077, Level = LogLevel.Information, Message = "{Self} became leader at term {Term}")]
+    public static partial void BecameLeader(ILogger logger, MemberId self, ulong term);
+
+    [LoggerMessage(EventId = 3011, Level = LogLevel.Warning,
+        Message = "ignored {Change} of member {Member} (entry {Index}): it is not valid for the current membership")]
+    public static partial void ConfChangeRefused(
+        ILogger logger, ConfChangeType change, MemberId member, ulong index);
+
+    [LoggerMessage(EventId = 3012, Level = LogLevel.Warning,
+        Message = "the log holds requests of the v3 API (first: entry {Index}); netcd skips them")]
+    public static partial void V3RequestsPassedOver(ILogger logger, ulong index);
+
+    [LoggerMessage(EventId = 3091, Level = LogLevel.Warning,
+        Message = "entry {Index} is a malformed {Kind} request and changes nothing, on every member: {Reason}")]
+    public static partial void MalformedRequestSkipped(ILogger logger, ulong index, EntryKind kind, string reason);
+
+    [LoggerMessage(EventId = 3013, Level = LogLevel.Warning,
+        Message = "rejecting request to add a member at {PeerUrls}: {Reason}: {Explanation}. A request with "
+            + "?force=true, or --strict-reconfig-check=false, adds it anyway")]
+    public static partial void AddRefused(
+        ILogger logger, string peerUrls, Enum reason, string? explanation);
+
+    [LoggerMessage(EventId = 3014, Level = LogLevel.Warning,
+        Message = "rejecting request to remove member {Member}: {Reason}: {Explanation}. A request with "
+            + "?force=true, or --strict-reconfig-check=false, removes it anyway")]
+    public static partial void RemovalRefused(
+        ILogger logger, MemberId member, Enum reason, string? explanation);
+
+    [LoggerMessage(EventId = 3015, Level = LogLevel.Warning,
+        Message = "rejecting request to move member {Member} to {PeerUrls}: {Reason}: {Explanation}. A request with "
+            + "?force=true, or --strict-reconfig-check=false, moves it anyway")]
+    public static partial void MoveRefused(
+        ILogger logger, MemberId member, string peerUrls, Enum reason, string? explanation);
+
+    [LoggerMessage(EventId = 3016, Level = LogLevel.Warning, Message = "rejecting request to promote member {Member}: {Explanation}")]
+    public static partial void PromotionRefused(ILogger logger, MemberId member, string? explanation);
+
+    [LoggerMessage(EventId = 3020, Level = LogLevel.Information,
+        Message = "start to snapshot (applied: {Applied}, lastsnap: {Last})")]
+    public static partial void SnapshotStarts(ILogger logger, ulong applied, ulong last);
+
+    [LoggerMessage(EventId = 3021, Level = LogLevel.Information, Message = "saved snapshot at index {Index}")]
+    public static partial void SnapshotSaved(ILogger logger, ulong index);
+
+    [LoggerMessage(EventId = 3022, Level = LogLevel.Error,
+        Message = "could not save the snapshot at index {Index}: {Reason} The log keeps growing until one is saved; "
+            + "free space on the disk of the data directory")]
+    public static partial void SnapshotFailed(ILogger logger, ulong index, string reason);
+
+    [LoggerMessage(EventId = 3200, Level = LogLevel.Warning,
+        Message = "could not update {File}: {Reason} The log has all writes, but a copy of that file alone does not; "
+            + "check the disk of the data directory")]
+    public static partial void CheckpointFailed(ILogger logger, string file, string reason);
+
+    [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
+        Message = "authentication is on, but it protects only v2 keys: every client can read and write all v3 keys. "
+            + "To close the v3 API, start every member with --enable-v3=false. To protect it, run etcdctl auth enable")]
+    public static partial void V3IsOpen(ILogger logger);
+
+    [LoggerMessage(EventId = 3023, Level = LogLevel.Information, Message = "compacted raft log at {Index}")]
+    public static partial void Compacted(ILogger logger, ulong index);
+
+    [LoggerMessage(EventId = 3470, Level = LogLevel.Information, Message = "finished scheduled compaction at {Revision}")]
+    public static partial void CompactionFinished(ILogger logger, long revision);
+
+    [LoggerMessage(EventId = 3475, Level = LogLevel.Information,
+        Message = "compacted the revisions before {Revision}, because the v3 store is nearly full")]
+    public static partial void CompactedNearQuota(ILogger logger, long revision);
+
+    [LoggerMessage(EventId = 3024, Level = LogLevel.Warning, Message = "could not purge old files: {Reason}")]
+    public static partial void PurgeFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3025, Level = LogLevel.Error,
+        Message = "no space left for {File}: writes are refused, reads continue; free some space on its device, and "
+            + "writes resume automatically")]
+    public static partial void DiskFull(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 3026, Level = LogLevel.Information, Message = "disk space is available again: writes resume")]
+    public static partial void SpaceFound(ILogger logger);
+
+    [LoggerMessage(EventId = 3030, Level = LogLevel.Critical, Message = "the member stops: {Reason}")]
+    public static partial void Failed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3031, Level = LogLevel.Information,
+        Message = "start to send snapshot [index: {Index}, to {Member}]")]
+    public static partial void SendsSnapshot(ILogger logger, ulong index, MemberId member);
+
+    [LoggerMessage(EventId = 3032, Level = LogLevel.Information,
+        Message = "received and saved snapshot [index: {Index}, from {Member}]")]
+    public static partial void ReceivesSnapshot(ILogger logger, ulong index, MemberId member);
+
+    [LoggerMessage(EventId = 3033, Level = LogLevel.Information,
+        Message = "recovered from incoming snapshot at index {Index}")]
+    public static partial void RestoredSnapshot(ILogger logger, ulong index);
+
+    [LoggerMessage(EventId = 3034, Level = LogLevel.Information,
+        Message = "raft.node: {Self} elected leader {Leader} at term {Term}")]
+    public static partial void Elected(ILogger logger, MemberId self, MemberId leader, ulong term);
+
+    [LoggerMessage(EventId = 3035, Level = LogLevel.Information,
+        Message = "raft.node: {Self} changed leader from {Before} to {Leader} at term {Term}")]
+    public static partial void LeaderChanged(ILogger logger, MemberId self, MemberId before, MemberId leader, ulong term);
+
+    [LoggerMessage(EventId = 3036, Level = LogLevel.Information,
+        Message = "raft.node: {Self} lost leader {Before} at term {Term}")]
+    public static partial void LeaderLost(ILogger logger, MemberId self, MemberId before, ulong term);
+
+    [LoggerMessage(EventId = 3037, Level = LogLevel.Warning,
+        Message = "failed to send out heartbeat on time (exceeded the {IntervalMs}ms timeout for {ExcessMs}ms)")]
+    public static partial void HeartbeatLate(ILogger logger, double intervalMs, double excessMs);
+
+    [LoggerMessage(EventId = 3038, Level = LogLevel.Warning, Message = "server is likely overloaded")]
+    public static partial void LikelyOverloaded(ILogger logger);
+
+    [LoggerMessage(EventId = 3039, Level = LogLevel.Information,
+        Message = "setting up the initial cluster version to {Version}")]
+    public static partial void SetsInitialVersion(ILogger logger, string version);
+
+    [LoggerMessage(EventId = 3040, Level = LogLevel.Information,
+        Message = "updating the cluster version from {Before} to {Version}")]
+    public static partial void UpdatesVersion(ILogger logger, string before, string version);
+
+    [LoggerMessage(EventId = 3041, EventName = "NoticeOfInitialVersion", Level = LogLevel.Information,
+        Message = "set the initial cluster version to {Version}")]
+    public static partial void InitialVersionSet(ILogger logger, string version);
+
+    [LoggerMessage(EventId = 3042, EventName = "NoticeOfNewVersion", Level = LogLevel.Information,
+        Message = "updated the cluster version from {Before} to {Version}")]
+    public static partial void VersionUpdated(ILogger logger, string before, string version);
+
+    [LoggerMessage(EventId = 3070, Level = LogLevel.Information, Message = "enabled capabilities for version {Version}")]
+    public static partial void CapabilitiesEnabled(ILogger logger, string version);
+
+    [LoggerMessage(EventId = 3071, Level = LogLevel.Information,
+        Message = "starting server... [version: {Own}, cluster version: {Cluster}]")]
+    public static partial void ServerStarts(ILogger logger, string own, string cluster);
+
+    [LoggerMessage(EventId = 3043, Level = LogLevel.Warning,
+        Message = "the local etcd version {Own} is not up-to-date")]
+    public static partial void NotUpToDate(ILogger logger, string own);
+
+    [LoggerMessage(EventId = 3044, Level = LogLevel.Warning, Message = "member {Member} has a higher version {Version}")]
+    public static partial void HasHigherVersion(ILogger logger, MemberId member, string version);
+
+    [LoggerMessage(EventId = 3045, Level = LogLevel.Warning, Message = "cannot get the version of member {Member}")]
+    public static partial void NoVersion(ILogger logger, MemberId member);
+
+    [LoggerMessage(EventId = 3046, Level = LogLevel.Error, Message = "error updating cluster version ({Cause})")]
+    public static partial void VersionNotSet(ILogger logger, string cause);
+
+    [LoggerMessage(EventId = 3047, Level = LogLevel.Error, Message = "publish error: {Cause}")]
+    public static partial void PublishFailed(ILogger logger, string cause);
+
+    [LoggerMessage(EventId = 3048, Level = LogLevel.Information,
+        Message = "forcing restart of member {Member} in cluster {Cluster} at commit index {Commit}")]
+    public static partial void ForcingRestart(ILogger logger, MemberId member, ClusterId cluster, ulong commit);
+
+    [LoggerMessage(EventId = 3083, Level = LogLevel.Warning,
+        Message = "this member now runs as a single-member cluster. Take --force-new-cluster away now: at the next start it would "
+            + "remove all members that joined in the meantime")]
+    public static partial void TakeFlagAway(ILogger logger);
+
+    [LoggerMessage(EventId = 3049, Level = LogLevel.Information, Message = "discarding {Count} uncommitted WAL entries")]
+    public static partial void DiscardsEntries(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 3050, Level = LogLevel.Information,
+        Message = "{Member} starts leadership transfer from {Member} to {Successor}")]
+    public static partial void HandsOver(ILogger logger, MemberId member, MemberId successor);
+
+    [LoggerMessage(EventId = 3074, Level = LogLevel.Information,
+        Message = "{Member} finished leadership transfer from {Member} to {Successor} (took {TookMs}ms)")]
+    public static partial void HandedOver(ILogger logger, MemberId member, MemberId successor, long tookMs);
+
+    [LoggerMessage(EventId = 3075, Level = LogLevel.Information,
+        Message = "skipped leadership transfer for stopping non-leader member")]
+    public static partial void NothingToHandOver(ILogger logger);
+
+    [LoggerMessage(EventId = 3076, Level = LogLevel.Information,
+        Message = "skipped leadership transfer for single voting member cluster")]
+    public static partial void NobodyToHandOverTo(ILogger logger);
+
+    [LoggerMessage(EventId = 3051, Level = LogLevel.Warning,
+        Message = "leadership transfer to {Successor} did not finish in time; the others will elect a leader by themselves")]
+    public static partial void HandOverLate(ILogger logger, MemberId successor);
+
+    [LoggerMessage(EventId = 3059, Level = LogLevel.Warning,
+        Message = "leader {Leader} refuses connections; an election starts early unless it sends a heartbeat")]
+    public static partial void LeaderSuspected(ILogger logger, MemberId leader);
+
+    [LoggerMessage(EventId = 3060, Level = LogLevel.Information,
+        Message = "no guest role access found, creating default")]
+    public static partial void CreatesGuestRole(ILogger logger);
+
+    [LoggerMessage(EventId = 3061, EventName = "NoticeOfAuthOn", Level = LogLevel.Information,
+        Message = "auth: enabled auth")]
+    public static partial void AuthEnabled(ILogger logger);
+
+    [LoggerMessage(EventId = 3062, EventName = "NoticeOfAuthOff", Level = LogLevel.Information,
+        Message = "auth: disabled auth")]
+    public static partial void AuthDisabled(ILogger logger);
+
+    [LoggerMessage(EventId = 3063, EventName = "NoticeOfUserCreated", Level = LogLevel.Information,
+        Message = "created user {User}")]
+    public static partial void UserCreated(ILogger logger, string user);
+
+    [LoggerMessage(EventId = 3064, EventName = "NoticeOfUserUpdated", Level = LogLevel.Information,
+        Message = "updated user {User}")]
+    public static partial void UserUpdated(ILogger logger, string user);
+
+    [LoggerMessage(EventId = 3065, EventName = "NoticeOfUserDeleted", Level = LogLevel.Information,
+        Message = "deleted user {User}")]
+    public static partial void UserDeleted(ILogger logger, string user);
+
+    [LoggerMessage(EventId = 3066, EventName = "NoticeOfRoleCreated", Level = LogLevel.Information,
+        Message = "created new role {Role}")]
+    public static partial void RoleCreated(ILogger logger, string role);
+
+    [LoggerMessage(EventId = 3067, EventName = "NoticeOfRoleUpdated", Level = LogLevel.Information,
+        Message = "updated role {Role}")]
+    public static partial void RoleUpdated(ILogger logger, string role);
+
+    [LoggerMessage(EventId = 3068, EventName = "NoticeOfRoleDeleted", Level = LogLevel.Information,
+        Message = "deleted role {Role}")]
+    public static partial void RoleDeleted(ILogger logger, string role);
+
+    [LoggerMessage(EventId = 3090, Level = LogLevel.Information,
+        Message = "the v3 API is off, because the cluster uses the dialect of etcd 2.3; to enable it, stop all members and start them "
+            + "with --dialect=3.4")]
+    public static partial void V3OffByDialect(ILogger logger);
+
+    [LoggerMessage(EventId = 3300, Level = LogLevel.Information,
+        Message = "lowered the default of --quota-backend-bytes to {QuotaMiB} MiB, because v3 keys live in memory and 2 GiB would not fit: "
+            + "{Need}")]
+    public static partial void QuotaLowered(ILogger logger, long quotaMiB, string need);
+
+    [LoggerMessage(EventId = 3301, Level = LogLevel.Warning,
+        Message = "--quota-backend-bytes is {QuotaMiB} MiB, but puts may fail with NOSPACE sooner, because v3 keys live in memory: {Need}")]
+    public static partial void QuotaExceedsMemory(ILogger logger, long quotaMiB, string need);
+
+    [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
+    public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
+
+    [LoggerMessage(EventId = 3449, Level = LogLevel.Information,
+        Message = "added member {Member} [{PeerUrls}] to cluster {Cluster} as a learner: it has no vote until etcdctl member promote")]
+    public static partial void StandbyAdded(ILogger logger, MemberId member, string peerUrls, ClusterId cluster);
+
+    [LoggerMessage(EventId = 3440, Level = LogLevel.Information, Message = "starting initial corruption check")]
+    public static partial void InitialCheckStarts(ILogger logger);
+
+    [LoggerMessage(EventId = 3441, Level = LogLevel.Information, Message = "initial corruption checking passed; no corruption")]
+    public static partial void InitialCheckPassed(ILogger logger);
+
+    [LoggerMessage(EventId = 3442, Level = LogLevel.Error,
+        Message = "found different hash values at revision {Revision}: {Description}. This member starts, since the majority agrees "
+            + "with it. Remove the members that differ, and add them again with empty data directories")]
+    public static partial void OthersDifferAtStart(ILogger logger, long revision, string description);
+
+    [LoggerMessage(EventId = 3443, Level = LogLevel.Information, Message = "enabled corruption checking")]
+    public static partial void PeriodicCheckEnabled(ILogger logger);
+
+    [LoggerMessage(EventId = 3444, Level = LogLevel.Information, Message = "finished peer corruption check of {Count} peers")]
+    public static partial void PeriodicCheckFinished(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 3445, Level = LogLevel.Information, Message = "finished compaction hash check of {Count} hashes")]
+    public static partial void CompactionCheckFinished(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 3446, Level = LogLevel.Error,
+        Message = "raising the CORRUPT alarm for {Members}: the v3 keys differ at revision {Revision}: {Description}. Replace the "
+            + "blamed members, or restore a backup if it is 0, which means no majority. Then run etcdctl alarm disarm")]
+    public static partial void RaisesCorruptAlarm(ILogger logger, string members, long revision, string description);
+
+    [LoggerMessage(EventId = 3447, Level = LogLevel.Error,
+        Message = "DATA INCONSISTENCY: the v3 keys of member {Member} ({Name}) differ from this member's at revision {Revision}: "
+            + "{Difference}. Swap no further member. Find the minority with etcdctl endpoint hashkv --cluster, and replace it")]
+    public static partial void DiffersFromEtcd(ILogger logger, MemberId member, string name, long revision, string difference);
+
+    [LoggerMessage(EventId = 3448, Level = LogLevel.Information,
+        Message = "member {Member} ({Name}) has the same v3 keys as this member at revision {Revision}")]
+    public static partial void AgreesWithEtcd(ILogger logger, MemberId member, string name, long revision);
+
+    [LoggerMessage(EventId = 3303, Level = LogLevel.Warning,
+        Message = "raising the NOSPACE alarm: {SizeBytes} bytes of v3 data and a write of {WriteBytes} exceed the quota of {QuotaBytes} "
+            + "(--quota-backend-bytes). " + NoSpaceRemedy)]
+    public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes);
+
+    [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
+        Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
+            + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy + "; or give the member more memory")]
+    public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
+
+    [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
+        Message = "{File} holds v3 users or roles of an etcd, which an older netcd has ignored. netcd keeps them, but does not enforce "
+            + "them. To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
+    public static partial void HasInactiveUsers(ILogger logger, string file);
+
+    [LoggerMessage(EventId = 3220, Level = LogLevel.Warning,
+        Message = "applied entry {Index} of user \"{User}\" despite the error {Error}, as the etcd members do. "
+            + "The current release of etcd rejects more such requests")]
+    public static partial void ErrorWaived(ILogger logger, ulong index, string user, Mvcc.V3Error error);
+
+    [LoggerMessage(EventId = 3221, Level = LogLevel.Information,
+        Message = "took over the data directory of an etcd at v3 revision {Revision}")]
+    public static partial void TookOver(ILogger logger, long revision);
+
+    [LoggerMessage(EventId = 3222, Level = LogLevel.Error,
+        Message = "member {Member} is etcd {Release}, which crashes at a v2 request. netcd rejects v2 writes while it is a member. "
+            + "Mixed clusters need etcd 3.4 or 3.5: replace that member or this one")]
+    public static partial void PeerLacksV2(ILogger logger, MemberId member, Version release);
+
+    [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
+        Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
+            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
+    public static partial void SnapshotWithheld(ILogger logger, MemberId member);
+}

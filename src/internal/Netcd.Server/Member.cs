@@ -1,0 +1,376 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Raft;
+using Netcd.Raft.Roles;
+using Netcd.Server.Admission;
+using Netcd.Server.Cluster;
+using Netcd.Server.Driver;
+using Netcd.Server.Leadership;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+using Netcd.Server.Membership;
+using Netcd.Server.Memory;
+using Netcd.Server.Metrics;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
+using Netcd.Server.Startup;
+using Netcd.Server.V2.Auth;
+using Netcd.Server.V2.Statistics;
+using Netcd.Server.V3.Corruption;
+using Netcd.Store.V2;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server;
+
+/// <summary>One running member of a cluster. It accepts proposals, persists them and serves reads from its store.</summary>
+/// <remarks>All public members are thread-safe.</remarks>
+public sealed class Member : IAsyncDisposable
+{
+    private readonly SharedComponents _parts;
+    private readonly MemberDriver _driver;
+    private readonly Snapshotter _snapshots;
+    private readonly ClusterStatusReader _status;
+    private readonly DriverLoop _loop;
+    private readonly Lazy<PasswordAuthenticator> _passwords;
+    private readonly Func<long> _measureData;
+    private readonly Lazy<Task> _handover;
+
+    private Member(SharedComponents parts, StartupState start, Func<long> measureData)
+    {
+        (_parts, _measureData) = (parts, measureData);
+        parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
+        V2AuthRecords = new V2AuthRecords(V2Store);
+        _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock));
+        _handover = new(RunHandoverAsync);
+        V3 = new V3Components(parts);
+        Statistics = new MemberStatistics(
+            Id, parts.Options.Name, parts.StartTime, Progress, parts.LeaderClock, parts.Membership, parts.Peers.Statistics, parts.Pending,
+            parts.Clock);
+        _status = new ClusterStatusReader(
+            Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
+            V3.MvccCounters, parts.EtcdReleases, parts.Inbox, parts.Inquiry, Completion);
+        var etcds = new EtcdLearnerCheck(parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
+        var changes = new MembershipChanges(
+            Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
+            new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry), etcds), etcds,
+            parts.Inbox, parts.Pending, parts.RequestIds, parts.Options.StrictReconfigCheck, parts.Options.AddsStandbyLearners, parts.Time,
+            parts.Logger);
+        Changes = changes;
+        Learners = new LearnerPromotion(
+            parts.Options, parts.Membership, changes, parts.Progress, V3.Store, parts.Peers, parts.Inquiry, parts.Proposals,
+            parts.Time, parts.Logger);
+
+        var driver = new DriverComponents(parts, start, changes, Learners, V3);
+        (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
+        _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
+        driver.Recover();
+        V3.Hashes.RecordsCompactions = true;
+        V3.Quota.Start(logsLoweredDefault: V3.IsServed);
+        if (parts.Directory.KeepsV3Data)
+        {
+            parts.PeerCapabilities.Start();
+        }
+    }
+
+    public MemberId Id => _parts.Id;
+
+    public BuildInfo Build => _parts.Options.Build;
+
+    public ClusterId ClusterId => _parts.Membership.ClusterId;
+
+    /// <summary>The v2 keys, for reading and watching. Only applied log entries change them.</summary>
+    public V2StoreReader V2Store => _parts.State.V2Store;
+
+    /// <summary>The v3 keys, leases and counters.</summary>
+    public V3Components V3 { get; }
+
+    /// <summary>The users and roles in the store.</summary>
+    public V2AuthRecords V2AuthRecords { get; }
+
+    /// <summary>Verifies passwords. Created on the first login, because loading OpenSSL takes time and memory.</summary>
+    public PasswordAuthenticator Passwords => _passwords.Value;
+
+    public RaftProgress Progress => _parts.Progress;
+
+    /// <summary>Proposes commands to the log.</summary>
+    public Proposer Proposals => _parts.Proposals;
+
+    /// <summary>Adds, removes and updates members.</summary>
+    public IMembershipChanges Changes { get; }
+
+    /// <summary>Promotes learners on request.</summary>
+    public LearnerPromotion Learners { get; }
+
+    /// <summary>The membership as of the last applied change.</summary>
+    public ClusterView Cluster => _parts.Membership.Current;
+
+    public Dialect Dialect => Version.Dialect;
+
+    /// <summary>The etcd release that this member announces, and its capabilities.</summary>
+    public AnnouncedVersion Version => _parts.Version;
+
+    /// <summary>The clock that sets the expiration times of keys and expires them.</summary>
+    public TimeProvider Clock => _parts.Clock;
+
+    /// <summary>How long a leader may be silent before another is elected.</summary>
+    public TimeSpan ElectionTimeout => _parts.Options.ElectionTimeout;
+
+    /// <summary>How long a request waits for its result.</summary>
+    public TimeSpan RequestTimeout => _parts.Options.RequestTimeout;
+
+    /// <summary>Completes when the member has published its name and client URLs, which requires a leader.</summary>
+    /// <remarks>Faulted if the member stops first. Clients are served from then on; peers are served earlier.</remarks>
+    public Task Published { get; private set; } = Task.CompletedTask;
+
+    /// <summary>
+    /// Completes if publishing fails for lack of a leader, on a member that has published in an earlier run. Clients are then served
+    /// anyway, so they can still read its keys and the cluster status.
+    /// </summary>
+    public Task StartedWithoutQuorum { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
+    public Task<MemberStopReason> Completion => _parts.Lifetime.Completion;
+
+    /// <summary>Whether writes are rejected because the disk is full.</summary>
+    public bool RejectsWrites => _parts.Log.IsDiskFull;
+
+    /// <summary>Whether this member is still a learner.</summary>
+    public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
+
+    /// <summary>This member's statistics.</summary>
+    public MemberStatistics Statistics { get; }
+
+    /// <summary>
+    /// Opens or creates the data directory and starts the member. Once the task completes, the member participates in Raft, so its peer
+    /// port must be served. See <see cref="Published"/>.
+    /// </summary>
+    /// <exception cref="MemberStartException">The configuration does not match the directory or the cluster.</exception>
+    /// <exception cref="IOException">The directory cannot be used. The message names the file, the cause and the remedy.</exception>
+    public static async Task<Member> StartAsync(
+        MemberOptions options,
+        IFileSystem files,
+        TimeProvider time,
+        ILoggerFactory loggers,
+        PeerTransportFactory connect,
+        IClusterInquiry inquiry,
+        CancellationToken cancellationToken)
+    {
+        var logger = loggers.CreateLogger("etcdserver");
+        var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
+        var directoryOptions = options.ForDirectory(instruments?.Disk);
+        var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
+        IPeerTransport? peers = null;
+        try
+        {
+            // Without a heap limit the kernel kills the process, and this is the last line of its log.
+            if (directory.IsInitialized && MeasureData() is var dataBytes && dataBytes > options.Memory.LimitBytes / 4 * 3)
+            {
+                MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
+            }
+
+            var isRestart = directory.IsInitialized;
+            var start = await new StartupStateLoader(options, directory, inquiry, logger).LoadAsync(cancellationToken);
+            if (options.ServesV3 && !AnnouncedVersion.For(directory.Dialect).HasV3Api)
+            {
+                MemberLog.V3OffByDialect(logger);
+            }
+
+            var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
+            var member = new Member(parts, start, MeasureData);
+            if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
+            {
+                await InitialCorruptionCheck.RunAsync(
+                    member.V3.Store, new PeerHashes(parts.Membership, inquiry), options.RequestTimeout, logger, cancellationToken);
+            }
+
+            instruments?.Observe(member, parts.Delays);
+            member.Run();
+            return member;
+        }
+        catch (Exception failure)
+        {
+            if (peers is not null)
+            {
+                await peers.DisposeAsync();
+            }
+
+            directory.Dispose();
+            if (failure is OutOfMemoryException)
+            {
+                throw new MemberStartException(options.Memory.DescribeShortage(MeasureData()));
+            }
+
+            throw;
+        }
+
+        long MeasureData() => RecoverySize.Measure(files, directoryOptions);
+
+        IPeerTransport Connect(TransportOptions transport, IPeerReceiver receiver) =>
+            peers = connect(transport, receiver);
+    }
+
+    /// <summary>Whether another member is reachable.</summary>
+    public bool IsActive(MemberId other) => _parts.Peers.ActiveSince(other) is not null;
+
+    /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
+    public Task<ClusterStatus> ReadStatusAsync() => _status.ReadAsync();
+
+    /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
+    public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
+        _status.FetchFromLeaderAsync(Progress.Leader, cancellationToken);
+
+    /// <summary>
+    /// Whether there is a leader, writes are accepted, and this member makes progress within <paramref name="timeout"/>. A learner is
+    /// not healthy yet, so that a script that replaces members one by one waits for its promotion.
+    /// </summary>
+    public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || RejectsWrites)
+        {
+            return false;
+        }
+
+        try
+        {
+            if (!_parts.Membership.IsAlone)
+            {
+                return await Proposals.ConfirmLeadershipAsync(cancellationToken).AsTask()
+                    .WaitAsync(timeout, _parts.Clock, cancellationToken) is null;
+            }
+
+            await _parts.Lifetime.DrainInboxAsync().WaitAsync(timeout, _parts.Clock, cancellationToken);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Transfers leadership before a stop, once; in the 2.3 dialect only to a netcd, since etcd 2.3 does not support that. The member
+    /// keeps serving requests. A follower leaves it to <see cref="StopAsync"/>, since it may be elected until then.
+    /// </summary>
+    public Task HandOverAsync() => Progress.Role == RaftRole.Leader ? _handover.Value : Task.CompletedTask;
+
+    /// <summary>
+    /// Stops gracefully: hands over leadership, finishes pending proposals where possible, and closes the log so that any etcd can open
+    /// it.
+    /// </summary>
+    public async Task StopAsync()
+    {
+        await _handover.Value;
+        _parts.Inbox.Stop();
+        await ((Task)Completion).ConfigureAwait(
+            ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Stops as a crash would, for tests: transfers no leadership, and leaves the log unclosed.</summary>
+    public async Task KillAsync()
+    {
+        _parts.Lifetime.Fail(new InvalidOperationException("a test killed the member"));
+        await Task.WhenAny(Completion);
+        await Task.WhenAny(_snapshots.Saving); // A restart must not meet a thread that still writes.
+        ObserveException(Completion);
+    }
+
+    /// <summary>Returns whether a v2 key that expires by the given time is still stored, for tests. True after a stop.</summary>
+    public async Task<bool> HasKeysDueAsync(long timeNs)
+    {
+        var hasKeys = true;
+        _parts.Inbox.Post(() => hasKeys = _parts.State.V2Store.NextExpirationNs <= timeNs);
+        await DrainInboxAsync();
+        return hasKeys;
+    }
+
+    /// <summary>Transfers leadership to another voter. Returns false if that does not succeed within 1.5 election timeouts.</summary>
+    public Task<bool> TransferLeadershipAsync(MemberId successor) => CreateHandover().RunAsync(
+        successor, _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, 1.5 * _parts.Options.ElectionTimeout,
+        _parts.Options.HeartbeatInterval);
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        await _parts.Peers.DisposeAsync();
+        _parts.Pending.Dispose();
+        _parts.Lifetime.Dispose();
+    }
+
+    /// <summary>Whether a snapshot is being written now.</summary>
+    internal bool IsSavingSnapshot => _snapshots.IsSaving;
+
+    /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
+    internal Task DrainInboxAsync() => _parts.Lifetime.DrainInboxAsync();
+
+    private Task RunHandoverAsync() => Completion.IsFaulted
+        ? Task.CompletedTask // The reason for the failure should stay the last log line.
+        : CreateHandover().RunAsync(
+            _driver.TransferLeadershipToFirst, _parts.Peers.ActiveSince, _parts.Options.RequestTimeout, _parts.Options.ElectionTimeout,
+            _parts.Options.HeartbeatInterval);
+
+    private LeadershipHandover CreateHandover() =>
+        new(_parts.Membership, _parts.Inbox, _parts.Leaders, _parts.Lifetime, _parts.Clock, _parts.Logger);
+
+    private void Run()
+    {
+        var own = Version.Server.ToString();
+        var version = Cluster.Version is { } known ? MembershipLogger.FormatVersion(known) : "to_be_decided";
+        MemberLog.ServerStarts(_parts.Logger, own, version);
+        _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
+        _parts.Options.Threads.Start(_loop);
+        var publisher = new AttributePublisher(
+            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
+        StartedWithoutQuorum = publisher.StartedWithoutQuorum;
+        Published = publisher.RunAsync();
+        ObserveException(Published);
+        ObserveException(WarnIfV3IsOpenAsync());
+        ObserveException(new ClusterVersionMonitor(
+            _parts.Membership, () => Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
+            _parts.Logger).RunAsync());
+    }
+
+    private async Task WarnIfV3IsOpenAsync()
+    {
+        if (!V2AuthRecords.IsEnabledIn(V2Store) || V3.HasUsers)
+        {
+            await Published; // A member that joins, or is behind, learns of it from the leader.
+        }
+
+        if (V3 is { IsServed: true, IsAuthEnabled: false } && V2AuthRecords.IsEnabledIn(V2Store))
+        {
+            MemberLog.V3IsOpen(_parts.Logger);
+        }
+    }
+
+    /// <summary>Marks a task's exception as observed, since awaiting the task is optional.</summary>
+    private static void ObserveException(Task task) => task.ContinueWith(
+        static completed => completed.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
+    private void OnStopped(MemberStopReason end)
+    {
+        _parts.Directory.CloseCleanly();
+        Release();
+        _parts.Lifetime.Complete(end);
+    }
+
+    private void OnFailed(Exception failure)
+    {
+        var reason = failure is OutOfMemoryException ? _parts.Options.Memory.DescribeShortage(_measureData()) : failure.Message;
+        MemberLog.Failed(_parts.Logger, reason);
+        Release();
+        _parts.Lifetime.Complete(failure);
+    }
+
+    /// <summary>Runs before Completion is set, because its continuations may dispose of everything.</summary>
+    private void Release()
+    {
+        _parts.Ticker.Dispose();
+        _parts.Pending.Stop();
+        _parts.Lifetime.BeginStop();
+        _parts.Directory.Dispose();
+    }
+}

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+
+namespace Netcd.Server.Membership;
+
+/// <summary>The cluster's status as one member sees it: the voters, and how many failures it can still tolerate. Immutable.</summary>
+public sealed record ClusterStatus
+{
+    /// <summary>The member that reports this status.</summary>
+    public required MemberId ReportedBy { get; init; }
+
+    /// <summary><see cref="MemberId.None"/> if no leader is known.</summary>
+    public required MemberId Leader { get; init; }
+
+    public required ulong Term { get; init; }
+
+    public required ulong CommitIndex { get; init; }
+
+    /// <summary>The reporting member's v3 revision, or null if it does not serve v3.</summary>
+    public long? V3Revision { get; init; }
+
+    /// <summary>
+    /// Whether v3 leases were granted although no key was ever written, which the revision does not reveal. Revoked leases count, since
+    /// the log may still have their grants.
+    /// </summary>
+    public bool V3LeasesGranted { get; init; }
+
+    /// <summary>Whether v3 authentication is on. Null if the reporting member keeps no v3 data, and so no users.</summary>
+    public bool? IsV3AuthEnabled { get; init; }
+
+    /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
+    public Version? EtcdRelease { get; init; }
+
+    /// <summary>Sorted by ID.</summary>
+    public required ImmutableArray<MemberStatus> Members { get; init; }
+
+    public int VoterCount => Members.Count(member => !member.Member.IsLearner);
+
+    /// <summary>The number of voters needed for a write.</summary>
+    public int Quorum => QuorumGuard.QuorumOf(VoterCount);
+
+    public int ReachableVoterCount =>
+        Members.Count(member => member is { Member.IsLearner: false, ReachableSince: not null });
+
+    /// <summary>How many of the currently reachable voters can fail without losing the quorum.</summary>
+    public int MayLose => Math.Max(0, ReachableVoterCount - Quorum);
+}

@@ -1,0 +1,49 @@
+using Netcd.Server.Cluster;
+
+namespace Netcd.Server.Membership;
+
+/// <summary>Decides whether the cluster has room for another learner (<c>--max-learners</c>). Thread-safe.</summary>
+internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers, EtcdLearnerCheck etcds)
+{
+    /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and an older netcd does not.</summary>
+    private const long ProbeRevision = -1;
+
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns why a learner cannot be added, or null.</summary>
+    /// <param name="view">The membership.</param>
+    /// <param name="countsStandbys">False for a member that is a learner only until it has caught up, since etcd would add it.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<MembershipResult.Failed?> ValidateAsync(
+        ClusterView view, bool countsStandbys, CancellationToken cancellationToken)
+    {
+        var learners = view.Members.Values.Where(static member => member.IsLearner).ToArray();
+        var counted = learners.Where(learner => countsStandbys || AutoPromotionMark.IsOn(learner.Id)).ToArray();
+        if (counted.Length >= (countsStandbys ? learnersMax : Math.Max(learnersMax, 1)))
+        {
+            return TooMany(counted.FirstOrDefault(static learner => AutoPromotionMark.IsOn(learner.Id)) is { } pending
+                ? $"member {pending.Id} at {string.Join(',', pending.PeerUrls)} was added before and has not caught up yet; "
+                    + "start it, or remove it if its URL is wrong"
+                : $"the cluster has {counted.Length} of {learnersMax} learners; promote or remove one, or raise --max-learners");
+        }
+
+        if (learners.Length == 0)
+        {
+            return null;
+        }
+
+        if (await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is { } etcd)
+        {
+            return TooMany($"member {etcd.Id} is etcd {etcd.Release}, which allows only one learner; promote or remove {learners[0].Id}");
+        }
+
+        var responses = await peers.FetchAllAsync(ProbeRevision, ProbeTimeout, cancellationToken);
+        return view.Members.Values.FirstOrDefault(other => other.Id != membership.Id && other.IsStarted && !responses.ContainsKey(other.Id))
+            is { } silent
+            ? TooMany($"member {silent.Id} is down, or is an older netcd, which allows only one learner; start, upgrade or remove it")
+            : null;
+    }
+
+    private static MembershipResult.Failed TooMany(string explanation) =>
+        new(MembershipFailure.TooManyLearners) { Explanation = explanation };
+}

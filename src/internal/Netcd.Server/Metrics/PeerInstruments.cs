@@ -1,0 +1,49 @@
+using System.Diagnostics.Metrics;
+using Netcd.Raft;
+using Netcd.Server.Counters;
+using Netcd.Transport.Statistics;
+
+namespace Netcd.Server.Metrics;
+
+/// <summary>Metrics for peer traffic, under etcd's names. A member without peers records nothing.</summary>
+public sealed class PeerInstruments
+{
+    public const string RoundTrips = "etcd_network_peer_round_trip_time_seconds";
+
+    private readonly Histogram<double> _roundTrips;
+
+    internal PeerInstruments(Meter meter) => _roundTrips = DurationHistogram.Create(
+        meter, RoundTrips, "Round-Trip-Time histogram between peers", TimeSpan.FromMicroseconds(100), bucketCount: 16);
+
+    /// <summary>Returns the label for traffic to a member.</summary>
+    public static KeyValuePair<string, object?> To(MemberId member) => new("To", member.ToString());
+
+    internal void RecordRoundTrip(MemberId member, TimeSpan roundTrip) => _roundTrips.Record(roundTrip.TotalSeconds, To(member));
+
+    /// <summary>Adds the observable instruments, which read a running member.</summary>
+    internal static void Add(Meter meter, Member member)
+    {
+        meter.CreateObservableGauge(
+            "etcd_network_active_peers",
+            () => member.Statistics.Peers.Select(peer => new Measurement<long>(
+                member.IsActive(peer.Member) ? 1 : 0, new("Local", member.Id.ToString()), new("Remote", peer.Member.ToString()))),
+            unit: null, "The current number of active peer connections.");
+        AddCounter("etcd_network_peer_received_bytes_total", "By", "The total number of bytes received from peers.",
+            peer => new(peer.ReceivedBytes, new KeyValuePair<string, object?>("From", peer.Member.ToString())));
+        AddCounter("etcd_network_peer_sent_bytes_total", "By", "The total number of bytes sent to peers.",
+            peer => new(peer.SentBytes, To(peer.Member)));
+        AddCounter("etcd_network_peer_sent_failures_total", unit: null, "The total number of send failures from peers.",
+            peer => new(peer.Failures, To(peer.Member)));
+        meter.CreateObservableGauge(
+            "netcd_hash_mismatch",
+            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Differs ? 1 : 0, To(result.Member))),
+            unit: null, "Whether the v3 keys of an etcd member differed from this member's at the last comparison.");
+        meter.CreateObservableGauge(
+            "netcd_hash_compared_revision",
+            () => member.V3.Corruption.Etcds.Results.Select(result => new Measurement<long>(result.Revision, To(result.Member))),
+            unit: null, "The revision of the last comparison with an etcd member.");
+
+        void AddCounter(string name, string? unit, string help, Func<PeerTraffic, Measurement<long>> read) =>
+            meter.CreateObservableCounter(name, () => member.Statistics.Peers.Select(read), unit, help);
+    }
+}

@@ -1,0 +1,224 @@
+using System.Diagnostics;
+using Netcd.Raft.Messages;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>The driver thread's work queue. Thread-safe, with multiple producers and one consumer.</summary>
+internal sealed class DriverInbox
+{
+    /// <summary>The limit on queued proposals. Further ones are rejected (backpressure), so a stalled disk cannot exhaust memory.</summary>
+    private const int ProposalsMax = 16 * 1024;
+
+    /// <summary>The limit on queued reads. Further ones are rejected.</summary>
+    private const int ReadersMax = 16 * 1024;
+
+    /// <summary>The limit on queued peer messages. Further ones are dropped, and Raft resends them.</summary>
+    private const int MessagesMax = 4096;
+
+    /// <summary>The same limit for forwarded proposals. They have their own queue, so they cannot delay heartbeats.</summary>
+    private const int ForwardedMax = 4096;
+
+    private readonly object _gate = new();
+    private InboxBatch _arriving = new();
+    private InboxBatch _taken = new();
+    private long _tickIntervalMs; // 0 while the inbox generates no ticks.
+    private long _nextTickMs;
+    private bool _isSignaled; // Reset when the driver takes a batch or wakes up.
+
+    /// <summary>Returns false if the queue is full.</summary>
+    public bool TryPropose(Proposal command)
+    {
+        lock (_gate)
+        {
+            if (_arriving.Proposals.Commands.Count >= ProposalsMax)
+            {
+                return false;
+            }
+
+            _arriving.Proposals.Commands.Add(command);
+            Signal();
+            return true;
+        }
+    }
+
+    /// <summary>Queues a linearizable read. Returns false if the queue is full.</summary>
+    public bool TryRead(ulong requestId)
+    {
+        lock (_gate)
+        {
+            if (_arriving.Readers.Count >= ReadersMax)
+            {
+                return false;
+            }
+
+            _arriving.Readers.Add(requestId);
+            Signal();
+            return true;
+        }
+    }
+
+    /// <summary>Queues a configuration change. These are rare, so there is no limit.</summary>
+    public void ProposeConfChange(Proposal change)
+    {
+        lock (_gate)
+        {
+            _arriving.Proposals.ConfChanges.Add(change);
+            Signal();
+        }
+    }
+
+    /// <summary>Queues a message from another member. Returns false if it is dropped because the queue is full.</summary>
+    public bool TryReceive(Message message)
+    {
+        lock (_gate)
+        {
+            var isForwarded = message.Type == MessageType.Propose;
+            var queue = isForwarded ? _arriving.Proposals.Forwarded : _arriving.Messages;
+            if (queue.Count >= (isForwarded ? ForwardedMax : MessagesMax))
+            {
+                return false;
+            }
+
+            queue.Add(message);
+            Signal();
+            return true;
+        }
+    }
+
+    /// <summary>Signals a clock tick. Ticks that a busy driver misses are coalesced into one.</summary>
+    public void Tick()
+    {
+        lock (_gate)
+        {
+            _arriving.Tick = true;
+            Signal();
+        }
+    }
+
+    /// <summary>
+    /// Starts generating ticks from the system clock. The driver does this with its own timed wait; a timer would wake two more threads
+    /// per tick.
+    /// </summary>
+    public void TickEvery(TimeSpan interval)
+    {
+        lock (_gate)
+        {
+            _tickIntervalMs = (long)interval.TotalMilliseconds;
+            _nextTickMs = NowMs() + _tickIntervalMs;
+            Signal();
+        }
+    }
+
+    /// <summary>Runs <paramref name="call"/> on the driver thread. For rare events, such as a finished snapshot.</summary>
+    public void Post(Action call)
+    {
+        lock (_gate)
+        {
+            _arriving.Calls.Add(call);
+            Signal();
+        }
+    }
+
+    /// <summary>Stops the driver after it has handled what is already queued.</summary>
+    public void Stop()
+    {
+        lock (_gate)
+        {
+            _arriving.Stop = true;
+            Signal();
+        }
+    }
+
+    /// <summary>Whether any work is queued.</summary>
+    /// <param name="withProposals">As in <see cref="TakeAll"/>.</param>
+    public bool HasAny(bool withProposals)
+    {
+        lock (_gate)
+        {
+            return _arriving.HasWork(withProposals);
+        }
+    }
+
+    /// <summary>Blocks until work arrives or a tick is due.</summary>
+    public void Wait()
+    {
+        lock (_gate)
+        {
+            for (var leftMs = TickIfDue(); !_isSignaled && !_arriving.Tick; leftMs = TickIfDue())
+            {
+                Monitor.Wait(_gate, leftMs);
+            }
+
+            _isSignaled = false;
+        }
+    }
+
+    /// <summary>Takes all queued work.</summary>
+    /// <param name="withProposals">False while there is no leader. Proposals then stay queued until there is one.</param>
+    /// <remarks>The caller owns the batch until the next call.</remarks>
+    public InboxBatch TakeAll(bool withProposals)
+    {
+        _taken.Clear();
+        lock (_gate)
+        {
+            TickIfDue();
+            _isSignaled = false;
+            (_arriving, _taken) = (_taken, _arriving);
+            if (!withProposals)
+            {
+                (_arriving.Proposals, _taken.Proposals) = (_taken.Proposals, _arriving.Proposals);
+            }
+
+            return _taken;
+        }
+    }
+
+    /// <summary>Requeues proposals that could not be made because the leader was lost.</summary>
+    public void Requeue(ProposalBatch proposals)
+    {
+        lock (_gate)
+        {
+            _arriving.Proposals.Prepend(proposals);
+        }
+    }
+
+    /// <summary>Drops the proposals that no longer have a waiter.</summary>
+    public void DropAbandoned(Predicate<Proposal> isAwaited)
+    {
+        lock (_gate)
+        {
+            _arriving.Proposals.Commands.RemoveAll(proposal => !isAwaited(proposal));
+            _arriving.Proposals.ConfChanges.RemoveAll(proposal => !isAwaited(proposal));
+        }
+    }
+
+    private void Signal()
+    {
+        if (!_isSignaled)
+        {
+            _isSignaled = true;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    /// <summary>Generates a tick if one is due. Returns the milliseconds until the next tick.</summary>
+    private int TickIfDue()
+    {
+        if (_tickIntervalMs == 0)
+        {
+            return Timeout.Infinite;
+        }
+
+        var nowMs = NowMs();
+        var lateMs = nowMs - _nextTickMs;
+        if (lateMs >= 0)
+        {
+            _arriving.Tick = true;
+            _nextTickMs = (lateMs < _tickIntervalMs ? _nextTickMs : nowMs) + _tickIntervalMs;
+        }
+
+        return (int)(_nextTickMs - nowMs);
+    }
+
+    private static long NowMs() => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1000);
+}

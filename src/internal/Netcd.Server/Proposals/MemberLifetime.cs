@@ -1,0 +1,47 @@
+using Netcd.Server.Lifecycle;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>Tracks whether a member is running and how it stops. Thread-safe.</summary>
+internal sealed class MemberLifetime : IDisposable
+{
+    private readonly DriverInbox _inbox;
+    private readonly TaskCreationOptions _completionOptions;
+    private readonly TaskCompletionSource<MemberStopReason> _completion;
+    private readonly CancellationTokenSource _stopping = new();
+
+    /// <param name="inbox">The driver's work queue.</param>
+    /// <param name="completionOptions">The options for tasks that the driver completes.</param>
+    public MemberLifetime(DriverInbox inbox, TaskCreationOptions completionOptions)
+    {
+        _inbox = inbox;
+        _completionOptions = completionOptions;
+        _completion = new TaskCompletionSource<MemberStopReason>(completionOptions);
+        Stopping = _stopping.Token;
+    }
+
+    /// <summary>Completes when the member has stopped. Faulted after a failure, with the reason for the operator.</summary>
+    public Task<MemberStopReason> Completion => _completion.Task;
+
+    /// <summary>Cancelled just before the completion, to stop the member's background work.</summary>
+    public CancellationToken Stopping { get; }
+
+    /// <summary>Stops the member with a failure, whose message is for the operator.</summary>
+    public void Fail(Exception reason) => _inbox.Post(() => throw reason);
+
+    /// <summary>Completes when the driver has reached everything now in its inbox, or has stopped.</summary>
+    public Task DrainInboxAsync()
+    {
+        var reached = new TaskCompletionSource(_completionOptions);
+        _inbox.Post(reached.SetResult);
+        return Task.WhenAny(reached.Task, Completion);
+    }
+
+    public void BeginStop() => _stopping.Cancel();
+
+    public void Complete(MemberStopReason end) => _completion.SetResult(end);
+
+    public void Complete(Exception failure) => _completion.SetException(failure);
+
+    public void Dispose() => _stopping.Dispose();
+}

@@ -1,0 +1,334 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+using Netcd.Wire;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>
+/// Blocks the first v3 write until every member is known to keep v3 data, and the first v3 user or role until every member is known to
+/// enforce them: an older netcd would stop at that entry. Tracks the releases of the etcds among the members. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Peers are probed in the background, once per connection, since a peer that reconnects may be another program. The result is kept
+/// while the peer is down, and across restarts.
+/// </remarks>
+internal sealed class PeerCapabilities(
+    ClusterMembership membership,
+    MvccReader revisions,
+    IPeerTransport transport,
+    IClusterInquiry inquiry,
+    DataDirectory directory,
+    EtcdReleaseHistory etcdReleases,
+    RaftNode node,
+    DriverInbox inbox,
+    TimeProvider time,
+    ILogger logger,
+    CancellationToken stopping)
+{
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<MemberId, Peer> _peers = [];
+    private bool _isStarted;
+    private volatile ApplyRules _proposalRules = ApplyRules.SkipsRangeErrors;
+    private volatile ProposalResult.Failed? _v2Rejection;
+
+    private enum Support
+    {
+        Unknown,
+        KeepsV3AndUsers,
+        KeepsV3,
+        NetcdWithoutV3,
+        Etcd,
+    }
+
+    /// <summary>The rules for an entry that this member proposes: those of the etcds, if there may be any.</summary>
+    public ApplyRules ProposalRules => IsAlone ? ApplyRules.SkipsRangeErrors : _proposalRules;
+
+    /// <summary>Why no v2 request of a client may be proposed, or null.</summary>
+    public ProposalResult.Failed? V2Rejection => IsAlone ? null : _v2Rejection;
+
+    private bool IsAlone => membership.Current.Members.Count <= 1;
+
+    private bool HasKeys => revisions.CurrentRevision > 1;
+
+    /// <summary>Starts background probes, once the log has been replayed.</summary>
+    public void Start()
+    {
+        _isStarted = true;
+        membership.Changed += ProbeInBackground;
+        ProbeInBackground();
+    }
+
+    /// <summary>Probes the peers that have connected or published themselves. Driver thread, at each tick.</summary>
+    public void ProbeInBackground()
+    {
+        // A joining member seems alone until it has applied the membership. A member that is alone records that the etcds have left.
+        if (!_isStarted || (IsAlone && !(etcdReleases.Present is not null && membership.Current.Members.ContainsKey(membership.Id))))
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            var peers = UpdatePeers();
+            Summarize(peers);
+            foreach (var peer in peers)
+            {
+                // A proxy in front of a netcd may hide its status, so that it looks like an etcd.
+                var isInDoubt = peer.Support is Support.Unknown or Support.Etcd || (!HasKeys && !KeepsV3(peer.Support));
+                var isRetryDue = isInDoubt && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
+                if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
+                    || (peer.Record.HasPublished && !peer.HadPublished))
+                {
+                    _ = Probe(peer);
+                }
+
+                peer.HadPublished = peer.Record.HasPublished;
+            }
+        }
+    }
+
+    /// <summary>Returns why a v3 request may not be proposed yet, or null. Concurrent callers share their probes.</summary>
+    public async ValueTask<ProposalResult.Failed?> FindObstacleAsync(EntryKind kind, CancellationToken cancellationToken)
+    {
+        // A probe that was in flight may have begun before its peer was up, so a second round follows it.
+        for (var round = 1; IsChecked(kind); round++)
+        {
+            bool isFinal;
+            Task probes;
+            lock (_gate)
+            {
+                var unconfirmed = UpdatePeers().FindAll(
+                    peer => !Accepts(peer.Support, kind) || peer.Support == Support.Etcd || HasReconnected(peer)
+                        || !peer.Probe.IsCompleted);
+                isFinal = round > 1 || unconfirmed.TrueForAll(static peer => peer.Probe.IsCompleted);
+                probes = Task.WhenAll(unconfirmed.Select(Probe));
+            }
+
+            await probes.WaitAsync(cancellationToken);
+            lock (_gate)
+            {
+                var incapable = UpdatePeers().Find(peer => !Accepts(peer.Support, kind));
+                if (incapable is null || isFinal)
+                {
+                    return incapable is not null && IsChecked(kind) ? NotCapable(incapable, kind) : null;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Returns whether a peer would enforce the users in a snapshot. Returns null, and probes the peer, if that is not known yet.
+    /// </summary>
+    public bool? EnforcesUsers(MemberId id)
+    {
+        lock (_gate)
+        {
+            if (UpdatePeers().Find(peer => peer.Record.Id == id) is not { } peer)
+            {
+                return null;
+            }
+
+            if (peer.Support == Support.Unknown || HasReconnected(peer))
+            {
+                _ = Probe(peer);
+            }
+
+            return peer.Support == Support.Unknown || !peer.Probe.IsCompleted ? null
+                : peer.Support is Support.KeepsV3AndUsers or Support.Etcd;
+        }
+    }
+
+    /// <summary>Whether a peer was an etcd when it was last probed.</summary>
+    public bool IsEtcd(MemberId id)
+    {
+        lock (_gate)
+        {
+            return _peers.GetValueOrDefault(id)?.Support == Support.Etcd;
+        }
+    }
+
+    /// <summary>Whether a peer waits for a read index before it renews a lease. Every netcd that has v3 users does.</summary>
+    public bool ConfirmsRenewals(MemberId id)
+    {
+        lock (_gate)
+        {
+            return _peers.GetValueOrDefault(id) is { Support: Support.KeepsV3AndUsers, IsConfirmed: true };
+        }
+    }
+
+    private static bool KeepsV3(Support support) => support is Support.KeepsV3 or Support.KeepsV3AndUsers or Support.Etcd;
+
+    private static ProposalResult.Failed NotCapable(Peer peer, EntryKind kind)
+    {
+        var problem = peer.Support switch
+        {
+            Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (an older one, or one with --allow-v3-keys)",
+            Support.KeepsV3 => "is an older netcd that knows no v3 users",
+            _ => "has not responded yet",
+        };
+        return new ProposalResult.Failed(
+            $"etcdserver: not capable: member {peer.Record.Id} at {string.Join(',', peer.Record.PeerUrls)} {problem}; "
+            + (V3CommandCodec.IsAuthChange(kind)
+                ? "before the first v3 user or role every member must have run as an etcd or a netcd that enforces them"
+                : "before the first write of the v3 API every member must have run as an etcd or a netcd that keeps v3 data"));
+    }
+
+    /// <summary>Once the store has a key or a user, it is too late to protect a member from another one.</summary>
+    private bool IsChecked(EntryKind kind) => !IsAlone && (V3CommandCodec.IsAuthChange(kind)
+        ? !revisions.Auth.IsUsed
+        : !HasKeys && !(kind == EntryKind.Authenticate && revisions.Auth.IsUsed));
+
+    private static bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
+        ? support is Support.KeepsV3AndUsers or Support.Etcd
+        : KeepsV3(support);
+
+    private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
+
+    /// <summary>Syncs the peer table with the membership, and returns the other members.</summary>
+    private List<Peer> UpdatePeers()
+    {
+        var members = membership.Current.Members;
+        foreach (var removed in _peers.Keys.Where(id => !members.ContainsKey(id)).ToList())
+        {
+            _peers.Remove(removed);
+            Persist(removed, Support.Unknown);
+        }
+
+        var others = new List<Peer>();
+        foreach (var record in members.Values.Where(record => record.Id != membership.Id))
+        {
+            if (!_peers.TryGetValue(record.Id, out var peer))
+            {
+                var support = !directory.IsV3Peer(record.Id) ? Support.Unknown
+                    : directory.IsV3AuthPeer(record.Id) ? Support.KeepsV3AndUsers
+                    : Support.KeepsV3;
+                _peers[record.Id] = peer = new Peer { Record = record, Support = support, HadPublished = record.HasPublished };
+            }
+
+            peer.Record = record;
+            others.Add(peer);
+        }
+
+        return others;
+    }
+
+    private Task Probe(Peer peer) => peer.Probe.IsCompleted ? peer.Probe = ProbeAsync(peer) : peer.Probe;
+
+    private async Task ProbeAsync(Peer peer)
+    {
+        peer.IsConfirmed = false;
+        (peer.ProbedConnection, peer.ProbedAt) = (transport.ActiveSince(peer.Record.Id), time.GetTimestamp());
+        if (await QueryAsync(peer.Record, isConnected: peer.ProbedConnection is not null) is not { } program)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (program.LacksV2 && peer.Program?.Release != program.Release)
+            {
+                MemberLog.PeerLacksV2(logger, program.Id, program.Release);
+            }
+
+            (peer.Program, peer.IsConfirmed) = (program, true);
+            peer.Support = program.Status switch
+            {
+                null => Support.Etcd,
+                { KeepsV3: false } => Support.NetcdWithoutV3,
+                { KeepsUsers: false } => Support.KeepsV3,
+                _ => Support.KeepsV3AndUsers,
+            };
+            Persist(peer.Record.Id, peer.Support);
+            Summarize(UpdatePeers());
+        }
+    }
+
+    private async Task<PeerProgram?> QueryAsync(MemberRecord member, bool isConnected)
+    {
+        try
+        {
+            // An etcd has a version but no status. So may a netcd that is still starting, and has not connected yet.
+            return await PeerProgram.QueryAsync(member, inquiry, ProbeTimeout, stopping) is { } program
+                && (program.Status is not null || isConnected)
+                ? program
+                : null;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Derives the apply rules, and whether v2 writes are safe, from the etcd members' releases.</summary>
+    private void Summarize(List<Peer> peers)
+    {
+        var etcds = peers.Select(static peer => peer.Program).OfType<PeerProgram>().Where(static program => program.IsEtcd3).ToList();
+        var release = EtcdReleaseHistory.Prevailing(etcds.Select(static etcd => etcd.Release));
+        var hasUnseenPeer = peers.Exists(static peer => peer.Program is null);
+        if (release is not null && release != etcdReleases.Present)
+        {
+            PostWrite(() => etcdReleases.Follow(node.AppliedIndex + 1, release));
+        }
+        else if (release is null && !hasUnseenPeer && etcdReleases.Present is not null)
+        {
+            PostWrite(etcdReleases.RecordDeparture);
+        }
+
+        release ??= hasUnseenPeer ? etcdReleases.Present : null;
+        _proposalRules = release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
+        _v2Rejection = etcds.Find(static etcd => etcd.LacksV2) is { } newer
+            ? new ProposalResult.Failed($"etcdserver: not capable: member {newer.Id} is etcd {newer.Release}, which has no v2 API")
+            : null;
+    }
+
+    private void Persist(MemberId peer, Support support) => PostWrite(() =>
+    {
+        directory.SetV3AuthPeer(peer, support is Support.KeepsV3AndUsers or Support.Etcd);
+        directory.SetV3Peer(peer, KeepsV3(support));
+    });
+
+    private void PostWrite(Action write) => inbox.Post(() =>
+    {
+        try
+        {
+            write();
+        }
+        catch (IOException)
+        {
+            // The next probe tries again, and the log's own writes report a failing disk.
+        }
+    });
+
+    private sealed class Peer
+    {
+        public required MemberRecord Record { get; set; }
+
+        public Support Support { get; set; }
+
+        /// <summary>What it said in this run; null until then.</summary>
+        public PeerProgram? Program { get; set; }
+
+        /// <summary>Whether the last probe succeeded. Otherwise the peer may be another program by now.</summary>
+        public bool IsConfirmed { get; set; }
+
+        public bool HadPublished { get; set; }
+
+        public DateTimeOffset? ProbedConnection { get; set; }
+
+        public long ProbedAt { get; set; }
+
+        public Task Probe { get; set; } = Task.CompletedTask;
+    }
+}

@@ -1,0 +1,185 @@
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft.Roles;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Leadership;
+using Netcd.Server.Logging;
+using Netcd.Server.Time;
+using Netcd.Wire;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>The entry point for proposals and linearizable reads. Thread-safe.</summary>
+public sealed class Proposer
+{
+    private readonly DriverInbox _inbox;
+    private readonly PendingProposals _pending;
+    private readonly RequestIdSequence _requestIds;
+    private readonly ClusterMembership _membership;
+    private readonly RaftProgress _progress;
+    private readonly SteadyClock _clock;
+    private readonly Task _clockSynchronized;
+    private readonly Func<bool> _isDiskFull;
+    private readonly PeerCapabilities _capabilities;
+
+    /// <param name="inbox">Queues proposals for the driver.</param>
+    /// <param name="pending">The proposals that wait for a result.</param>
+    /// <param name="requestIds">Generates unique request IDs.</param>
+    /// <param name="membership">Reports whether this is the only member.</param>
+    /// <param name="progress">Reports whether this member is the leader.</param>
+    /// <param name="clock">The clock for key expiry.</param>
+    /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
+    /// <param name="isDiskFull">Reports whether the disk is full.</param>
+    /// <param name="capabilities">Checks that all members support v3 requests.</param>
+    internal Proposer(
+        DriverInbox inbox,
+        PendingProposals pending,
+        RequestIdSequence requestIds,
+        ClusterMembership membership,
+        RaftProgress progress,
+        SteadyClock clock,
+        Task clockSynchronized,
+        Func<bool> isDiskFull,
+        PeerCapabilities capabilities)
+    {
+        (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
+        (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
+        _capabilities = capabilities;
+    }
+
+    /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
+    public bool MaySkipPermissions =>
+        (_capabilities.ProposalRules & (ApplyRules.SkipsNestedPermissions | ApplyRules.SkipsTxnPutPermissions)) != ApplyRules.None;
+
+    /// <summary>Proposes a command and waits until it is applied. Failures are returned, not thrown.</summary>
+    /// <remarks>
+    /// Cancellation only ends the wait: the command may still be committed. So may one that reports a failure, since it may be late
+    /// rather than lost. Without a leader, the command waits for one.
+    /// </remarks>
+    public ValueTask<ProposalResult> ProposeAsync(V2Command command, CancellationToken cancellationToken) =>
+        ProposeAsync(command, completeInline: false, cancellationToken);
+
+    /// <summary>
+    /// Proposes a command and waits until it is applied, optionally resuming the caller inline. Failures are returned, not thrown.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="completeInline">
+    /// Whether the caller's continuation is as short as writing a response. If no other request waits, the driver then runs it inline,
+    /// which is faster than waking another thread.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    {
+        if (_isDiskFull())
+        {
+            return _pending.Reject(ProposalResult.NoSpace);
+        }
+
+        if (_capabilities.V2Rejection is { } rejection && command.Path != ClusterKeys.Version
+            && !ClusterKeys.TryParseAttributes(command.Path, out _))
+        {
+            return _pending.Reject(rejection);
+        }
+
+        using var span = ServerActivitySource.Source.StartActivity("propose");
+        var requestId = _requestIds.Next();
+        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
+        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
+        {
+            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
+            var stepped = _clock.SteppedNs;
+            await Task.WhenAny(_clockSynchronized, result);
+            command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
+        }
+
+        var data = V2CommandCodec.Encode(command with { RequestId = requestId });
+        if (!_inbox.TryPropose(new Proposal(requestId, data)))
+        {
+            _pending.Complete(requestId, ProposalResult.TooManyRequests);
+        }
+
+        return await result.WaitAsync(cancellationToken);
+    }
+
+    /// <inheritdoc cref="ProposeRequestAsync(EntryKind, ReadOnlyMemory{byte}, V3Identity, int, bool, CancellationToken)"/>
+    public ValueTask<ProposalResult> ProposeRequestAsync(
+        EntryKind field, ReadOnlyMemory<byte> request, int bytesMax, CancellationToken cancellationToken) =>
+        ProposeRequestAsync(field, request, caller: default, bytesMax, completeInline: false, cancellationToken);
+
+    /// <summary>Decodes a v3 request, proposes it and waits until it is applied. Failures are returned, not thrown.</summary>
+    public ValueTask<ProposalResult> ProposeRequestAsync(
+        EntryKind field, ReadOnlyMemory<byte> request, V3Identity caller, int bytesMax, bool completeInline,
+        CancellationToken cancellationToken) =>
+        ProposeRequestAsync(ProposalBody.Decode(field, request), caller, bytesMax, completeInline, cancellationToken);
+
+    /// <summary>Proposes a v3 request and waits until it is applied. Failures are returned, not thrown.</summary>
+    /// <param name="body">The request.</param>
+    /// <param name="caller">Whose permissions count when the entry is applied.</param>
+    /// <param name="bytesMax">The maximum size of the log entry.</param>
+    /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<ProposalResult> ProposeRequestAsync(
+        ProposalBody body, V3Identity caller, int bytesMax, bool completeInline, CancellationToken cancellationToken)
+    {
+        // Every v3 request passes here, so the log gets none that the applier cannot decode.
+        if (body.Defect is { } defect)
+        {
+            return new ProposalResult.Malformed(defect);
+        }
+
+        if (_isDiskFull())
+        {
+            return _pending.Reject(ProposalResult.NoSpace);
+        }
+
+        var field = body.Kind;
+        if (await _capabilities.FindObstacleAsync(field, cancellationToken) is { } rejection)
+        {
+            return _pending.Reject(rejection);
+        }
+
+        var requestId = _requestIds.Next();
+        var rules = field is EntryKind.Txn or EntryKind.LeaseRevoke ? _capabilities.ProposalRules : ApplyRules.None; // Others need none.
+        var data = body.Encode(requestId, caller, rules);
+        if (data.Length > bytesMax)
+        {
+            return _pending.Reject(ProposalResult.TooLarge);
+        }
+
+        using var span = ServerActivitySource.Source.StartActivity("propose");
+        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
+        if (!_inbox.TryPropose(new Proposal(requestId, data)))
+        {
+            _pending.Complete(requestId, ProposalResult.TooManyRequests);
+        }
+
+        return await result.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Waits until this member can serve a linearizable read: the store then has every write acknowledged before this call. Returns
+    /// null on success, or the failure.
+    /// </summary>
+    /// <remarks>
+    /// A leader without other members needs no round trip (thesis §6.4): no other leader can exist, and it acknowledges a write only
+    /// after applying it. In a cluster, all waiting readers share one round: see <see cref="ReadIndexBatcher"/>.
+    /// </remarks>
+    public async ValueTask<ProposalResult.Failed?> ConfirmLeadershipAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_membership.IsAlone)
+        {
+            return _progress.Role == RaftRole.Leader ? null : ProposalResult.TimedOut;
+        }
+
+        var requestId = _requestIds.Next();
+        var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
+        if (!_inbox.TryRead(requestId))
+        {
+            _pending.Complete(requestId, ProposalResult.TooManyRequests);
+        }
+
+        return await result.WaitAsync(cancellationToken) as ProposalResult.Failed;
+    }
+}

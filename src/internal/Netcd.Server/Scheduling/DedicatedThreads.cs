@@ -1,0 +1,21 @@
+namespace Netcd.Server.Scheduling;
+
+/// <summary>Uses a dedicated thread for the driver, another while a snapshot is written, and the thread pool for everything else.</summary>
+internal sealed class DedicatedThreads : IMemberThreads
+{
+    public static readonly DedicatedThreads Instance = new();
+
+    private DedicatedThreads()
+    {
+    }
+
+    /// <summary>The driver must not run a waiter's continuation, which would put HTTP work on its thread.</summary>
+    public TaskCreationOptions CompletionOptions => TaskCreationOptions.RunContinuationsAsynchronously;
+
+    public void Start(IDriverLoop driver) =>
+        new Thread(driver.Run) { Name = "netcd driver", IsBackground = true }.Start();
+
+    /// <summary>Avoids the thread pool, which has one thread per processor: requests would lose one of them for seconds.</summary>
+    public Task Run(Action work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}

@@ -1,0 +1,143 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Counters;
+using Netcd.Server.Driver;
+using Netcd.Server.Leadership;
+using Netcd.Server.Metrics;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Server.Startup;
+using Netcd.Server.State;
+using Netcd.Server.Time;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server;
+
+/// <summary>The components of a member that most others depend on.</summary>
+/// <remarks>Only the code that wires up a member takes this class. Each component gets only the dependencies it uses.</remarks>
+internal sealed class SharedComponents
+{
+    private readonly bool _announcesEtcd35;
+
+    /// <param name="options">The member's settings.</param>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="start">The state to start from.</param>
+    /// <param name="time">The system clock, or a test clock.</param>
+    /// <param name="connect">Creates the transport.</param>
+    /// <param name="instruments">Records round-trip times to peers. Null if metrics are disabled.</param>
+    /// <param name="inquiry">Queries other members.</param>
+    /// <param name="logger">Logs for the operator.</param>
+    public SharedComponents(
+        MemberOptions options,
+        DataDirectory directory,
+        StartupState start,
+        TimeProvider time,
+        PeerTransportFactory connect,
+        PeerInstruments? instruments,
+        IClusterInquiry inquiry,
+        ILogger logger)
+    {
+        (Options, Directory, Time, Inquiry, Logger) = (options, directory, time, inquiry, logger);
+        Clock = new SteadyClock(time);
+        StartTime = Clock.GetUtcNow();
+        LeaderClock = new LeaderTenureTracker(Clock);
+        Ticker = new Ticker(Inbox, time);
+        Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
+
+        State = start.Applied;
+        Membership = new ClusterMembership(start.Identity, State.V2Store);
+        Membership.ReadFromStore();
+        Membership.AddJoined(start.JoinedMembers);
+        Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
+
+        Receiver = new PeerReceiver(Id, Membership, Inbox);
+        _announcesEtcd35 = options.AnnouncesEtcd35 || start.IsReportedEtcd35;
+        Peers = connect(
+            options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
+        Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
+
+        var cause = new TimeoutCause(Id, Membership, Peers, Progress, LeaderClock, options.ElectionTimeout);
+        Pending = new PendingProposals(time, options.RequestTimeout, cause.Find, options.Threads.CompletionOptions);
+        RequestIds = new RequestIdSequence(Id, StartTime);
+        WriteSteps = new WriteTracer(Pending);
+        Log = new RaftLogWriter(directory, Pending, WriteSteps, logger);
+        ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
+        EtcdReleases = new EtcdReleaseHistory(directory.EtcdReleases);
+        PeerCapabilities = new PeerCapabilities(
+            Membership, State.V3Store, Peers, inquiry, directory, EtcdReleases, Node, Inbox, Clock, logger, Lifetime.Stopping);
+        Proposals = new Proposer(
+            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities);
+    }
+
+    public MemberId Id => Membership.Id;
+
+    public MemberOptions Options { get; }
+
+    public DataDirectory Directory { get; }
+
+    /// <summary>Follows the cluster version: less would make an etcd 3.5 leader lower that, and more would raise it.</summary>
+    public AnnouncedVersion Version => Directory.Dialect == Dialect.Etcd34 && (_announcesEtcd35 || Membership.Current.IsEtcd35)
+        ? AnnouncedVersion.Etcd35
+        : AnnouncedVersion.For(Directory.Dialect);
+
+    public EtcdReleaseHistory EtcdReleases { get; }
+
+    public ILogger Logger { get; }
+
+    /// <summary>The system clock, or a test clock.</summary>
+    public TimeProvider Time { get; }
+
+    /// <summary>The cluster's clock, by which keys expire.</summary>
+    public SteadyClock Clock { get; }
+
+    public DateTimeOffset StartTime { get; }
+
+    public Ticker Ticker { get; }
+
+    public MemberLifetime Lifetime { get; }
+
+    public DriverInbox Inbox { get; } = new();
+
+    /// <summary>The applied state of the stores.</summary>
+    public AppliedState State { get; }
+
+    public ClusterMembership Membership { get; }
+
+    public IPeerTransport Peers { get; }
+
+    /// <summary>Receives messages from other members.</summary>
+    public PeerReceiver Receiver { get; }
+
+    public IClusterInquiry Inquiry { get; }
+
+    /// <summary>The Raft node. Driver thread only.</summary>
+    public RaftNode Node { get; }
+
+    /// <summary>Raft's leader, term and indexes, published for any thread.</summary>
+    public RaftProgress Progress { get; } = new();
+
+    public DelayCounters Delays { get; } = new();
+
+    public LeaderObserver Leaders { get; }
+
+    /// <summary>Tracks when the current leader was elected.</summary>
+    public LeaderTenureTracker LeaderClock { get; }
+
+    public LeaderClockSync ClockSync { get; }
+
+    public RaftLogWriter Log { get; }
+
+    public WriteTracer WriteSteps { get; }
+
+    /// <summary>The requests that wait for a result.</summary>
+    public PendingProposals Pending { get; }
+
+    public RequestIdSequence RequestIds { get; }
+
+    public PeerCapabilities PeerCapabilities { get; }
+
+    public Proposer Proposals { get; }
+}

@@ -1,0 +1,71 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
+using Netcd.Server.State;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Replaces the log and the store with a received snapshot, once Raft accepts it. Driver thread only.</summary>
+internal sealed class SnapshotInstaller(
+    DataDirectory directory,
+    AppliedState state,
+    ClusterMembership membership,
+    PeerRoster roster,
+    MembershipLogger membershipLog,
+    ILogger logger)
+{
+    private ReceivedSnapshot? _offered;
+    private bool _isAccepted;
+
+    /// <summary>Whether Raft has accepted a snapshot that could not be saved yet.</summary>
+    public bool IsPending => _isAccepted;
+
+    /// <summary>Stages a snapshot while Raft decides on it.</summary>
+    public void Offer(ReceivedSnapshot received)
+    {
+        Invariant.Holds(_offered is null);
+        _offered = received;
+    }
+
+    /// <summary>Persists the snapshot as the state that the next start recovers from.</summary>
+    public void Save(SnapshotMetadata metadata, HardState state)
+    {
+        Invariant.Holds(_offered is not null);
+        var file = _offered!.File; // Checked just above.
+        Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
+        _isAccepted = true;
+        directory.InstallSnapshot(
+            file, _offered.Backend, ClusterViewReader.Read(_offered.State.V2Store).ToBackend(metadata.Id.Term), state);
+    }
+
+    /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>
+    public void Restore()
+    {
+        var restored = _offered!; // Saved just before.
+        state.Restore(restored.State);
+        membership.ReadFromStore();
+        roster.Reset(membership.Current);
+        MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Save.
+        membershipLog.LogCurrent(membership.Current);
+        Clear();
+    }
+
+    /// <summary>Discards a snapshot that Raft rejected as stale.</summary>
+    public void Withdraw()
+    {
+        if (!_isAccepted)
+        {
+            Clear();
+        }
+    }
+
+    private void Clear()
+    {
+        _offered?.Dispose();
+        _offered = null;
+        _isAccepted = false;
+    }
+}

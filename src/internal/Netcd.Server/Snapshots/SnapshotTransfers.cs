@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk.Backend;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
+using Netcd.Server.Cluster;
+using Netcd.Server.Logging;
+using Netcd.Server.Proposals;
+using Netcd.Server.State;
+using Netcd.Transport;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Sends snapshots of the applied state to followers that are far behind. Driver thread only.</summary>
+internal sealed class SnapshotTransfers(
+    RaftNode node,
+    AppliedState state,
+    IPeerTransport peers,
+    IPeerReceiver receiver,
+    PeerCapabilities capabilities,
+    TimeProvider time,
+    ILogger logger)
+{
+    /// <summary>How long the log is kept for a follower to catch up after it has received its snapshot.</summary>
+    private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(30);
+
+    private readonly List<Transfer> _transfers = [];
+    private MemberId _lastRefused; // Raft retries at each heartbeat, and one log line is enough.
+
+    /// <summary>
+    /// The lowest index of the snapshots in flight, or null if there are none. The log after it must be kept, or the follower would
+    /// immediately need another snapshot.
+    /// </summary>
+    public ulong? OldestInFlightIndex
+    {
+        get
+        {
+            var now = time.GetUtcNow();
+            _transfers.RemoveAll(transfer => transfer.KeptUntil < now);
+            return _transfers.Count == 0 ? null : _transfers.Min(transfer => transfer.Index);
+        }
+    }
+
+    /// <summary>Records that the snapshot transfer to <paramref name="member"/> has succeeded or failed.</summary>
+    public void Finish(MemberId member)
+    {
+        for (var i = 0; i < _transfers.Count; i++)
+        {
+            if (_transfers[i].To == member && _transfers[i].KeptUntil == DateTimeOffset.MaxValue)
+            {
+                _transfers[i] = _transfers[i] with { KeptUntil = time.GetUtcNow() + CatchUpTime };
+            }
+        }
+    }
+
+    /// <summary>Sends the applied state together with Raft's snapshot message.</summary>
+    public void Begin(Message message)
+    {
+        if (state.V3Store.Auth.IsUsed && !EnforcesUsers(message.To))
+        {
+            receiver.ReportSnapshot(message.To, isReceived: false);
+            return;
+        }
+
+        var index = node.AppliedIndex;
+        var metadata = new SnapshotMetadata
+        {
+            Id = new EntryId(node.TermAt(index), index),
+            Voters = [.. node.Configuration.Voters],
+            Learners = [.. node.Configuration.Learners],
+        };
+        var cluster = ClusterViewReader.Read(state.V2Store).ToBackend(metadata.Id.Term);
+        var frozen = state.Freeze();
+        _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
+        MemberLog.SendsSnapshot(logger, index, message.To);
+        peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
+            frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
+    }
+
+    private bool EnforcesUsers(MemberId follower)
+    {
+        var enforces = capabilities.EnforcesUsers(follower);
+        if (enforces == false && follower != _lastRefused)
+        {
+            _lastRefused = follower;
+            MemberLog.SnapshotWithheld(logger, follower);
+        }
+
+        return enforces == true;
+    }
+
+    /// <param name="To">The follower.</param>
+    /// <param name="Index">The snapshot's index.</param>
+    /// <param name="KeptUntil">The time until which the log after the snapshot is kept.</param>
+    private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil);
+}

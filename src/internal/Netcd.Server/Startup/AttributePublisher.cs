@@ -1,0 +1,120 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Leadership;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Transport;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Publishes this member's name and client URLs to the cluster, retrying until it succeeds.</summary>
+internal sealed class AttributePublisher(
+    ClusterMembership membership,
+    AnnouncedVersion announced,
+    Proposer proposals,
+    LeaderObserver leaders,
+    MemberLifetime life,
+    MemberOptions options,
+    TimeProvider time,
+    ILogger logger)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _startedWithoutQuorum = new(options.Threads.CompletionOptions);
+
+    /// <summary>See <see cref="Member.StartedWithoutQuorum"/>.</summary>
+    public Task StartedWithoutQuorum => _startedWithoutQuorum.Task;
+
+    /// <summary>Completes when the attributes are applied. Throws if the member stops first.</summary>
+    public async Task RunAsync()
+    {
+        var publishing = PublishAsync();
+        var version = membership.IsAlone ? RaiseVersionAsync() : Task.CompletedTask; // Proposed in the same batch.
+        await publishing;
+        await version;
+        var attributes = $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.AdvertiseClientUrls)}]}}";
+        MemberLog.Published(logger, attributes, membership.ClusterId);
+    }
+
+    /// <summary>
+    /// Whether a restarted member has no leader. Otherwise clients keep waiting: a new member has no data to read, and one with a
+    /// leader is about to catch up.
+    /// </summary>
+    private bool IsRestartedWithoutLeader => leaders.Progress.Leader == MemberId.None && membership.Self is { HasPublished: true };
+
+    private Task PublishAsync() => ProposeAsync(new V2Command
+    {
+        Method = V2Method.Put,
+        Path = ClusterKeys.Attributes(membership.Id),
+        Value = MemberJson.WriteAttributes(options.Name, options.AdvertiseClientUrls),
+    });
+
+    /// <summary>
+    /// Sets the version of a single-member cluster, or raises it after the directory was upgraded to a later dialect. No other member
+    /// has to agree. The version is never lowered.
+    /// </summary>
+    private async Task RaiseVersionAsync()
+    {
+        var own = announced.Cluster;
+        if (EtcdVersion.TryParse(membership.Current.Version, out var known) && known >= own)
+        {
+            return;
+        }
+
+        if (known is null)
+        {
+            var shown = own.ToString(fieldCount: 2);
+            MemberLog.SetsInitialVersion(logger, shown);
+        }
+
+        await ProposeAsync(new V2Command
+        {
+            Method = V2Method.Put,
+            Path = ClusterKeys.Version,
+            Value = Encoding.UTF8.GetBytes(own.ToString()),
+        });
+    }
+
+    /// <summary>Retries the proposal until it is applied. Each attempt uses the client request timeout.</summary>
+    private async Task ProposeAsync(V2Command command)
+    {
+        while (true)
+        {
+            var result = await proposals.ProposeAsync(command, CancellationToken.None); // Completes when the member stops.
+            if (result is not ProposalResult.Failed failed)
+            {
+                return;
+            }
+
+            if (failed == ProposalResult.NoSpace && membership.IsAlone)
+            {
+                // No other member can serve in the meantime, and an operator notices a failed start sooner than a hanging one.
+                life.Fail(new MemberStartException($"the member could not publish itself: {failed.Cause}"));
+                await life.Completion;
+            }
+
+            if (failed == ProposalResult.Stopped || life.Completion.IsCompleted)
+            {
+                await life.Completion; // Throws the cause if the member failed.
+                throw new MemberStartException($"the member stopped before it had published itself: {failed.Cause}");
+            }
+
+            MemberLog.PublishFailed(logger, failed.Cause);
+            if (IsRestartedWithoutLeader)
+            {
+                _startedWithoutQuorum.TrySetResult();
+            }
+
+            if (failed == ProposalResult.TooManyRequests || failed == ProposalResult.NoSpace)
+            {
+                // These errors are returned immediately, so wait before retrying.
+                await Task.WhenAny(Task.Delay(RetryInterval, time, CancellationToken.None), life.Completion);
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Fetches and validates the membership of a running cluster to which this member has been added.</summary>
+internal sealed class ClusterJoiner(MemberOptions options, IClusterInquiry inquiry, ILogger logger)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="MemberStartException">The cluster is unreachable or does not match the options.</exception>
+    public async Task<JoinedCluster> DiscoverAsync(CancellationToken cancellationToken)
+    {
+        var own = InitialClusterCheck.GetLocalMember(options);
+        var remote = await FetchAsync(own, cancellationToken);
+        var members = AssignIds(remote);
+        var self = members.Single(member => member.Name == own.Name);
+        var others = members.Remove(self);
+        var survey = await PeerSurvey.TakeAsync(others, inquiry, Timeout, cancellationToken);
+        foreach (var silent in others.Where(other => survey.Peers.All(peer => peer.Id != other.Id)))
+        {
+            MemberLog.NoVersion(logger, silent.Id);
+        }
+
+        var dialect = ClusterCompatibility.ChooseDialect(survey.ClusterVersions, options.Dialect);
+        return new JoinedCluster(new WalMetadata(self.Id, remote.Id), dialect, members, survey);
+    }
+
+    private async Task<RemoteCluster> FetchAsync(InitialMember own, CancellationToken cancellationToken)
+    {
+        var urls = options.InitialCluster.Where(founder => founder.Name != own.Name)
+            .SelectMany(founder => founder.PeerUrls).Order(StringComparer.Ordinal).ToArray();
+        foreach (var url in urls)
+        {
+            if (await inquiry.GetMembersAsync(url, Timeout, cancellationToken) is { } cluster)
+            {
+                return cluster;
+            }
+        }
+
+        throw new MemberStartException(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given urls "
+            + $"({string.Join(", ", urls)}); start the other members first, check that these URLs are right and can be "
+            + "reached from here, or use --initial-cluster-state=new to bootstrap a new cluster");
+    }
+
+    /// <summary>Assigns the cluster's member IDs to the members listed in --initial-cluster.</summary>
+    private ImmutableArray<MemberRecord> AssignIds(RemoteCluster remote)
+    {
+        var known = remote.Members.OrderBy(FirstUrl, StringComparer.Ordinal).ToArray();
+        var listed = options.InitialCluster.ToList();
+        if (known.Length != listed.Count)
+        {
+            throw ValidationError(
+                remote,
+                $"member count is unequal: --initial-cluster lists {listed.Count} members, the cluster has {known.Length}");
+        }
+
+        var members = ImmutableArray.CreateBuilder<MemberRecord>(known.Length);
+        foreach (var member in known)
+        {
+            // Names and their addresses sort differently, so the position tells nothing.
+            var match = listed.Find(founder => founder.PeerUrls.ToHashSet().SetEquals(member.PeerUrls))
+                ?? listed.Find(founder => PeerUrlSets.AreSame(member.PeerUrls, founder.PeerUrls))
+                ?? throw ValidationError(
+                    remote,
+                    $"unmatched member while checking PeerURLs: member {member.Id} has {string.Join(',', member.PeerUrls)}, but "
+                    + $"--initial-cluster gives {InitialClusterCheck.Format(options)}");
+            listed.Remove(match);
+            members.Add(new MemberRecord
+            {
+                Id = member.Id,
+                Name = match.Name,
+                PeerUrls = member.PeerUrls,
+                ClientUrls = member.ClientUrls,
+                IsLearner = member.IsLearner,
+            });
+        }
+
+        return members.MoveToImmutable();
+    }
+
+    private static string? FirstUrl(RemoteMember member) => member.PeerUrls.Order(StringComparer.Ordinal).FirstOrDefault();
+
+    private static MemberStartException ValidationError(RemoteCluster remote, string problem)
+    {
+        var known = remote.Members.Select(member =>
+            $"{(member.Name.Length > 0 ? member.Name : member.Id.ToString())}={string.Join(',', member.PeerUrls)}");
+        return new MemberStartException(
+            $"error validating peerURLs {{ClusterID:{remote.Id} Members:[{string.Join(' ', known)}]}}: {problem}; add this "
+            + "member to the cluster first, and list in --initial-cluster exactly the members that it has");
+    }
+}

@@ -1,0 +1,71 @@
+using Netcd.Disk;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Raft.Membership;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.State;
+using Netcd.Store.V2.Persistence;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Reads a member from its data directory, without changing it: the stores, and the Raft state from the WAL.</summary>
+internal static class MemberRecovery
+{
+    public static (WalMetadata Identity, PersistedRaftState State, AppliedState Applied) Recover(DataDirectory directory)
+    {
+        var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
+        var snapshot = recovery.Snapshot;
+        var applied = Load(directory, recovery);
+        ClusterMembership.CountRecoveryReads(applied.V2Store);
+        var state = new PersistedRaftState
+        {
+            Snapshot = snapshot?.Id ?? EntryId.Zero,
+            Configuration = new Configuration
+            {
+                Voters = [.. snapshot?.Voters ?? []],
+                Learners = [.. snapshot?.Learners ?? []],
+            },
+            HardState = ValidateHardState(recovery, applied.ConsistentIndex),
+            Entries = recovery.Entries,
+        };
+        return (recovery.Metadata, state, applied);
+    }
+
+    private static AppliedState Load(DataDirectory directory, RecoveredState recovery)
+    {
+        try
+        {
+            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), directory.ReadV3Data);
+        }
+        catch (V2StoreFormatException malformed)
+        {
+            throw new MemberStartException(
+                $"the snapshot at index {recovery.Snapshot?.Id.Index} in the data directory is intact, but it is not "
+                + $"a v2 store: {malformed.Message}. Restore the data directory from a backup.");
+        }
+        catch (MvccFormatException malformed)
+        {
+            throw new MemberStartException(
+                $"the v3 keys in {directory.BackendPath} cannot be read: {malformed.Message} Restore the data directory from a backup.");
+        }
+    }
+
+    /// <summary>Returns the hard state, whose commit index must lie between the snapshot and the end of the log.</summary>
+    private static HardState ValidateHardState(RecoveredState recovery, ulong backendIndex)
+    {
+        var snapshot = recovery.Snapshot?.Id ?? EntryId.Zero;
+        var last = recovery.Entries.Count > 0 ? recovery.Entries[^1].Id : snapshot;
+        if (recovery.State.Commit > last.Index)
+        {
+            throw new MemberStartException(
+                $"state.commit {recovery.State.Commit} is out of range [{snapshot.Index}, {last.Index}]: the log in "
+                + "the data directory ends before entries that were committed. Files of the log are missing or were "
+                + "replaced; restore the whole data directory from a backup.");
+        }
+
+        // A snapshot or a backend proves that its entries were committed, even if a crash lost the hard state that recorded it.
+        return recovery.State with { Commit = Math.Max(recovery.State.Commit, Math.Max(snapshot.Index, backendIndex)) };
+    }
+}

@@ -1,0 +1,181 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.State;
+using Netcd.Server.V3.Corruption;
+using Netcd.Transport;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Startup;
+
+/// <summary>Chooses between bootstrapping a cluster, joining one, restarting, and forcing a new cluster.</summary>
+internal sealed class StartupStateLoader(
+    MemberOptions options, DataDirectory directory, IClusterInquiry inquiry, ILogger logger)
+{
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
+
+    public Task<StartupState> LoadAsync(CancellationToken cancellationToken) =>
+        directory.IsInitialized ? RestartAsync(cancellationToken) : InitializeAsync(cancellationToken);
+
+    private async Task<StartupState> InitializeAsync(CancellationToken cancellationToken)
+    {
+        StartupState start;
+        if (options.JoinsExisting)
+        {
+            var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
+            directory.CreateIn(joining.Dialect, joining.Identity);
+            Follow(joining.Survey.EtcdRelease, from: 1);
+            start = new StartupState
+            {
+                Identity = joining.Identity,
+                State = new PersistedRaftState(),
+                Applied = new AppliedState(),
+                JoinedMembers = joining.Members,
+                IsReportedEtcd35 = joining.Survey.IsEtcd35,
+            };
+        }
+        else
+        {
+            var bootstrap = ClusterBootstrap.Plan(options);
+            var running = await new AlreadyBootstrappedCheck(inquiry).CheckAsync(bootstrap, options, cancellationToken);
+            var survey = await PeerSurvey.TakeAsync(running, inquiry, SurveyTimeout, cancellationToken);
+            directory.Create(bootstrap.Identity);
+            Follow(survey.EtcdRelease, from: 1);
+            start = new StartupState
+            {
+                Identity = bootstrap.Identity,
+                State = bootstrap.Write(directory),
+                Applied = new AppliedState(),
+                IsReportedEtcd35 = survey.IsEtcd35,
+            };
+        }
+
+        MemberLog.Starting(logger, start.Identity.Member, start.Identity.Cluster);
+        return start;
+    }
+
+    private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
+    {
+        var (identity, state, applied) = MemberRecovery.Recover(directory);
+        state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
+        var entries = options.ForceNewCluster
+            ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
+            : state.Entries;
+        V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
+        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
+        var recovered = RecoveredMembership.Of(state, applied.V2Store, releases.ReleaseOfChangeAt);
+        foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
+        {
+            VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
+            recovered = recovered with { View = recovered.View with { Version = version } };
+        }
+
+        var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
+        if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
+            && directory is { KeepsV3Data: true, IsFromEtcd: true })
+        {
+            // An etcd's db is current. netcd's own may be far behind the log, so the member checks that after the replay.
+            var peers = new PeerHashes(identity.Member, identity.Cluster, () => recovered.View, inquiry);
+            await InitialCorruptionCheck.RunAsync(applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
+        }
+
+        directory.BeginWriting(); // Every check has passed.
+        releases.FollowInChanges(from: state.Snapshot.Index + (ulong)state.Entries.Count + 1, releases.Latest);
+        if (directory.IsFromEtcd)
+        {
+            // The directory does not name the etcd's release. Only a running one does.
+            var unknown = new Version(3, EtcdVersion.TryParse(recovered.View.Version, out var cluster) ? cluster.Minor : 0);
+            Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
+            MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
+        }
+
+        if (applied.HasInactiveUsers)
+        {
+            MemberLog.HasInactiveUsers(logger, directory.BackendPath);
+        }
+
+        var start = new StartupState
+        {
+            Identity = identity,
+            State = state,
+            Applied = applied,
+            LastLoggedIndex = state.HardState.Commit,
+            LastAmbiguousIndex = lastAmbiguous,
+            IsReportedEtcd35 = survey.IsEtcd35,
+        };
+        if (state.Snapshot.Index > 0)
+        {
+            MemberLog.Recovered(logger, state.Snapshot.Index);
+        }
+
+        if (options.ForceNewCluster)
+        {
+            var forced = ForceNewClusterRewriter.Rewrite(options, directory, identity, state, recovered, logger);
+            directory.WasForced = true;
+            return start with { State = forced };
+        }
+
+        directory.WasForced = false;
+        if (ClusterBootstrap.IsUnfinished(state, options))
+        {
+            start = await ResumeFirstStartAsync(start, cancellationToken);
+        }
+        else if (!recovered.Configuration.Contains(identity.Member) && !recovered.View.Removed.Contains(identity.Member))
+        {
+            MemberLog.NotAmongMembers(logger, identity.Member, identity.Cluster);
+        }
+
+        MemberLog.Restarting(logger, identity.Member, identity.Cluster, start.State.HardState.Commit);
+        return start;
+    }
+
+    /// <summary>Queries the peers before a restart: for their versions if one may be etcd 3.5 or later, or for a live quorum.</summary>
+    private async Task<PeerSurvey> CheckPeersAsync(WalMetadata identity, ClusterView view, CancellationToken cancellationToken)
+    {
+        if (options.ForceNewCluster)
+        {
+            if (!options.ForceDespiteQuorum)
+            {
+                await new ForceNewClusterGuard(options, inquiry).CheckAsync(identity, view, directory.WasForced, cancellationToken);
+            }
+
+            return PeerSurvey.None;
+        }
+
+        var mayBeEtcd35 = view.IsEtcd35 || directory.IsFromEtcd || directory.EtcdReleases.Read() is [.., (_, { Minor: >= 5 })];
+        return mayBeEtcd35
+            ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
+            : PeerSurvey.None;
+    }
+
+    private void Follow(Version? etcdRelease, ulong from)
+    {
+        if (etcdRelease is not null && directory.KeepsV3Data)
+        {
+            new EtcdReleaseHistory(directory.EtcdReleases).Follow(from, etcdRelease);
+        }
+    }
+
+    /// <summary>Resumes a first start that was interrupted before anything was acknowledged.</summary>
+    private async Task<StartupState> ResumeFirstStartAsync(StartupState interrupted, CancellationToken cancellationToken)
+    {
+        if (!options.JoinsExisting)
+        {
+            return interrupted with
+            {
+                State = ClusterBootstrap.Plan(options).Finish(options, directory, interrupted.Identity),
+                Applied = new AppliedState(), // Nothing that was recovered is valid.
+            };
+        }
+
+        var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
+        Follow(joining.Survey.EtcdRelease, from: 1);
+        return joining.Identity == interrupted.Identity
+            ? interrupted with { JoinedMembers = joining.Members, IsReportedEtcd35 = joining.Survey.IsEtcd35 }
+            : throw ClusterBootstrap.IdentityMismatch(options, interrupted.Identity, joining.Identity);
+    }
+}

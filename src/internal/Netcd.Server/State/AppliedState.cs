@@ -1,0 +1,77 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Persistence;
+using Netcd.Store.V2;
+
+namespace Netcd.Server.State;
+
+/// <summary>The state machine's data: what a snapshot holds, what a follower is sent, and what a restart begins with.</summary>
+/// <remarks>Driver thread only, except for reading <see cref="V2Store"/> and <see cref="V3Store"/>.</remarks>
+internal sealed class AppliedState
+{
+    private readonly IBucketOwner[] _owners;
+    private readonly CarriedBuckets _carried;
+
+    /// <summary>Creates the state before the first entry.</summary>
+    public AppliedState()
+        : this(new V2Store())
+    {
+    }
+
+    private AppliedState(V2Store keys)
+    {
+        var v3 = new V3StoreBuckets();
+        _carried = new CarriedBuckets(v3.Store);
+        (V2Store, V3Store, _owners) = (keys, v3.Store, [v3, _carried]);
+    }
+
+    /// <summary>The v2 keys, with members, users and roles.</summary>
+    public V2Store V2Store { get; }
+
+    /// <summary>The v3 keys, leases, alarms, users and roles.</summary>
+    public MvccStore V3Store { get; }
+
+    /// <inheritdoc cref="CarriedBuckets.HasInactiveUsers"/>
+    public bool HasInactiveUsers => _carried.HasInactiveUsers;
+
+    /// <summary>The last entry that the buckets included when they were loaded. They may be ahead of the v2 keys.</summary>
+    public ulong ConsistentIndex { get; private set; }
+
+    /// <summary>Loads the state, at a restart or from a leader's snapshot. Any thread.</summary>
+    /// <param name="snapshotData">The v2 keys; null if there is no snapshot yet.</param>
+    /// <param name="readBackend">Reads the buckets; null if there are none.</param>
+    /// <exception cref="Store.V2.Persistence.V2StoreFormatException">The snapshot's data is not a v2 store.</exception>
+    /// <exception cref="MvccFormatException">The v3 keys in the backend are malformed.</exception>
+    public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend)
+    {
+        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData));
+        state.ConsistentIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
+        Array.ForEach(state._owners, static owner => owner.FinishLoad());
+        return state;
+    }
+
+    /// <summary>Returns the state of this moment, which can be written while the log goes on.</summary>
+    public FrozenState Freeze() => new(V2Store.Freeze(), _owners);
+
+    /// <summary>Replaces the state with a loaded one.</summary>
+    public void Restore(AppliedState loaded)
+    {
+        V2Store.Restore(loaded.V2Store);
+        foreach (var (owner, replacement) in _owners.Zip(loaded._owners))
+        {
+            owner.Restore(replacement);
+        }
+
+        ConsistentIndex = loaded.ConsistentIndex;
+    }
+
+    private void LoadKey(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        foreach (var owner in _owners)
+        {
+            if (owner.TryLoad(bucket, key, value))
+            {
+                return;
+            }
+        }
+    }
+}

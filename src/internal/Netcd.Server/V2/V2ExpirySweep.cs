@@ -1,0 +1,78 @@
+using Netcd.Store.V2;
+
+namespace Netcd.Server.V2;
+
+/// <summary>Decides when the leader expires v2 keys, and how many at once. Driver thread only.</summary>
+/// <remarks>
+/// Keys expire through the log, so every member removes the same keys at the same index. etcd proposes its clock twice a second and
+/// removes all due keys, even 100,000 while everything else waits. Any time up to now is equally valid, so this picks one that covers a
+/// thousand keys and lets other writes run in between. A cluster with etcd 2.3 members still gets the clock regularly, because they
+/// report themselves unhealthy without it. A new leader waits before its first sweep, since no client could refresh a key while there
+/// was no leader.
+/// </remarks>
+/// <param name="store">The keys.</param>
+/// <param name="grace">How long a new leader waits.</param>
+/// <param name="alwaysSyncs">Whether to propose the clock even when nothing is due.</param>
+internal sealed class V2ExpirySweep(V2ExpiryReader store, TimeSpan grace, Func<bool> alwaysSyncs)
+{
+    private const int KeysPerCommandMax = 1000;
+    private const long IntervalNs = 500_000_000;
+
+    private long _graceEndNs;
+    private long _keepAliveNs; // When a new leader last proposed a sync as a keep-alive.
+    private long _sweepNs; // The current sweep removes the keys that are due at this time.
+    private long _proposedNs; // An already proposed command removes the keys that are due at this time.
+
+    /// <summary>Whether the current sweep needs another command to remove all keys that were due at its start.</summary>
+    public bool IsBehind => store.NextExpirationNs is { } next && next <= _sweepNs && next > _proposedNs;
+
+    /// <summary>Call it when this member becomes the leader.</summary>
+    public void BeginTerm(long nowNs)
+    {
+        _graceEndNs = nowNs + (grace.Ticks * TimeSpan.NanosecondsPerTick);
+        _sweepNs = long.MinValue; // No sweep is running.
+    }
+
+    /// <summary>Returns the time to propose now, or null if nothing should expire yet.</summary>
+    /// <param name="nowNs">The current time, from a clock that never goes back.</param>
+    public long? NextTime(long nowNs)
+    {
+        if (nowNs < _graceEndNs)
+        {
+            return NextKeepAliveTime(nowNs);
+        }
+
+        if (nowNs - IntervalNs >= _sweepNs && (store.NextExpirationNs <= nowNs || alwaysSyncs()))
+        {
+            _sweepNs = nowNs;
+            _proposedNs = long.MinValue;
+            if (!IsBehind)
+            {
+                return nowNs;
+            }
+        }
+
+        if (!IsBehind)
+        {
+            return null;
+        }
+
+        _proposedNs = store.GetExpiryCutoff(_sweepNs, KeysPerCommandMax);
+        return _proposedNs;
+    }
+
+    /// <summary>
+    /// Returns time zero as a keep-alive if members expect regular syncs. Nothing is due at that time, not even keys that are in the
+    /// log but not yet applied.
+    /// </summary>
+    private long? NextKeepAliveTime(long nowNs)
+    {
+        if (!alwaysSyncs() || nowNs - _keepAliveNs < IntervalNs)
+        {
+            return null;
+        }
+
+        _keepAliveNs = nowNs;
+        return 0;
+    }
+}

@@ -1,0 +1,100 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Raft.Roles;
+using Netcd.Server.Leadership;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.V3.Corruption;
+
+/// <summary>Starts the recurring comparisons with other members when they are due. Driver thread only.</summary>
+internal sealed class CorruptionMonitor
+{
+    private const long EtcdPauseSecondsMin = 10;
+
+    private readonly List<Job> _jobs = [];
+    private readonly RaftProgress _progress;
+    private readonly TimeProvider _time;
+    private readonly CancellationToken _stopping;
+
+    /// <param name="options">Which checks recur, and how often.</param>
+    /// <param name="checks">Compares hashes as the leader.</param>
+    /// <param name="etcds">Compares hashes with the etcds among the members.</param>
+    /// <param name="store">The v3 store; null if the member keeps no v3 data, and so checks nothing.</param>
+    /// <param name="progress">Reports whether this member is the leader.</param>
+    /// <param name="time">Measures the intervals.</param>
+    /// <param name="logger">Logs that the periodic check is on.</param>
+    /// <param name="stopping">Cancels the running checks.</param>
+    public CorruptionMonitor(
+        CorruptionCheckOptions options,
+        CorruptionChecks checks,
+        EtcdHashComparison etcds,
+        MvccReader? store,
+        RaftProgress progress,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken stopping)
+    {
+        (Etcds, _progress, _time, _stopping) = (etcds, progress, time, stopping);
+        if (store is null)
+        {
+            return;
+        }
+
+        Add(Etcds.RunAsync, () => PauseForEtcd(store.ReadSize().Bytes), needsLeadership: false);
+        if (options.PeriodicInterval is { } periodic)
+        {
+            MemberLog.PeriodicCheckEnabled(logger);
+            Add(checks.CheckNewestAsync, () => periodic, needsLeadership: true);
+        }
+
+        if (options.CompactionInterval is { } compaction)
+        {
+            Add(checks.CheckCompactionsAsync, () => compaction, needsLeadership: true);
+        }
+    }
+
+    public EtcdHashComparison Etcds { get; }
+
+    /// <summary>Call it on each tick.</summary>
+    public void Tick()
+    {
+        foreach (var job in _jobs)
+        {
+            if (job.Run.IsCompleted && _time.GetElapsedTime(job.FinishedAt) >= job.Pause()
+                && (!job.NeedsLeadership || _progress.Role == RaftRole.Leader))
+            {
+                job.Run = RunAsync(job);
+            }
+        }
+    }
+
+    /// <summary>A second per MiB, since etcd reads all its data for a hash and delays its commits meanwhile.</summary>
+    private static TimeSpan PauseForEtcd(long dataBytes) => TimeSpan.FromSeconds(Math.Max(dataBytes >> 20, EtcdPauseSecondsMin));
+
+    private void Add(Func<CancellationToken, Task> check, Func<TimeSpan> pause, bool needsLeadership) =>
+        _jobs.Add(new Job(check, pause, needsLeadership) { FinishedAt = _time.GetTimestamp() });
+
+    private async Task RunAsync(Job job)
+    {
+        try
+        {
+            await job.Check(_stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            // This member is stopping.
+        }
+        finally
+        {
+            job.FinishedAt = _time.GetTimestamp();
+        }
+    }
+
+    private sealed record Job(Func<CancellationToken, Task> Check, Func<TimeSpan> Pause, bool NeedsLeadership)
+    {
+        public Task Run { get; set; } = Task.CompletedTask;
+
+        public long FinishedAt { get; set; }
+    }
+}

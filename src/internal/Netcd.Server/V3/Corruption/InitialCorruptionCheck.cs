@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Mvcc;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Lifecycle;
+using Netcd.Server.Logging;
+
+namespace Netcd.Server.V3.Corruption;
+
+/// <summary>Compares a recovered store with the peers that run, before the member takes part in Raft.</summary>
+internal static class InitialCorruptionCheck
+{
+    /// <exception cref="MemberStartException">A peer differs, and no majority agrees with this member.</exception>
+    public static async Task RunAsync(
+        MvccReader store, PeerHashes peers, TimeSpan timeout, ILogger logger, CancellationToken cancellationToken)
+    {
+        MemberLog.InitialCheckStarts(logger);
+        var hash = store.Hash(revision: 0, out _)!.Value; // The current revision always has one.
+        var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
+        if (peers.Compare(hash.Hash, hash.Compacted, others) is not { } dispute)
+        {
+            MemberLog.InitialCheckPassed(logger);
+        }
+        else if (dispute.Blamed.Contains(peers.Self) || dispute.Blamed.Contains(MemberId.None))
+        {
+            throw new MemberStartException(
+                $"{peers.Self} found data inconsistency with peers at revision {hash.Revision}: {dispute.Description}. "
+                + "Remove the damaged member and add it again with an empty data directory, or restore the cluster from a backup");
+        }
+        else
+        {
+            MemberLog.OthersDifferAtStart(logger, hash.Revision, dispute.Description);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.History;
+using Netcd.Server.Cluster;
+using Netcd.Server.Counters;
+using Netcd.Server.Scheduling;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.V3.Corruption;
+
+/// <summary>Hashes this member's v3 keys for a comparison with other members, on a dedicated thread if it takes long.</summary>
+public sealed class KeyHashes
+{
+    private readonly MvccStore _store;
+    private readonly ClusterMembership _membership;
+    private readonly MvccCounters _counts;
+    private readonly TimeProvider _time;
+
+    internal KeyHashes(MvccStore store, ClusterMembership membership, MvccCounters counts, TimeProvider time) =>
+        (_store, _membership, _counts, _time) = (store, membership, counts, time);
+
+    /// <summary>Whether compactions are hashed. Off while the log is replayed at startup. Driver thread only.</summary>
+    internal bool RecordsCompactions { get; set; }
+
+    private LongWork FullScan => new(_store.ReadSize().MemoryBytes);
+
+    /// <summary>Returns the hash that a peer asks for. At a recent compaction it is the recorded one. Thread-safe.</summary>
+    /// <param name="revision">The revision, or 0 for the current one.</param>
+    /// <param name="cancellationToken">Skips the scan if it has not begun.</param>
+    /// <returns>No hash if the revision is compacted or in the future.</returns>
+    public async ValueTask<(RemoteHash? Hash, bool IsFuture)> ComputeForPeerAsync(long revision, CancellationToken cancellationToken)
+    {
+        if (_store.CompactionHashes.Find(recorded => recorded.Revision == revision) is { } compaction
+            && await ComputeAsync(compaction) is { } known)
+        {
+            return (new RemoteHash(known, compaction.Previous, _store.CurrentRevision), IsFuture: false);
+        }
+
+        var (found, error) = await ComputeAsync(revision, cancellationToken);
+        return found is { } hash
+            ? (new RemoteHash(hash.Hash, hash.Compacted, hash.Revision), IsFuture: false)
+            : (null, error == V3Error.FutureRevision);
+    }
+
+    /// <summary>Hashes the store up to a revision, or returns why that is impossible. Thread-safe.</summary>
+    internal async ValueTask<(MvccHash? Hash, V3Error Error)> ComputeAsync(long revision, CancellationToken cancellationToken)
+    {
+        await FullScan;
+        cancellationToken.ThrowIfCancellationRequested();
+        var startedAt = _time.GetTimestamp();
+        var hash = _store.Hash(revision, out var error);
+        if (hash is not null)
+        {
+            _counts.Times.RecordKeyHash(_time.GetElapsedTime(startedAt));
+        }
+
+        return (hash, error);
+    }
+
+    internal async Task<uint?> ComputeAsync(CompactionHash compaction)
+    {
+        if (!compaction.IsComputed)
+        {
+            await FullScan;
+        }
+
+        return compaction.Compute();
+    }
+
+    /// <summary>Starts to hash the compaction that was just applied, unless the previous hash still runs. Driver thread only.</summary>
+    /// <param name="previous">The compacted revision before it.</param>
+    internal void RecordCompaction(long previous)
+    {
+        if (RecordsCompactions && !_membership.IsAlone && _store.CompactedRevision > 0
+            && _store.CompactionHashes is [] or [.., { IsComputed: true }])
+        {
+            _ = ComputeAsync(_store.RecordCompactionHash(previous));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+using System.Buffers;
+using Netcd.Wire;
+
+namespace Netcd.Server.V3.Leases;
+
+/// <summary>The lease messages between etcd 3.4 members and their leader. The response for an unknown lease is empty.</summary>
+public static class LeaseMessages
+{
+    private const int MillisecondsLeftField = 100; // netcd's addition, which etcd skips.
+
+    /// <summary>Encodes a LeaseKeepAliveRequest.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewRequest(long lease)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        new ProtoWriter(output).Varint(field: 1, (ulong)lease);
+        return output.WrittenMemory;
+    }
+
+    /// <summary>Decodes the ID of the lease to renew.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static long ReadRenewRequest(ReadOnlySpan<byte> message)
+    {
+        var lease = 0L;
+        var fields = new ProtoReader(message);
+        while (fields.Next())
+        {
+            if (fields.Field == 1)
+            {
+                lease = (long)fields.Varint();
+            }
+            else
+            {
+                fields.Skip();
+            }
+        }
+
+        return lease;
+    }
+
+    /// <summary>Encodes a LeaseKeepAliveResponse.</summary>
+    public static ReadOnlyMemory<byte> WriteRenewResponse(long lease, long seconds)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(output);
+        writer.Varint(field: 2, (ulong)lease);
+        writer.Varint(field: 3, (ulong)seconds);
+        return output.WrittenMemory;
+    }
+
+    /// <summary>Decodes the TTL of a renewed lease.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static LeaseTtl ReadRenewResponse(ReadOnlySpan<byte> message)
+    {
+        var seconds = 0L;
+        var fields = new ProtoReader(message);
+        while (fields.Next())
+        {
+            if (fields.Field == 3)
+            {
+                seconds = (long)fields.Varint();
+            }
+            else
+            {
+                fields.Skip();
+            }
+        }
+
+        return new LeaseTtl(seconds, seconds, Keys: []);
+    }
+
+    /// <summary>Encodes a LeaseInternalRequest that wraps a LeaseTimeToLiveRequest.</summary>
+    public static ReadOnlyMemory<byte> WriteTtlRequest(long lease, bool withKeys)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(request);
+        writer.Varint(field: 1, (ulong)lease);
+        writer.Bool(field: 2, withKeys);
+        return Wrap(request);
+    }
+
+    /// <summary>Decodes the ID of the requested lease, and whether its keys are requested.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static (long Lease, bool WithKeys) ReadTtlRequest(ReadOnlySpan<byte> message)
+    {
+        var (lease, withKeys) = (0L, false);
+        var fields = new ProtoReader(Unwrap(message));
+        while (fields.Next())
+        {
+            switch (fields.Field)
+            {
+                case 1:
+                    lease = (long)fields.Varint();
+                    break;
+                case 2:
+                    withKeys = fields.Bool();
+                    break;
+                default:
+                    fields.Skip();
+                    break;
+            }
+        }
+
+        return (lease, withKeys);
+    }
+
+    /// <summary>Encodes a LeaseInternalResponse that wraps a LeaseTimeToLiveResponse, with an empty header as in etcd.</summary>
+    public static ReadOnlyMemory<byte> WriteTtlResponse(long lease, LeaseTtl time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        var response = new ArrayBufferWriter<byte>();
+        var writer = new ProtoWriter(response);
+        writer.Bytes(field: 1, value: []);
+        writer.Varint(field: 2, (ulong)lease);
+        writer.Varint(field: 3, (ulong)time.SecondsLeft);
+        writer.Varint(field: 4, (ulong)time.GrantedSeconds);
+        foreach (var key in time.Keys)
+        {
+            writer.Bytes(field: 5, key.Span);
+        }
+
+        if (time.MillisecondsLeft is { } ms)
+        {
+            writer.Varint(MillisecondsLeftField, (ulong)ms);
+        }
+
+        return Wrap(response);
+    }
+
+    /// <summary>Decodes the TTL of a lease.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
+    public static LeaseTtl ReadTtlResponse(ReadOnlySpan<byte> message)
+    {
+        var (left, granted, leftMs) = (0L, 0L, default(long?));
+        var keys = new List<ReadOnlyMemory<byte>>();
+        var fields = new ProtoReader(Unwrap(message));
+        while (fields.Next())
+        {
+            switch (fields.Field)
+            {
+                case 3:
+                    left = (long)fields.Varint();
+                    break;
+                case 4:
+                    granted = (long)fields.Varint();
+                    break;
+                case 5:
+                    keys.Add(fields.Bytes().ToArray());
+                    break;
+                case MillisecondsLeftField:
+                    leftMs = (long)fields.Varint();
+                    break;
+                default:
+                    fields.Skip();
+                    break;
+            }
+        }
+
+        return new LeaseTtl(left, granted, keys) { MillisecondsLeft = leftMs };
+    }
+
+    private static ReadOnlyMemory<byte> Wrap(ArrayBufferWriter<byte> message)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        new ProtoWriter(output).Bytes(field: 1, message.WrittenSpan);
+        return output.WrittenMemory;
+    }
+
+    private static ReadOnlySpan<byte> Unwrap(ReadOnlySpan<byte> message)
+    {
+        ReadOnlySpan<byte> inner = default;
+        var fields = new ProtoReader(message);
+        while (fields.Next())
+        {
+            if (fields.Field == 1)
+            {
+                inner = fields.Bytes();
+            }
+            else
+            {
+                fields.Skip();
+            }
+        }
+
+        return inner;
+    }
+}

@@ -1,0 +1,141 @@
+using Netcd.Mvcc;
+using Netcd.Mvcc.Alarms;
+using Netcd.Raft;
+using Netcd.Server.Admission;
+using Netcd.Server.Cluster;
+using Netcd.Server.Counters;
+using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
+using Netcd.Server.State;
+using Netcd.Server.V3;
+using Netcd.Server.V3.Auth;
+using Netcd.Server.V3.Compaction;
+using Netcd.Server.V3.Corruption;
+using Netcd.Server.V3.Leases;
+using Netcd.Server.V3.Quota;
+using Netcd.Transport;
+
+namespace Netcd.Server;
+
+/// <summary>A member's v3 components: keys, leases, users and counters. Thread-safe.</summary>
+public sealed class V3Components
+{
+    private static readonly Version AlwaysPersistsCheckpointsFrom = new(3, 6);
+
+    private readonly RaftNode _node;
+    private readonly AppliedState _state;
+    private readonly DriverInbox _inbox;
+    private readonly MemberLifetime _life;
+    private readonly TaskCreationOptions _taskOptions;
+    private readonly EtcdReleaseHistory _etcdReleases;
+
+    internal V3Components(SharedComponents shared)
+    {
+        (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
+        var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
+        IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
+        IsKept = shared.Directory.KeepsV3Data;
+        Store = shared.State.V3Store;
+        shared.State.V3Store.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
+            || (EtcdVersion.TryParse(shared.Membership.Current.Version, out var version) && version >= AlwaysPersistsCheckpointsFrom);
+        Hashes = new KeyHashes(shared.State.V3Store, shared.Membership, MvccCounters, clock);
+        var peers = new PeerHashes(shared.Membership, shared.Inquiry);
+        Corruption = new CorruptionMonitor(
+            options.CorruptionChecks,
+            new CorruptionChecks(
+                shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
+            new EtcdHashComparison(
+                shared.Membership, shared.PeerCapabilities, shared.Peers, Store, Hashes, peers, shared.Proposals, shared.Logger),
+            IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
+        Users = new V3UserDirectory(Store);
+        Passwords = new PasswordAuthenticator(Users, clock);
+        Quota = new StorageQuota(id, options, shared.State.V3Store, MvccCounters, shared.Proposals, shared.Logger);
+        _taskOptions = options.Threads.CompletionOptions;
+        LeaseClocks = new LeaseClocks(Store, clock, options.ElectionTimeout);
+        LeaseTimes = new LeaseTtlService(
+            id, Store, LeaseClocks, shared.Progress, shared.Membership, shared.Proposals, shared.Inquiry, clock,
+            options.RequestTimeout);
+        Applier = new V3Applier(
+            shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.EtcdReleases, shared.Membership, clock, options.ElectionTimeout,
+            shared.Logger);
+        _etcdReleases = shared.EtcdReleases;
+        var checkpoints = options.CheckpointsLeases ? new LeaseCheckpoints(shared.Node, LeaseClocks, shared.RequestIds, clock) : null;
+        LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
+        AutoCompaction = new AutoCompaction(shared.Node, Store, options.CompactionRule, shared.RequestIds, clock);
+    }
+
+    /// <summary>The logins at etcd members.</summary>
+    public EtcdLogins EtcdLogins => Applier.EtcdLogins;
+
+    /// <inheritdoc cref="EtcdReleaseHistory.Latest"/>
+    public Version? EtcdRelease => _etcdReleases.Latest;
+
+    /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
+    public bool IsServed { get; }
+
+    /// <summary>Whether this member keeps v3 data at all.</summary>
+    public bool IsKept { get; }
+
+    /// <summary>Hashes the v3 keys for other members.</summary>
+    public KeyHashes Hashes { get; }
+
+    /// <summary>Limits the size of keys and leases.</summary>
+    public StorageQuota Quota { get; }
+
+    /// <summary>Read access to the v3 keys.</summary>
+    public MvccReader Store { get; }
+
+    /// <summary>Whether v3 authentication is on, even if this member does not serve the API.</summary>
+    public bool IsAuthEnabled => Store.Auth.IsEnabled;
+
+    /// <summary>Whether there are v3 users. Authentication cannot be on without one.</summary>
+    public bool HasUsers => !Store.Auth.Users.IsEmpty;
+
+    /// <summary>The v3 users that have a password.</summary>
+    public IUserDirectory Users { get; }
+
+    /// <summary>Verifies the passwords of v3 users.</summary>
+    public PasswordAuthenticator Passwords { get; }
+
+    /// <summary>The names of active alarms. None with the API off: they affect no client, and no client could end them.</summary>
+    public IEnumerable<string> AlarmNames => IsServed ? Store.Alarms.List(AlarmKind.None).Select(static alarm => alarm.Name) : [];
+
+    /// <summary>Counts client calls by method.</summary>
+    public V3CallCounters CallCounters { get; } = new();
+
+    /// <summary>Counts key operations and watches.</summary>
+    public MvccCounters MvccCounters { get; } = new();
+
+    /// <summary>The remaining TTLs of leases, valid while this member is the leader.</summary>
+    public LeaseClocks LeaseClocks { get; }
+
+    /// <summary>The remaining TTLs of leases on any member. A follower asks the leader.</summary>
+    public LeaseTtlService LeaseTimes { get; }
+
+    /// <summary>Applies the v3 entries of the log.</summary>
+    internal V3Applier Applier { get; }
+
+    /// <summary>Compares the v3 keys with those of other members.</summary>
+    internal CorruptionMonitor Corruption { get; }
+
+    /// <summary>Expires leases while this member is the leader.</summary>
+    internal LeaseExpiry LeaseExpiry { get; }
+
+    /// <summary>Compacts old revisions while this member is the leader.</summary>
+    internal AutoCompaction AutoCompaction { get; }
+
+    /// <summary>Whether a v3 user has the role root.</summary>
+    public bool IsRoot(string user) => Store.Auth.Users.TryGetValue(user, out var found) && found.IsRoot;
+
+    /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
+    public RevisionSignal CreateWatchSignal() => new(_taskOptions);
+
+    /// <summary>Returns a point-in-time image of the <c>db</c> file, for a backup of the v3 keys.</summary>
+    public async Task<BackendImage> FreezeBackendAsync()
+    {
+        BackendImage? image = null;
+        _inbox.Post(() => image = BackendImage.Capture(new(_node.TermAt(_node.AppliedIndex), _node.AppliedIndex), _state));
+        await _life.DrainInboxAsync();
+        return image ?? throw new IOException("the member stops");
+    }
+}

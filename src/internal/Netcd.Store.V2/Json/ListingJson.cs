@@ -1,0 +1,99 @@
+using System.Buffers;
+using Netcd.GoText;
+using Netcd.Store.V2.Expiry;
+using Netcd.Store.V2.Tree;
+
+namespace Netcd.Store.V2.Json;
+
+/// <summary>
+/// Writes the response to a directory GET in chunks, so that a large listing needs little memory and the client can apply backpressure.
+/// Not thread-safe.
+/// </summary>
+/// <remarks>
+/// Children are listed in byte order, which is one of the orders that etcd may use for an unsorted listing. The listing shows the tree
+/// as of the read, however long writing takes.
+/// </remarks>
+/// <param name="found">The directory that was read.</param>
+/// <param name="recursive">Whether to list all descendants or only the children.</param>
+/// <param name="nowNs">The current time, for computing TTLs.</param>
+public sealed class ListingJson(StoreNode found, bool recursive, long nowNs)
+{
+    private readonly TreeWalk _walk = new(found.Path, found.Node);
+    private bool _started;
+    private bool _opened; // The previous step opened the parent directory of this step's node.
+
+    /// <summary>
+    /// Writes the next chunk, stopping shortly after <paramref name="bytesMax"/> bytes. Returns true when the listing is complete.
+    /// </summary>
+    public bool Write(IBufferWriter<byte> output, int bytesMax)
+    {
+        var json = new GoJsonWriter(output);
+        if (!_started)
+        {
+            _started = true;
+            json.Raw("{\"action\":\"get\",\"node\":"u8);
+        }
+
+        while (json.BytesWritten < bytesMax)
+        {
+            if (!_walk.Next())
+            {
+                json.Raw("}\n"u8);
+                json.Flush();
+                return true;
+            }
+
+            WriteStep(ref json);
+        }
+
+        json.Flush();
+        return false;
+    }
+
+    private void WriteStep(ref GoJsonWriter json)
+    {
+        var node = _walk.Node;
+        if (_walk.Leaving)
+        {
+            json.Raw(_opened ? ""u8 : "]"u8);
+            NodeFields.CloseWithIndexes(ref json, node.ModifiedIndex, node.CreatedIndex);
+            _opened = false;
+            return;
+        }
+
+        var directory = node is DirectoryNode;
+        var hidden = _walk.Depth > 0 && node.IsHidden;
+        var listed = directory && !hidden && (recursive || _walk.Depth == 0);
+        if (directory && !listed)
+        {
+            _walk.SkipChildren();
+        }
+
+        if (hidden)
+        {
+            return;
+        }
+
+        if (_walk.Depth > 0)
+        {
+            json.Raw(_opened ? ",\"nodes\":["u8 : ","u8);
+        }
+
+        Open(ref json, _walk.Path, node, nowNs);
+        if (!listed)
+        {
+            NodeFields.CloseWithIndexes(ref json, node.ModifiedIndex, node.CreatedIndex);
+        }
+
+        _opened = listed;
+    }
+
+    /// <summary>Writes all fields of a node except its children and the two indexes, which come last.</summary>
+    internal static void Open(ref GoJsonWriter json, ReadOnlySpan<byte> path, Node node, long nowNs)
+    {
+        var hasKey = NodeFields.OpenWithKey(ref json, V2ResponseJson.WithoutKeySpace(path));
+        NodeFields.WriteState(
+            ref json, first: !hasKey, (node as FileNode)?.Value, node is DirectoryNode,
+            node.ExpirationNs, RemainingTtl.Seconds(node.ExpirationNs, nowNs));
+    }
+}

@@ -1,0 +1,50 @@
+namespace Netcd.Store.V2.Tree;
+
+/// <summary>Edits the tree by path copying: copies the directories from the root to the change and shares everything else.</summary>
+internal static class TreeEdit
+{
+    /// <summary>
+    /// Returns the tree with <paramref name="node"/> at <paramref name="path"/>. Missing parents are created as permanent directories
+    /// with the given index. No ancestor may be a file.
+    /// </summary>
+    public static DirectoryNode Put(DirectoryNode root, KeyPath path, Node node, ulong index)
+    {
+        Node changed = node;
+        var parents = ParentsOf(path, root, newIndex: index);
+        for (var i = parents.Length - 1; i >= 0; i--)
+        {
+            changed = parents[i].With(parents[i].Children.With(changed));
+        }
+
+        return (DirectoryNode)changed;
+    }
+
+    /// <summary>Returns the tree without the node at <paramref name="path"/>, which must exist and must not be the root.</summary>
+    public static DirectoryNode Remove(DirectoryNode root, KeyPath path)
+    {
+        var parents = ParentsOf(path, root, newIndex: 0);
+        var changed = parents[^1].With(parents[^1].Children.Without(path.Name));
+        for (var i = parents.Length - 2; i >= 0; i--)
+        {
+            changed = parents[i].With(parents[i].Children.With(changed));
+        }
+
+        return changed;
+    }
+
+    private static DirectoryNode[] ParentsOf(KeyPath path, DirectoryNode root, ulong newIndex)
+    {
+        var parents = new DirectoryNode[path.Depth];
+        parents[0] = root;
+        var rest = path.Span[1..];
+        for (var i = 1; i < parents.Length; i++)
+        {
+            var name = rest[..rest.IndexOf((byte)'/')];
+            rest = rest[(name.Length + 1)..];
+            parents[i] = (DirectoryNode?)parents[i - 1].Children.Find(name)
+                ?? new DirectoryNode(name.ToArray(), NodeMap.Empty, expirationNs: 0, newIndex, newIndex);
+        }
+
+        return parents;
+    }
+}

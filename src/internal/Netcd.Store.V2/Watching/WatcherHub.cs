@@ -1,0 +1,246 @@
+using System.Text;
+using Netcd.Store.V2.Events;
+using Netcd.Store.V2.Tree;
+
+namespace Netcd.Store.V2.Watching;
+
+/// <summary>
+/// Records each event and notifies the matching watchers. Watches may start and stop on any thread; only the driver thread publishes.
+/// </summary>
+internal sealed class WatcherHub(EventHistory initialHistory)
+{
+    private EventHistory _history = initialHistory;
+    private readonly Lock _lock = new();
+    private readonly Dictionary<KeyPath, WatcherList> _watchersByPath = new(new PathPrefixComparer());
+    private int _count;
+
+    /// <summary>Events kept beyond the main history. Configure it before the first event.</summary>
+    public ExtendedEventHistory ExtendedHistory { get; } = new();
+
+    /// <summary>The number of active watchers.</summary>
+    public int Count => Volatile.Read(ref _count);
+
+    /// <summary>Returns a copy of the history. Driver thread only.</summary>
+    public EventHistory CopyHistory() => _history.Copy();
+
+    /// <summary>Returns the events in the history after an index. Driver thread only.</summary>
+    public IEnumerable<StoreEvent> EventsAfter(ulong index) => _history.After(index);
+
+    /// <summary>Whether the history has an event at or below a path.</summary>
+    public bool HasEventWithin(KeyPath path)
+    {
+        lock (_lock)
+        {
+            return _history.After(index: 0).Any(recorded => recorded.Node.Key.IsWithin(path));
+        }
+    }
+
+    /// <summary>Starts a watch, with the matching events from the history as its backlog.</summary>
+    /// <param name="path">The key to watch.</param>
+    /// <param name="recursive">Whether to watch its descendants too.</param>
+    /// <param name="stream">Whether to continue after the first event.</param>
+    /// <param name="sinceIndex">The first index to report; 0 means the next event.</param>
+    /// <param name="getStoreIndex">Returns the store index. Called under the lock, so that no event is missed.</param>
+    public V2WatchResult Watch(KeyPath path, bool recursive, bool stream, ulong sinceIndex, Func<ulong> getStoreIndex)
+    {
+        lock (_lock)
+        {
+            var storeIndex = getStoreIndex();
+            var request = new V2WatchRequest(path, recursive, stream, sinceIndex == 0 ? storeIndex + 1 : sinceIndex);
+            var firstIndex = ExtendedHistory.StartIndex ?? _history.StartIndex;
+            if (request.SinceIndex < firstIndex)
+            {
+                var cause = $"the requested history has been cleared [{firstIndex}/{request.SinceIndex}]";
+                return new V2WatchResult.Refused(
+                    new V2StoreError(V2StoreErrorCode.HistoryCleared, Encoding.UTF8.GetBytes(cause), storeIndex), firstIndex);
+            }
+
+            var missed = ExtendedHistoryMatches(request).Concat(_history.Matches(request.Path, request.Recursive, request.SinceIndex));
+            StoreEvent[] backlog = [.. request.Stream ? missed : missed.Take(1)];
+            var watcher = new V2Watcher(this, request, storeIndex, backlog);
+            if (request.Stream || backlog.Length == 0)
+            {
+                Add(watcher);
+            }
+            else
+            {
+                watcher.Close(overflowed: false); // A long poll ends with its first event, which it already has.
+            }
+
+            return new V2WatchResult.Watching(watcher);
+        }
+    }
+
+    /// <summary>Records an event and notifies the watchers without blocking.</summary>
+    /// <param name="published">The event.</param>
+    /// <param name="removed">The directory that the event deleted; null for any other event.</param>
+    public void Publish(StoreEvent published, DirectoryNode? removed)
+    {
+        lock (_lock)
+        {
+            while (_history.EvictFor(published) is { } oldest)
+            {
+                ExtendedHistory.Add(oldest);
+            }
+
+            _history.Add(published);
+            if (published.Refresh || _watchersByPath.Count == 0)
+            {
+                return;
+            }
+
+            NotifyKeyAndAncestors(published);
+            if (removed is { Children.Count: > 0 })
+            {
+                NotifyDescendants(published, removed);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Replaces the history and sends watchers its events after <paramref name="indexBefore"/>. Closes the watches that would miss
+    /// events because the new history starts later.
+    /// </summary>
+    public void Restore(EventHistory history, ulong indexBefore, ulong indexAfter)
+    {
+        lock (_lock)
+        {
+            _history = history;
+            ExtendedHistory.Clear();
+            var firstKnown = history.Count > 0 ? history.StartIndex : indexAfter + 1;
+            if (firstKnown > indexBefore + 1)
+            {
+                CloseWatchersBefore(firstKnown);
+            }
+
+            foreach (var missed in history.After(indexBefore))
+            {
+                if (!missed.Refresh)
+                {
+                    NotifyKeyAndAncestors(missed);
+                    NotifyDescendantsFromHistory(missed);
+                }
+            }
+        }
+    }
+
+    public void Remove(V2Watcher watcher)
+    {
+        lock (_lock)
+        {
+            if (watcher.Owner is not { } watchers)
+            {
+                return; // Already finished and removed.
+            }
+
+            watchers.Remove(watcher);
+            _count--;
+            if (watchers.IsEmpty)
+            {
+                _watchersByPath.Remove(watchers.Path);
+            }
+        }
+    }
+
+    private IEnumerable<StoreEvent> ExtendedHistoryMatches(V2WatchRequest request) => request.SinceIndex >= _history.StartIndex
+        ? []
+        : ExtendedHistory.All.Where(older =>
+            older.Index >= request.SinceIndex && EventHistory.IsMatch(older, request.Path, request.Recursive));
+
+    private void Add(V2Watcher watcher)
+    {
+        var path = watcher.Request.Path;
+        if (!_watchersByPath.TryGetValue(path, out var watchers))
+        {
+            watchers = new WatcherList(path);
+            _watchersByPath.Add(path, watchers);
+        }
+
+        watchers.Add(watcher);
+        _count++;
+    }
+
+    /// <summary>Notifies the watchers of the key, and those of its ancestors unless the key is hidden from them.</summary>
+    private void NotifyKeyAndAncestors(StoreEvent published)
+    {
+        var lookup = _watchersByPath.GetAlternateLookup<PathPrefix>();
+        var key = published.Node.Key.Span;
+        var lastHidden = key.LastIndexOf("/_"u8);
+        if (lastHidden < 0 && lookup.TryGetValue(PathPrefix.Of("/"u8), out var root))
+        {
+            Notify(root, published, recursiveOnly: true);
+        }
+
+        var prefix = default(PathPrefix);
+        for (var length = 0; length < key.Length;)
+        {
+            var segment = key[(length + 1)..].IndexOf((byte)'/');
+            length = segment < 0 ? key.Length : length + 1 + segment;
+            prefix = prefix.ExtendedTo(key[..length]);
+            var isKey = length == key.Length;
+            if ((isKey || lastHidden < length) && lookup.TryGetValue(prefix, out var watchers))
+            {
+                Notify(watchers, published, recursiveOnly: !isKey);
+            }
+        }
+    }
+
+    /// <summary>Notifies the watchers of a deleted directory's descendants, including hidden ones.</summary>
+    private void NotifyDescendants(StoreEvent published, DirectoryNode removed)
+    {
+        // Iterate over the watched paths, not the deleted nodes, of which there may be a million.
+        var key = published.Node.Key;
+        List<WatcherList> below = [];
+        foreach (var (path, watchers) in _watchersByPath)
+        {
+            if (path != key && path.IsWithin(key)
+                && PathLookup.Find(path.Span[key.Span.Length..], removed).Node is not null)
+            {
+                below.Add(watchers);
+            }
+        }
+
+        foreach (var watchers in below)
+        {
+            Notify(watchers, published, recursiveOnly: false);
+        }
+    }
+
+    /// <summary>
+    /// Notifies all watchers below a deleted directory whose contents are no longer known, like a watch served from the history.
+    /// </summary>
+    private void NotifyDescendantsFromHistory(StoreEvent published)
+    {
+        if (published is not { Action: StoreAction.Delete or StoreAction.Expire, PrevNode.Directory: true })
+        {
+            return;
+        }
+
+        var key = published.Node.Key;
+        foreach (var point in _watchersByPath.Values.Where(point => point.Path != key && point.Path.IsWithin(key)).ToList())
+        {
+            Notify(point, published, recursiveOnly: false);
+        }
+    }
+
+    private void CloseWatchersBefore(ulong firstIndex)
+    {
+        foreach (var watchers in _watchersByPath.Values.ToList())
+        {
+            _count -= watchers.CloseWatchersBefore(firstIndex);
+            if (watchers.IsEmpty)
+            {
+                _watchersByPath.Remove(watchers.Path);
+            }
+        }
+    }
+
+    private void Notify(WatcherList watchers, StoreEvent published, bool recursiveOnly)
+    {
+        _count -= watchers.Notify(published, recursiveOnly);
+        if (watchers.IsEmpty)
+        {
+            _watchersByPath.Remove(watchers.Path);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Netcd.Store.V2.Events;
+
+namespace Netcd.Store.V2.Watching;
+
+/// <summary>A watched path and its active watchers, in registration order. Guarded by the hub's lock.</summary>
+internal sealed class WatcherList(KeyPath path)
+{
+    private V2Watcher? _first;
+    private V2Watcher? _last;
+
+    public KeyPath Path { get; } = path;
+
+    public bool IsEmpty => _first is null;
+
+    public void Add(V2Watcher watcher)
+    {
+        watcher.Owner = this;
+        watcher.Previous = _last;
+        if (_last is null)
+        {
+            _first = watcher;
+        }
+        else
+        {
+            _last.Next = watcher;
+        }
+
+        _last = watcher;
+    }
+
+    public void Remove(V2Watcher watcher)
+    {
+        if (watcher.Previous is null)
+        {
+            _first = watcher.Next;
+        }
+        else
+        {
+            watcher.Previous.Next = watcher.Next;
+        }
+
+        if (watcher.Next is null)
+        {
+            _last = watcher.Previous;
+        }
+        else
+        {
+            watcher.Next.Previous = watcher.Previous;
+        }
+
+        (watcher.Owner, watcher.Previous, watcher.Next) = (null, null, null);
+    }
+
+    /// <summary>Closes the watchers that need events before <paramref name="firstIndex"/> and returns their number.</summary>
+    public int CloseWatchersBefore(ulong firstIndex)
+    {
+        var closed = 0;
+        for (var watcher = _first; watcher is not null;)
+        {
+            var next = watcher.Next;
+            if (watcher.Request.SinceIndex < firstIndex)
+            {
+                Remove(watcher);
+                watcher.Close(overflowed: true);
+                closed++;
+            }
+
+            watcher = next;
+        }
+
+        return closed;
+    }
+
+    /// <summary>Notifies the matching watchers, removes those that are finished, and returns the number removed.</summary>
+    /// <param name="storeEvent">The event.</param>
+    /// <param name="recursiveOnly">The event is for a descendant, so only recursive watchers match.</param>
+    public int Notify(StoreEvent storeEvent, bool recursiveOnly)
+    {
+        var dropped = 0;
+        for (var watcher = _first; watcher is not null;)
+        {
+            var next = watcher.Next;
+            var matches = watcher.Request.Recursive || !recursiveOnly;
+            if (matches && storeEvent.Index >= watcher.Request.SinceIndex && !watcher.Offer(storeEvent))
+            {
+                Remove(watcher);
+                dropped++;
+            }
+
+            watcher = next;
+        }
+
+        return dropped;
+    }
+}

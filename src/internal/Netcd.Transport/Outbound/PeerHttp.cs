@@ -1,0 +1,163 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using Netcd.SharedSource;
+
+namespace Netcd.Transport.Outbound;
+
+/// <summary>Sends HTTP/1.1 requests to peers. Thread-safe.</summary>
+/// <remarks>All peer connections are created here, so that they are configured the same way.</remarks>
+public sealed class PeerHttp : IDisposable
+{
+    private const int KeepAliveSeconds = 30;
+
+    /// <summary>etcd closes a peer connection after 5 s of idleness, so stop reusing a connection before that.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(4);
+
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly TimeSpan _dialTimeout;
+    private readonly TimeProvider _time;
+    private readonly IPeerTls? _tls;
+
+    /// <summary>Created on first use: a single-member cluster sends no requests and starts faster without it.</summary>
+    private readonly Lazy<HttpMessageInvoker> _client;
+
+    /// <param name="dialTimeout">The connect timeout; infinite for no limit.</param>
+    /// <param name="time">The clock for timeouts.</param>
+    /// <param name="tls">The TLS settings for https peer URLs.</param>
+    /// <remarks>Without <paramref name="tls"/>, https peers are validated against the system's trust store.</remarks>
+    public PeerHttp(TimeSpan dialTimeout, TimeProvider time, IPeerTls? tls)
+    {
+        (_dialTimeout, _time, _tls) = (dialTimeout, time, tls);
+        _client = new(CreateClient);
+    }
+
+    /// <summary>
+    /// Whether a request failed for a reason outside this process. If so, returns etcd's text for it. Anything else is a bug.
+    /// </summary>
+    public static bool IsPeerError(Exception exception, Uri url, [NotNullWhen(true)] out string? reason)
+    {
+        reason = PeerFailures.IsPeerError(exception) ? PeerFailures.Classify(exception, url).Reason : null;
+        return reason is not null;
+    }
+
+    /// <summary>Creates a request for a path at a member's peer URL, which may name a Unix socket.</summary>
+    internal static HttpRequestMessage CreateRequest(HttpMethod method, Uri peerUrl, string path) =>
+        UnixSocketUrl.From(peerUrl)?.CreateRequest(method, path) ?? new HttpRequestMessage(method, new Uri(peerUrl, path));
+
+    /// <summary>Sends the request and reads the response headers.</summary>
+    /// <exception cref="HttpRequestException">No response was received.</exception>
+    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        request.Version = HttpVersion.Version11;
+        request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        return _client.Value.SendAsync(request, cancellationToken);
+    }
+
+    public void Dispose() => _client.Value.Dispose(); // Creates the client if necessary, so that no request can start after this.
+
+    private HttpMessageInvoker CreateClient() => new(
+        new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            AutomaticDecompression = DecompressionMethods.None,
+            ActivityHeadersPropagator = null,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1, // Preserves the bytes of forwarded headers.
+            PooledConnectionIdleTimeout = IdleTimeout,
+            ConnectTimeout = Timeout.InfiniteTimeSpan, // ConnectAsync applies its own timeout, on this member's clock.
+            ConnectCallback = ConnectAsync,
+        },
+        disposeHandler: true);
+
+    /// <summary>
+    /// Dials and performs the TLS handshake here, so that each handshake uses the current certificates. The handler uses an SslStream
+    /// as is.
+    /// </summary>
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        context.InitialRequestMessage.Options.TryGetValue(UnixSocketUrl.OptionKey, out var unix);
+        var stream = unix is null ? await DialAsync(context, cancellationToken) : await DialAsync(unix, cancellationToken);
+        var server = unix is null ? context.DnsEndPoint : new DnsEndPoint(unix.Host, port: 0);
+        return context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps && _tls is not null
+            ? await HandshakeAsync(stream, server, _tls, cancellationToken)
+            : stream;
+    }
+
+    private async ValueTask<Stream> HandshakeAsync(
+        Stream stream, DnsEndPoint endPoint, IPeerTls tls, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(HandshakeTimeout, _time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        var handshake = tls.Begin(endPoint.Host);
+        var secure = new SslStream(stream, leaveInnerStreamOpen: false);
+        try
+        {
+            await secure.AuthenticateAsClientAsync(handshake.Options, linked.Token);
+            return secure;
+        }
+        catch (Exception failure)
+        {
+            await secure.DisposeAsync();
+            throw failure switch
+            {
+                OperationCanceledException when deadline.IsCancellationRequested =>
+                    new TimeoutException("tls: handshake timeout"),
+                AuthenticationException or IOException => new PeerTlsException(
+                    PeerTlsFailures.Of(failure, handshake.RejectionReason(), $"{endPoint.Host}:{endPoint.Port}"), failure),
+                _ => failure,
+            };
+        }
+    }
+
+    /// <summary>Needs no timeout: connecting to a Unix socket succeeds or fails at once.</summary>
+    private static async ValueTask<Stream> DialAsync(UnixSocketUrl url, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(url.Path), cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            socket.Dispose();
+            throw new SocketException((int)SocketError.InvalidArgument, "the path is too long for a socket");
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(_dialTimeout, _time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        Socket? socket = null;
+        try
+        {
+            socket = await TcpConnector.ConnectAsync(context.DnsEndPoint, linked.Token);
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
+            SelfConnection.ThrowIfSelfConnected(socket);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+        catch
+        {
+            socket?.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Netcd.SharedSource;
+
+/// <summary>Connects to the first address of a host that accepts (Happy Eyeballs). Both clients and the transport compile this.</summary>
+/// <remarks>
+/// .NET tries one address after another, so a silent one uses up the connect timeout. On Windows that includes <c>localhost</c>: its IPv6
+/// address comes first, a member binds only IPv4, and the refusal takes 2 s.
+/// </remarks>
+internal static class TcpConnector
+{
+    /// <summary>How long an attempt runs alone before the next address is tried beside it.</summary>
+    private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Resolves a host and connects to it, with Nagle's algorithm off.</summary>
+    /// <exception cref="SocketException">The host is unknown, or all its addresses failed.</exception>
+    public static async Task<Socket> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken)
+    {
+        // The system's resolver may ignore the token.
+        var addresses = await Dns.GetHostAddressesAsync(host.Host, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var usable = addresses.Where(static address => address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6);
+        return await ConnectAsync([.. usable.Select(address => new IPEndPoint(address, host.Port))], cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Starts the attempts in order, and returns the first connection.</summary>
+    /// <exception cref="SocketException">All attempts failed. It is the failure of the last one to end.</exception>
+    public static async Task<Socket> ConnectAsync(IPEndPoint[] addresses, CancellationToken cancellationToken)
+    {
+        if (addresses.Length == 0)
+        {
+            throw new SocketException((int)SocketError.NoData);
+        }
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var attempts = new List<Task<Socket>>();
+        try
+        {
+            for (var started = 0; ;)
+            {
+                if (started < addresses.Length)
+                {
+                    attempts.Add(AttemptAsync(addresses[started++], stop.Token));
+                }
+
+                Task[] awaited = started < addresses.Length ? [.. attempts, Task.Delay(AttemptDelay, stop.Token)] : [.. attempts];
+                var ended = await Task.WhenAny(awaited).ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested();
+                if (ended is Task<Socket> attempt && attempts.Remove(attempt))
+                {
+                    try
+                    {
+                        return await attempt.ConfigureAwait(false);
+                    }
+                    catch (SocketException) when (attempts.Count > 0 || started < addresses.Length)
+                    {
+                    }
+                }
+            }
+        }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            foreach (var loser in attempts)
+            {
+                await CloseAsync(loser).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static async Task<Socket> AttemptAsync(IPEndPoint address, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(address, cancellationToken).ConfigureAwait(false);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task CloseAsync(Task<Socket> attempt)
+    {
+        try
+        {
+            (await attempt.ConfigureAwait(false)).Dispose();
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Grpc.Core;
+using Netcd.Api.V3.Auth;
+using Netcd.Api.V3.Messages;
+using Netcd.Raft.Messages;
+using Netcd.Server.Tests.Cluster;
+using Netcd.Simulation.Clients.V3;
+using Netcd.Wire;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Tests.Auth;
+
+/// <summary>Tests that nothing is written with a password, or a token of it, after it was changed.</summary>
+public sealed class OldPasswordTests : IAsyncLifetime
+{
+    private const string LoginFailed = "etcdserver: authentication failed, invalid user ID or password";
+    private const string InvalidToken = "etcdserver: invalid auth token";
+
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
+    private static readonly AuthenticateRequest Login = new() { Name = "root", Password = "old" };
+    private static readonly AuthUserChangePasswordRequest Change = new() { Name = "root", Password = "new" };
+
+    private RunningCluster _cluster = null!; // Bootstrapped before each test.
+    private Member _leader = null!;
+    private InProcessV3Api _root = null!;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
+        _leader = await _cluster.LeaderAsync();
+        _root = new InProcessV3Api(_leader, user: "root");
+        foreach (var request in (IMessage[])
+        [
+            new LeaseGrantRequest { ID = 1, TTL = 600 }, new PutRequest { Key = Key, Lease = 1 },
+            new AuthUserAddRequest { Name = "root", Password = "old" }, new AuthUserGrantRoleRequest { User = "root", Role = "root" },
+            new AuthEnableRequest(),
+        ])
+        {
+            Assert.Equal("OK", await CallAsync(_root, request, token: ""));
+        }
+    }
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Theory]
+    [InlineData("simple", InvalidToken)]
+    [InlineData("Basic cm9vdDpvbGQ=", LoginFailed)]
+    [InlineData("jwt", "etcdserver: revision of auth store is old")]
+    public async Task A_member_that_lags_writes_nothing_with_old_credentials(string kind, string refusal)
+    {
+        var follower = _cluster.Members.First(member => member != _leader);
+        var jwtKey = kind == "jwt" ? new JwtKey("HS256", RandomNumberGenerator.GetBytes(32)) : null;
+        var api = new InProcessV3Api(follower, user: null, InProcessV3Api.Options with { JwtKey = jwtKey });
+        var token = (await api.CallAsync<AuthenticateResponse>(Login, CancellationToken.None)).Token; // Also caches the password.
+        token = kind.StartsWith("Basic", StringComparison.Ordinal) ? kind : token;
+        _cluster.Network.ShouldDrop = message => message.To == follower.Id && message.Type == MessageType.Append;
+        Assert.Equal("OK", await CallAsync(_root, Change, token: ""));
+
+        // As in etcd, root's JWT revokes leases until it expires.
+        IMessage[] ofLeases = jwtKey is null ? [new LeaseRevokeRequest { ID = 1 }, new LeaseGrantRequest { TTL = 60 }] : [];
+        IMessage[] writes = [new PutRequest { Key = Key }, new LockRequest { Name = Key, Lease = 1 }, .. ofLeases];
+        var calls = Task.WhenAll(writes.Select(write => CallAsync(api, write, token)));
+        await HealAsync(follower);
+
+        Assert.All(await calls, status => Assert.Equal(refusal, status));
+        Assert.Equal((2, 1), (_leader.V3.Store.CurrentRevision, _leader.V3.Store.Leases.Count));
+    }
+
+    /// <summary>An etcd that applies the entry of that login accepts its token, so the client must not learn it.</summary>
+    [Fact]
+    public async Task A_login_that_a_new_password_overtakes_fails()
+    {
+        var changing = await ProposeWithoutCommitAsync(Change, EntryKind.UserChangePassword);
+        var loggingIn = await ProposeWithoutCommitAsync(Login, EntryKind.Authenticate);
+        await HealAsync(_leader);
+
+        Assert.Equal(("OK", LoginFailed), (await changing, await loggingIn));
+    }
+
+    private static async Task<string> CallAsync(InProcessV3Api api, IMessage request, string token) =>
+        await Record.ExceptionAsync(() => api.CallAsync<IMessage>(request, token, CancellationToken.None)) is { } failure
+            ? Assert.IsType<RpcException>(failure).Status.Detail
+            : "OK";
+
+    private async Task<Task<string>> ProposeWithoutCommitAsync(IMessage request, EntryKind kind)
+    {
+        var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _cluster.Network.ShouldDrop = message =>
+        {
+            if (message.Entries.Any(entry => message.Type == MessageType.Append && EntryEnvelope.Decode(entry.Data).Kind == kind))
+            {
+                sent.TrySetResult();
+            }
+
+            return message.Type == MessageType.AppendResponse;
+        };
+        var call = CallAsync(_root, request, token: "");
+        await Task.WhenAny(sent.Task, call);
+        return call;
+    }
+
+    private async Task HealAsync(Member member)
+    {
+        await _cluster.SettleAsync();
+        var applied = member.Progress.AppliedIndex;
+        _cluster.Network.ShouldDrop = static _ => false;
+        await _cluster.TickUntilAsync(() => member.Progress.AppliedIndex > applied, "the lost entries");
+    }
+}

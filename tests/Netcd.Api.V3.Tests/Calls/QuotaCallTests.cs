@@ -1,0 +1,209 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Netcd.Api.V3.Messages;
+using Netcd.Server.Memory;
+using Netcd.Server.Options;
+using Netcd.Server.Tests.Cluster;
+using Netcd.Simulation.Clients.V3;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Tests.Calls;
+
+public sealed class QuotaCallTests : IAsyncLifetime
+{
+    private const string NoSpace = "etcdserver: mvcc: database space exceeded";
+    private const long MiB = MemoryBudget.MiB;
+
+    /// <summary>A default quota of 2 MiB, and 4 MiB of memory for the store.</summary>
+    private static readonly MemoryBudget Small = new(38 * MiB);
+
+    private RunningCluster _cluster = null!; // Founded by each test.
+    private Member _leader = null!;
+
+    private InProcessV3Api Calls => new(_leader);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Nested_puts_count_and_do_not_pass_the_alarm()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a");
+
+        Assert.Equal(9, await FillAsync(_ => TxnAsync(Nested(Put("k", 100_000)))));
+        Assert.Equal(["NOSPACE"], _leader.V3.AlarmNames);
+        Assert.Equal(NoSpace, await ResultAsync(TxnAsync(Nested(Put("k", 1)))));
+        Assert.Equal("OK", await ResultAsync(TxnAsync(Nested(new RequestOp { RequestDeleteRange = new() { Key = Key("k") } }))));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-1)] // Without a quota, only the sweep after a compaction makes room.
+    public async Task A_rewritten_key_never_fills_members_that_compact_near_the_quota(long quotaBytes)
+    {
+        await FoundAsync(options => options with { Memory = Small, QuotaBytes = quotaBytes, CompactsNearQuota = true }, "a", "b", "c");
+
+        for (var i = 0; i < 60; i++)
+        {
+            Assert.Equal("OK", await ResultAsync(TxnAsync(Put("k", 200_000))));
+        }
+
+        Assert.Empty(_leader.V3.AlarmNames);
+    }
+
+    [Fact]
+    public async Task A_write_larger_than_the_quota_compacts_nothing()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 500_000, CompactsNearQuota = true }, "a");
+        await ResultAsync(TxnAsync(Put("k", 1)));
+
+        Assert.Equal(NoSpace, await ResultAsync(TxnAsync(Put("k", 600_000))));
+        Assert.Equal(-1, _leader.V3.Store.CompactedRevision);
+    }
+
+    [Fact]
+    public async Task A_kept_value_counts()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a");
+        await ResultAsync(TxnAsync(Put("k", 600_000)));
+
+        Assert.Equal(NoSpace, await ResultAsync(TxnAsync(new RequestOp { RequestPut = new() { Key = Key("k"), IgnoreValue = true } })));
+    }
+
+    [Fact]
+    public async Task Leases_count()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 20_480 + (64 * 10) + 1 }, "a");
+
+        Assert.Equal(10, await FillAsync(_ => Calls.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, default)));
+    }
+
+    [Fact]
+    public async Task A_burst_does_not_overshoot()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 1_000_000 }, "a", "b", "c");
+
+        Task[] burst = [.. Enumerable.Range(0, 50).Select(i => TxnAsync(Put($"k{i}", 100_000)))];
+        await _cluster.TickUntilAsync(() => burst.All(static put => put.IsCompleted), "all responses");
+
+        Assert.Equal(9, burst.Count(static put => put.IsCompletedSuccessfully));
+    }
+
+    [Fact]
+    public async Task Concurrent_requests_that_write_nothing_raise_no_alarm()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = 100_000 }, "a", "b", "c");
+        var request = new TxnRequest { Failure = { Put("k", 50_000) } };
+
+        var all = Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Calls.TxnAsync(request, default)));
+
+        Assert.Equal("OK", await ResultAsync(all));
+        Assert.Empty(_leader.V3.AlarmNames);
+    }
+
+    [Theory]
+    [InlineData(0, 200, 56 * MiB)]
+    [InlineData(0, 7000, 2048 * MiB)]
+    [InlineData(1000 * MiB, 200, 1000 * MiB)]
+    [InlineData(-1, 200, -1)]
+    public async Task Only_the_default_quota_is_lowered(long configured, long memoryMiB, long expected)
+    {
+        await FoundAsync(options => options with { QuotaBytes = configured, Memory = new(memoryMiB * MiB) }, "a");
+
+        Assert.Equal(expected, _leader.V3.Quota.Bytes);
+    }
+
+    [Fact]
+    public async Task A_member_keeps_serving_what_it_holds_and_restarts_under_the_alarm_add_no_room()
+    {
+        await FoundAsync(static options => options, "a");
+        for (var i = 0; i < 25; i++)
+        {
+            await ResultAsync(TxnAsync(Put($"k{i}", 100_000)));
+        }
+
+        await RestartAsync();
+        Assert.Equal(6, await FillAsync(i => TxnAsync(Put($"l{i}", 100_000))));
+        await RestartAsync();
+
+        Assert.Equal(_leader.V3.Store.ReadSize().Bytes, _leader.V3.Quota.Bytes);
+
+        async Task RestartAsync()
+        {
+            await _cluster.StopAsync("a");
+            await _cluster.StartAsync("a", static options => options with { Memory = Small });
+            _leader = await _cluster.LeaderAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Memory_limits_a_store_without_a_quota()
+    {
+        await FoundAsync(static options => options with { QuotaBytes = -1, Memory = Small }, "a");
+
+        Assert.InRange(await FillAsync(i => TxnAsync(Put($"k{i}", 50_000))), 70, 83);
+    }
+
+    [Fact]
+    public async Task A_follower_with_little_memory_raises_the_alarm()
+    {
+        await FoundAsync(static options => options, "a", "b", "c");
+        var name = _cluster["a"] == _leader ? "b" : "a";
+        await _cluster.StopAsync(name);
+        var small = await _cluster.StartAsync(name, static options => options with { Memory = Small });
+
+        await FillAsync(async i =>
+        {
+            await TxnAsync(Put($"k{i}", 200_000));
+            await Task.Delay(TimeSpan.FromMilliseconds(100), _cluster.Clock);
+        });
+
+        Assert.Equal(small.Id.Value, Assert.Single(_leader.V3.Store.Alarms.List(Mvcc.Alarms.AlarmKind.NoSpace)).Member);
+    }
+
+    private static ByteString Key(string key) => ByteString.CopyFromUtf8(key);
+
+    private static RequestOp Put(string key, int bytes) =>
+        new() { RequestPut = new PutRequest { Key = Key(key), Value = ByteString.CopyFrom(new byte[bytes]) } };
+
+    private static RequestOp Nested(RequestOp operation) => new() { RequestTxn = new TxnRequest { Success = { operation } } };
+
+    private async Task FoundAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)
+    {
+        _cluster = await RunningCluster.BootstrapAsync(options => adapt(options with { ServesV3 = true }), names);
+        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _leader = await _cluster.LeaderAsync();
+    }
+
+    private async Task TxnAsync(RequestOp operation) => await Calls.TxnAsync(new TxnRequest { Success = { operation } }, default);
+
+    /// <summary>Returns how many writes succeed before NOSPACE.</summary>
+    private async Task<int> FillAsync(Func<int, Task> write)
+    {
+        for (var count = 0; count < 200; count++)
+        {
+            if (await ResultAsync(write(count)) is not "OK" and var error)
+            {
+                Assert.Equal(NoSpace, error);
+                return count;
+            }
+        }
+
+        throw new InvalidOperationException("No write was rejected.");
+    }
+
+    private async Task<string> ResultAsync(Task call)
+    {
+        await _cluster.TickUntilAsync(() => call.IsCompleted, "a response");
+        try
+        {
+            await call;
+            return "OK";
+        }
+        catch (RpcException rejected)
+        {
+            return rejected.Status.Detail;
+        }
+    }
+}

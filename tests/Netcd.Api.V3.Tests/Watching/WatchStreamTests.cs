@@ -1,0 +1,203 @@
+using System.Threading.Channels;
+using Google.Protobuf;
+using Netcd.Api.V3.Messages;
+using Netcd.Server.Options;
+using Netcd.Server.Tests;
+using Netcd.Simulation.Clients.V3;
+using Netcd.TestKit.Files;
+
+namespace Netcd.Api.V3.Tests.Watching;
+
+/// <summary>The watch stream pauses after each response, so a test controls what is written between two responses.</summary>
+public sealed class WatchStreamTests : IAsyncLifetime
+{
+    private const int ResponsesMax = 200;
+
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly Channel<WatchRequest> _requests = Channel.CreateUnbounded<WatchRequest>();
+    private RunningMember _running = null!; // Started before each test.
+    private InProcessV3Api _calls = null!;
+
+    public async Task InitializeAsync()
+    {
+        _running = await RunningMember.StartAsync(
+            new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
+        _calls = new InProcessV3Api(_running.Member);
+    }
+
+    public async Task DisposeAsync() => await _running.DisposeAsync();
+
+    /// <summary>Progress is reported only when no watch is behind, so a progress response shows that the watch has caught up.</summary>
+    [Fact]
+    public async Task A_watch_far_behind_catches_up_without_gaps_during_continuous_writes()
+    {
+        await PutAsync("a", count: 30);
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 1, StartRevision = 2 });
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
+        RequestProgress();
+
+        // Each live event triggers a put, so each round adds more revisions than one history read returns.
+        var responses = await ReadUntilAsync(IsProgress, response => PutAsync(
+            "a", response.WatchId != 2 ? 0 : response.Created ? InProcessV3Api.Options.WatchBatchRevisionsMax + 1 : 1));
+
+        var received = RevisionsOf(responses, id: 1);
+        Assert.Equal(Enumerable.Range(2, received.Length).Select(static revision => (long)revision), received);
+        Assert.True(IsProgress(responses[^1]));
+        Assert.Equal(responses[^1].Header.Revision, received[^1]);
+        Assert.Equal(received[^1], RevisionsOf(responses, id: 2)[^1]);
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(30, false)] // Overflows its queue.
+    public async Task A_slow_stream_misses_no_events(int puts, bool compacts)
+    {
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 2 });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(IsProgress, async response =>
+        {
+            if (response is { Created: true, WatchId: 2 })
+            {
+                await PutAsync("a", puts);
+                await PutAsync("other", count: 30);
+                await _calls.CompactAsync(new CompactionRequest { Revision = compacts ? puts + 30 : 1 }, CancellationToken.None);
+            }
+        });
+
+        Assert.DoesNotContain(responses, static response => response.Canceled);
+        Assert.Equal(Enumerable.Range(2, puts).Select(static revision => (long)revision), RevisionsOf(responses, id: 2));
+    }
+
+    [Fact]
+    public async Task An_idle_watch_gets_progress_notifications_during_continuous_writes()
+    {
+        Create(new WatchCreateRequest { Key = Text("busy"), WatchId = 1 });
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 2, ProgressNotify = true });
+
+        var responses = await ReadUntilAsync(IsProgress, async response =>
+        {
+            await PutAsync("busy", count: 1);
+            if (response is { Created: true, WatchId: 2 })
+            {
+                _running.Clock.Advance(InProcessV3Api.Options.ProgressInterval);
+                await _running.Member.DrainInboxAsync();
+            }
+        });
+
+        Assert.Equal(2, responses[^1].WatchId);
+    }
+
+    [Fact]
+    public async Task No_progress_is_reported_before_the_start_revision_of_a_watch()
+    {
+        await PutAsync("a", count: 1);
+        Create(new WatchCreateRequest { Key = Text("later"), WatchId = 1, StartRevision = 100, ProgressNotify = true });
+        Create(new WatchCreateRequest { Key = Text("quiet"), WatchId = 2, ProgressNotify = true });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(IsProgress, async _ =>
+        {
+            _running.Clock.Advance(InProcessV3Api.Options.ProgressInterval);
+            await _running.Member.DrainInboxAsync();
+        });
+
+        Assert.Equal(2, responses[^1].WatchId);
+    }
+
+    [Fact]
+    public async Task A_live_watch_does_not_wait_until_all_others_have_read_their_history()
+    {
+        await PutAsync("a", count: 1);
+        Create(new WatchCreateRequest { Key = Text("live"), WatchId = 9 });
+        for (var id = 1; id <= 5; id++)
+        {
+            Create(new WatchCreateRequest { Key = Text("a"), WatchId = id, StartRevision = 2 });
+        }
+
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(
+            IsProgress, response => PutAsync("live", count: response is { Created: false, WatchId: 1 } ? 1 : 0));
+
+        Assert.Equal(
+            [1, 2, 9, 3, 4, 5], responses.Where(static response => response.Events.Count > 0).Select(static response => response.WatchId));
+    }
+
+    [Fact]
+    public async Task Progress_is_reported_even_if_the_queue_keeps_overflowing()
+    {
+        for (var id = 1; id <= 5; id++)
+        {
+            Create(new WatchCreateRequest { Key = Text($"{id}"), WatchId = id });
+        }
+
+        RequestProgress();
+        var large = new PutRequest { Key = Text("1"), Value = ByteString.CopyFrom(new byte[InProcessV3Api.Options.WatchQueueBytesMax]) };
+
+        var responses = await ReadUntilAsync(
+            IsProgress, response => response.WatchId == 1 ? _calls.PutAsync(large, CancellationToken.None) : Task.CompletedTask);
+
+        Assert.True(IsProgress(responses[^1]));
+        Assert.Equal(RevisionsOf(responses, id: 1)[^1], responses[^1].Header.Revision);
+    }
+
+    [Fact]
+    public async Task Watches_over_the_limit_are_rejected_and_canceling_one_does_not_affect_others()
+    {
+        for (var id = 1; id <= InProcessV3Api.Options.WatchesPerStreamMax + 1; id++)
+        {
+            Create(new WatchCreateRequest { Key = Text("a"), RangeEnd = Text(id % 2 == 0 ? "b" : ""), WatchId = id });
+        }
+
+        foreach (var id in (int[])[1, 2, 7, 8])
+        {
+            _requests.Writer.TryWrite(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } });
+        }
+
+        Create(new WatchCreateRequest { Key = Text("a"), WatchId = 10 });
+        RequestProgress();
+
+        var responses = await ReadUntilAsync(
+            IsProgress, response => PutAsync("a", count: response is { Created: true, WatchId: 10 } ? 1 : 0));
+
+        Assert.Single(responses, static response => response.CancelReason == "mvcc: too many watchers on the WatchStream (limit 8)");
+        Assert.Equal([3, 4, 5, 6, 10],
+            responses.Where(static response => response.Events.Count > 0).Select(static response => response.WatchId).Order());
+    }
+
+    private static bool IsProgress(WatchResponse response) => response is { Created: false, Canceled: false, Events.Count: 0 };
+
+    private static long[] RevisionsOf(List<WatchResponse> responses, long id) =>
+        [.. responses.Where(response => response.WatchId == id).SelectMany(static response => response.Events).Select(
+            static watchEvent => watchEvent.Kv.ModRevision)];
+
+    private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
+
+    private void Create(WatchCreateRequest request) => _requests.Writer.TryWrite(new WatchRequest { CreateRequest = request });
+
+    private void RequestProgress() => _requests.Writer.TryWrite(new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+
+    private async Task PutAsync(string key, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            await _calls.PutAsync(new PutRequest { Key = Text(key) }, CancellationToken.None);
+        }
+    }
+
+    private async Task<List<WatchResponse>> ReadUntilAsync(Func<WatchResponse, bool> isLast, Func<WatchResponse, Task> afterEachAsync)
+    {
+        var responses = new List<WatchResponse>();
+        var stream = _calls.Watch(response =>
+        {
+            responses.Add(response);
+            return isLast(response) || responses.Count == ResponsesMax ? throw new EndOfStreamException() : afterEachAsync(response);
+        });
+        await Assert.ThrowsAsync<EndOfStreamException>(
+            () => stream.RunAsync(_requests.Reader, CancellationToken.None).WaitAsync(TestTimeout));
+        return responses;
+    }
+}

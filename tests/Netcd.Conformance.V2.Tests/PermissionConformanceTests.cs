@@ -1,0 +1,20 @@
+using Netcd.Conformance.V2.Tests.Running;
+
+namespace Netcd.Conformance.V2.Tests;
+
+public sealed class PermissionConformanceTests
+{
+    [Fact]
+    public async Task Responses_match_etcd_for_every_user_and_request()
+    {
+        using var certificates = new PairCertificates(requireClientCerts: true);
+        using var servers = await ServerPair.StartAsync(["--client-cert-auth"], certificates);
+        using var run = new CorpusRun(servers, raftIndexDrifts: true, certificates);
+        foreach (var step in PermissionSteps.All())
+        {
+            await run.RunStepAsync(step);
+        }
+
+        Assert.True(run.Differences.Count == 0, $"{run.Differences.Count} differences:\n\n{string.Join("\n", run.Differences)}");
+    }
+}

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Runtime.Versioning;
+using Netcd.Conformance.V3.Tests.SideBySide;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+using static Netcd.Conformance.V3.Tests.Users.AuthRequests;
+
+namespace Netcd.Conformance.V3.Tests.Clients;
+
+/// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster, also as a user with one prefix.</summary>
+[SupportedOSPlatform("linux")]
+[Trait("Takes", "Long")]
+public sealed class PatroniTests : IAsyncLifetime, IDisposable
+{
+    private const string Setting = "maximum_lag_on_failover";
+    private const int SettingValue = 1_234_567;
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly List<Patroni> _patronis = [];
+    private V3Server[] _members = [];
+
+    public async Task InitializeAsync()
+    {
+        File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_001_001); // The postgres user must traverse it to reach its data.
+        _members = await V3Server.StartClusterAsync(electionMs: 1000, _directory.Child("1"), _directory.Child("2"), _directory.Child("3"));
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        _patronis.ForEach(static patroni => patroni.Dispose());
+        Array.ForEach(_members, static member => member.Dispose());
+        _directory.Dispose();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task PostgreSQL_keeps_its_leader_through_a_netcd_failover_and_switches_over_on_request(bool hasAuth)
+    {
+        await _members[0].RequireAllAsync(hasAuth ? [.. UserWith("patroni", ReadWrite, "/service/", "/service0"), .. EnableAuth()] : []);
+        var clientUrls = _members.Select(static member => member.ClientUrl).ToList();
+        foreach (var name in new[] { "a", "b" })
+        {
+            _patronis.Add(Patroni.Start(name, _directory.Child(name), clientUrls, discoversMembers: !hasAuth));
+        }
+
+        var (leader, replica) = await WaitForRolesAsync();
+
+        var (header, root) = BasicAuth.Header("root:p");
+        var isLeader = await Task.WhenAll(_members.Select(member => member.IsLeaderAsync(new() { { header, root } })));
+        var killedIndex = Array.IndexOf(isLeader, value: true);
+        await _members[killedIndex].KillAsync();
+        await ChangeSettingAsync(leader);
+        var killed = _members[killedIndex];
+        _members[killedIndex] = await killed.RestartAsync();
+        killed.Dispose();
+
+        Assert.Contains($"\"{Setting}\":{SettingValue}", await ReadAsync(_members[killedIndex], "config"), StringComparison.Ordinal);
+        Assert.Equal(1, await leader.TimelineAsync());
+
+        var response = await leader.SendAsync(
+            HttpMethod.Post, "switchover", $$"""{"leader":"{{leader.Name}}","candidate":"{{replica.Name}}"}""");
+        Assert.True(response.Status == HttpStatusCode.OK, $"{response}\n{Logs()}");
+        Assert.Equal($"{replica.Name}\n", await ReadAsync(_members[killedIndex], "leader"));
+    }
+
+    private async Task<(Patroni Leader, Patroni Replica)> WaitForRolesAsync()
+    {
+        var roles = await Poll.UntilAsync(
+            "one PostgreSQL leads and the other follows",
+            async () =>
+            {
+                foreach (var (one, other) in new[] { (_patronis[0], _patronis[1]), (_patronis[1], _patronis[0]) })
+                {
+                    if (await one.HasRoleAsync("leader") && await other.HasRoleAsync("replica"))
+                    {
+                        return Tuple.Create(one, other);
+                    }
+                }
+
+                return null;
+            },
+            explain: Logs,
+            deadline: 4 * Poll.Deadline);
+        return (roles.Item1, roles.Item2);
+    }
+
+    /// <summary>Changes a setting through Patroni and waits until it is written to netcd.</summary>
+    private async Task ChangeSettingAsync(Patroni patroni) => await Poll.UntilAsync(
+        "Patroni has written a setting",
+        async () =>
+        {
+            var response = await patroni.SendAsync(HttpMethod.Patch, "config", $$"""{"{{Setting}}":{{SettingValue}}}""");
+            return response.Status == HttpStatusCode.OK ? "done" : null;
+        },
+        explain: Logs);
+
+    private static async Task<string> ReadAsync(V3Server server, string name)
+    {
+        var read = await ChildProcess.RunAsync(
+            "/usr/bin/etcdctl",
+            [
+                "--endpoints", server.ClientUrl, "--dial-timeout=30s", "--command-timeout=30s", "--user", "patroni:p",
+                "get", "--print-value-only", $"/service/{Patroni.Cluster}/{name}",
+            ],
+            new Dictionary<string, string> { ["ETCDCTL_API"] = "3" });
+        Assert.True(read.Status == 0, read.Errors);
+        return read.Output;
+    }
+
+    private string Logs() => string.Join('\n', _patronis.Select(static patroni => patroni.Log));
+}

@@ -8,6 +8,10 @@ internal sealed class OutputFile : IDisposable
 {
     public const string PartSuffix = ".part";
 
+    // On Unix, the HResult of an IOException is the errno.
+    private const int Busy = 16;
+    private const int ReadOnlyFileSystem = 30;
+
     private readonly string? _path; // Null for a pipe or a device, which must not be replaced.
 
     private OutputFile(FileStream stream, string? path) => (Stream, _path) = (stream, path);
@@ -29,9 +33,17 @@ internal sealed class OutputFile : IDisposable
         return new OutputFile(SystemFiles.Current.Create(part, isPrivate: true, isExclusive: true), path);
     }
 
-    /// <summary>Like <see cref="Create"/>, but follows a symbolic link, and writes directly to a pipe or a device.</summary>
+    /// <summary>
+    /// Like <see cref="Create"/>, but follows a symbolic link. Writes directly to a pipe, a device, an open descriptor, and a file whose
+    /// directory is not writable.
+    /// </summary>
     public static OutputFile Open(string path)
     {
+        if (path is "/dev/stdout" or "/dev/stderr" || path.StartsWith("/dev/fd/", StringComparison.Ordinal))
+        {
+            return new OutputFile(Overwrite(path), path: null);
+        }
+
         try
         {
             var existing = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
@@ -48,7 +60,16 @@ internal sealed class OutputFile : IDisposable
         }
 
         var file = new FileInfo(path);
-        return Create(file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path);
+        var target = file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path;
+        try
+        {
+            return Create(target);
+        }
+        catch (Exception denied) when (denied is UnauthorizedAccessException or IOException { HResult: ReadOnlyFileSystem }
+            && File.Exists(target) && !Path.Exists(target + PartSuffix))
+        {
+            return new OutputFile(Overwrite(target), path: null);
+        }
     }
 
     /// <summary>Gives the file its name. Durable on return.</summary>
@@ -58,7 +79,7 @@ internal sealed class OutputFile : IDisposable
         {
             SystemFiles.Current.Sync(Stream.SafeFileHandle);
             Stream.Dispose();
-            SystemFiles.Current.Rename(_path + PartSuffix, _path);
+            Replace(_path);
             new PhysicalFileSystem().SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(_path)) ?? "/");
         }
     }
@@ -69,6 +90,24 @@ internal sealed class OutputFile : IDisposable
         if (_path is not null)
         {
             File.Delete(_path + PartSuffix);
+        }
+    }
+
+    private static FileStream Overwrite(string path) => new(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+
+    private static void Replace(string path)
+    {
+        try
+        {
+            SystemFiles.Current.Rename(path + PartSuffix, path);
+        }
+        catch (IOException failure) when (failure.HResult == Busy)
+        {
+            // The file is a mount point, as with a container's volume of one file.
+            using var complete = File.OpenRead(path + PartSuffix);
+            using var mounted = Overwrite(path);
+            complete.CopyTo(mounted);
+            mounted.Flush(flushToDisk: true);
         }
     }
 

@@ -10,6 +10,7 @@ public sealed class EtcdReleaseMarkers
 {
     private const string Prefix = "etcd";
     private const string ChangesPrefix = "member-changes-by-release-";
+    private const string EmptyKeysPrefix = "empty-keys-ignored-";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -44,16 +45,16 @@ public sealed class EtcdReleaseMarkers
     }
 
     /// <summary>Reads the index from which membership changes follow the release too; null if none do.</summary>
-    public ulong? ReadChangesFrom() => _fileSystem.List(_directory)
-        .Select(static name => name.StartsWith(ChangesPrefix, StringComparison.Ordinal)
-            && ulong.TryParse(name[ChangesPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var from)
-                ? from
-                : (ulong?)null)
-        .Min();
+    public ulong? ReadChangesFrom() => ReadIndex(ChangesPrefix);
 
     /// <summary>Records the index from which membership changes follow the release too. Durable on return.</summary>
-    public void SetChangesFrom(ulong from) =>
-        new MarkerFile(_fileSystem, _directory, string.Create(CultureInfo.InvariantCulture, $"{ChangesPrefix}{from}")).Set(value: true);
+    public void SetChangesFrom(ulong from) => SetIndex(ChangesPrefix, from);
+
+    /// <summary>Reads the index from which a permission with an empty key allows nothing when an entry is applied, or null.</summary>
+    public ulong? ReadEmptyKeysIgnoredFrom() => ReadIndex(EmptyKeysPrefix);
+
+    /// <summary>Records that index. Durable on return.</summary>
+    public void SetEmptyKeysIgnoredFrom(ulong from) => SetIndex(EmptyKeysPrefix, from);
 
     /// <summary>Adds a marker, and removes those that it supersedes. Durable on return.</summary>
     public void Add(ulong from, Version release)
@@ -65,6 +66,16 @@ public sealed class EtcdReleaseMarkers
 
         Marker(from, release).Set(value: true);
     }
+
+    private ulong? ReadIndex(string prefix) => _fileSystem.List(_directory)
+        .Select(name => name.StartsWith(prefix, StringComparison.Ordinal)
+            && ulong.TryParse(name[prefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var from)
+                ? from
+                : (ulong?)null)
+        .Min();
+
+    private void SetIndex(string prefix, ulong from) =>
+        new MarkerFile(_fileSystem, _directory, string.Create(CultureInfo.InvariantCulture, $"{prefix}{from}")).Set(value: true);
 
     private MarkerFile Marker(ulong from, Version release) =>
         new(_fileSystem, _directory, string.Create(CultureInfo.InvariantCulture, $"{Prefix}-{from}-{release}"));

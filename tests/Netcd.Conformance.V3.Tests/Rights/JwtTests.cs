@@ -64,6 +64,12 @@ public sealed class JwtTests : IDisposable
         await AssertBothAsync(servers, "kv/put", await servers[0].LogInAsync(Alice), KeyA, "OK");
         Assert.Equal(404, (await servers[0].RequestAsync("DELETE", "/v2/members/1", $"Bearer {root}")).Status);
         Assert.Equal(401, (await servers[0].RequestAsync("DELETE", "/v2/members/1", tokens[0])).Status);
+
+        await AssertBothAsync(servers, "auth/user/delete", root, """{"name":"alice"}""", "OK");
+        foreach (var path in (string[])["lease/grant", "cluster/member/list", "maintenance/status"])
+        {
+            Assert.Equal((path, 403), (path, (await servers[0].RequestAsync("POST", $"/v3/{path}", tokens[0], "{}")).Status));
+        }
     }
 
     [Fact]

@@ -32,6 +32,7 @@ public sealed class SelfReportTests : IDisposable
 
             Assert.Equal((0, "Authentication Enabled\n", servesV3), (enabled.ExitCode, enabled.Output, Warns(enabled.Errors)));
             Assert.Equal(servesV3, Warns((await Netcdctl.RunAtAsync(options.ClientUrl, "doctor")).Output));
+            Assert.Equal("", (await Netcdctl.RunAtAsync(options.ClientUrl, "-u", "root:secret", "user", "list")).Errors);
             await first.StopAsync();
             Assert.False(Warns(first.Log));
         }

@@ -96,6 +96,18 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
     }
 
     [Fact]
+    public async Task An_export_to_an_open_descriptor_does_not_replace_its_file()
+    {
+        await Keys.SetAsync("/descriptor/k", "v");
+        await using var open = new FileStream(ExportFile, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
+
+        var result = await Member.RunAsync("export", "/descriptor", $"/dev/fd/{open.SafeFileHandle.DangerousGetHandle()}");
+
+        Assert.Equal((0, new FileInfo(ExportFile).Length), (result.ExitCode, open.Length));
+        Assert.NotEqual(0, open.Length);
+    }
+
+    [Fact]
     public async Task An_import_that_would_double_the_slash_of_every_key_names_the_right_prefix()
     {
         await File.WriteAllTextAsync(ExportFile, """{"/slash/colour": "red"}""");

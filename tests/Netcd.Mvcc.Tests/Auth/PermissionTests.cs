@@ -52,6 +52,12 @@ public sealed class PermissionTests
 
         Assert.Equal(V3Error.PermissionDenied, _auth.Apply("u", Text.Put("a", "1")));
         Assert.Equal(V3Error.PermissionDenied, _auth.Apply("u", new RangeRequest(Text.Range("\0", "b"))));
+
+        var replayed = new MvccCommandApplier(_auth.Store, leaseTtlSecondsMin: 2).Apply(
+            new V3Command.Keys(Text.Put("a", "1")) { Caller = new("u", _auth.Store.Auth.Revision) },
+            hasWaiter: true,
+            ApplyRules.HonorsEmptyKeys);
+        Assert.Equal(end != "", replayed is V3Result.Put); // What netcd 0.1.0 has applied stays applied.
     }
 
     [Fact]

@@ -93,6 +93,11 @@ internal sealed class DataCopy
     {
         using var directory = DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance);
         directory.Create(identity);
+        if (_v3Entries.Length > 0)
+        {
+            directory.EtcdReleases.SetEmptyKeysIgnoredFrom(from: 0); // The entries name their own rules.
+        }
+
         directory.MarkSnapshot(_snapshot.Id);
         directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
         using var progress = new ProgressLine(console, _v3Entries.Length);

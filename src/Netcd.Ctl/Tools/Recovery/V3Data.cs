@@ -40,7 +40,7 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
             {
                 var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
                 using var stored = found;
-                return use(member.Content, withoutV3 ? None : Of(member.Content, stored, reader.Backend));
+                return use(member.Content, withoutV3 ? None : Of(member, stored, reader));
             }
             catch (BackendChangedException) when (attempt < AttemptsMax)
             {
@@ -57,11 +57,15 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
         return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, entries) : null;
     }
 
-    private static V3Data Of(RecoveredState content, StoredV3Data? stored, string path)
+    private static V3Data Of(StoredMember member, StoredV3Data? stored, DirectoryReader reader)
     {
-        Entry[] entries = [.. content.Entries.Where(entry => entry.Index > (stored?.Index ?? 0) && IsV3(entry) && !IsOfOldCluster(entry))];
+        var content = member.Content;
+        var entries = PortableEntries.Of(
+            [.. content.Entries.Where(entry => entry.Index > (stored?.Index ?? 0) && IsV3(entry) && !IsOfOldCluster(entry))],
+            reader.EtcdReleases,
+            member.IsFromEtcd);
         var createsData = entries.Any(static entry => UnservedV3Request.CreatesStoreData(EntryEnvelope.Decode(entry.Data)));
-        return stored is null && createsData && content.Snapshot is not null ? throw DataDirectoryException.BackendLost(path)
+        return stored is null && createsData && content.Snapshot is not null ? throw DataDirectoryException.BackendLost(reader.Backend)
             : stored?.Buckets.Count > 0 || createsData ? new V3Data(stored?.Buckets ?? [], entries) { Index = stored?.Index ?? 0 }
             : None;
     }

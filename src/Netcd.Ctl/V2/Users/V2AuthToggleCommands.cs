@@ -31,7 +31,8 @@ internal static class V2AuthToggleCommands
         });
     }
 
-    private static async Task<bool> IsV3OpenAsync(NetcdClient client, CancellationToken timeout)
+    /// <summary>Whether a netcd says that it serves v3 without authentication.</summary>
+    public static async Task<bool> IsV3OpenAsync(NetcdClient client, CancellationToken timeout)
     {
         try
         {
@@ -40,7 +41,7 @@ internal static class V2AuthToggleCommands
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            return false; // Authentication is on, so the command must not fail.
+            return false; // It only decides a message, so the command must not fail.
         }
     }
 }

@@ -36,7 +36,8 @@ internal static class V3UserHint
         }
         catch (NetcdV3Exception)
         {
-            return "users and requires a login";
+            // While only v2 authentication is on, a netcd shows v3's users to v2's root alone.
+            return await V2AuthToggleCommands.IsV3OpenAsync(cluster.Client, cluster.TimeoutToken) ? null : "users and requires a login";
         }
     }
 }

@@ -45,7 +45,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
         VerifyJwt(call) is { } principal ? principal.VerifiedAt(member.V3.Store.Auth)
         : await IdentifyAsync(call, isV3User: true) is { } user ? new Principal(user.Name) { PasswordHash = user.PasswordHash }
         : options.ClientCertAuth && call.Origin is { IsRelayed: false, IgnoresCertificate: false, CommonNames: [var name, ..] }
-            ? new Principal(name).VerifiedAt(member.V3.Store.Auth)
+            ? new Principal(name) { IsByCertificate = true }.VerifiedAt(member.V3.Store.Auth)
         : null;
 
     /// <summary>Identifies a v2 user. Returns null for a caller without credentials.</summary>

@@ -115,7 +115,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         }
 
         call.Identity = call.Principal?.At(auth) ?? default;
-        return check(new V3Authorizer(auth, _store.Leases, call.Identity));
+        return check(new V3Authorizer(auth, _store.Leases, call.Identity))
+            ?? (call.Principal is { IsByCertificate: false, PasswordHash: null } ? V3Error.PermissionDenied : null); // A deleted user's JWT.
     }
 
     private async ValueTask IdentifyAsync(V3Call call)

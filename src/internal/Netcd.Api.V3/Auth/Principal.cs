@@ -10,6 +10,9 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>The user's password hash when the credentials were verified. Null if there was no such user.</summary>
     public string? PasswordHash { get; init; }
 
+    /// <summary>Whether a certificate proves it. Only then the name need not be a user's.</summary>
+    public bool IsByCertificate { get; init; }
+
     /// <summary>Whether it has a JWT from before the last change of users or roles, which may have been that of its password.</summary>
     public bool HasOldToken { get; private init; }
 

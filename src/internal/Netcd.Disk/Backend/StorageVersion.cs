@@ -8,7 +8,7 @@ public static class StorageVersion
 {
     private static readonly Version NewestKnown = new(3, 7);
 
-    /// <summary>Call it before judging a <c>db</c> or any file of its directory. Passes a file that is missing or unreadable.</summary>
+    /// <summary>Call it before judging a <c>db</c> or any file of its directory. Passes a file that is missing or corrupt.</summary>
     /// <exception cref="UnknownFormatException">The version is newer than those that netcd can read.</exception>
     public static void RequireKnown(IFileSystem fileSystem, string backend)
     {
@@ -37,7 +37,7 @@ public static class StorageVersion
             file.Read(value.Offset, text);
             return Version.TryParse(Encoding.ASCII.GetString(text), out var version) ? new Version(version.Major, version.Minor) : null;
         }
-        catch (Exception failure) when (failure is DataDirectoryException or DiskFailedException)
+        catch (DataDirectoryException)
         {
             return null; // Whoever needs the file reports that.
         }

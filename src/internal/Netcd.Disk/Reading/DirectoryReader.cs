@@ -22,6 +22,9 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <summary>The path of the <c>db</c> file.</summary>
     public string Backend => Path.Combine(_layout.Snapshots, BackendFile.Name);
 
+    /// <inheritdoc cref="DataDirectory.EtcdReleases"/>
+    public EtcdReleaseMarkers EtcdReleases => new(fileSystem, _layout.Member);
+
     /// <summary>The snapshot files, oldest first.</summary>
     public IReadOnlyList<string> SnapshotFiles =>
     [
@@ -41,7 +44,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <exception cref="UnknownFormatException">A newer program wrote the directory.</exception>
     public StoredMember Read()
     {
-        StorageVersion.RequireKnown(fileSystem, Backend);
+        RequireKnownVersion();
         long? tornAt = null;
         for (var attempt = 1; ; attempt++)
         {
@@ -122,7 +125,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <exception cref="SnapshotCorruptException">The file is corrupt.</exception>
     public StoredSnapshot ReadSnapshot(string file)
     {
-        StorageVersion.RequireKnown(fileSystem, Backend);
+        RequireKnownVersion();
         var snapshot = SnapshotFile.Open(fileSystem, file);
         return new StoredSnapshot(file, snapshot.Metadata, () => snapshot.ReadData(fileSystem));
     }
@@ -130,7 +133,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     /// <summary>Reads every WAL record, including superseded ones. An unreadable record ends its segment.</summary>
     public IEnumerable<StoredRecord> ReadRecords()
     {
-        StorageVersion.RequireKnown(fileSystem, Backend);
+        RequireKnownVersion();
         foreach (var path in SegmentFiles)
         {
             using var file = new FrozenSegmentView(fileSystem.Open(path, FileOpenMode.Observe));
@@ -157,6 +160,18 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
             BackendCheckpoint.Read(file, buckets, visit);
             return UsersMarker.IsSet(reader);
         });
+
+    private void RequireKnownVersion()
+    {
+        try
+        {
+            StorageVersion.RequireKnown(fileSystem, Backend);
+        }
+        catch (DiskFailedException)
+        {
+            // The log and the v2 data are readable without the db. Whoever needs it reports that.
+        }
+    }
 
     /// <summary>Runs a function on the backend. Returns the default value if there is no backend.</summary>
     private T? ReadBackend<T>(Func<IFile, BoltReader, T> read)

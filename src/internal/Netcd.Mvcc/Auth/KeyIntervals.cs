@@ -9,8 +9,7 @@ internal sealed class KeyIntervals
 
     public KeyIntervals(IEnumerable<KeyRange> ranges)
     {
-        // Old releases of etcd store a permission with an empty key. That key sorts last there, so the permission allows nothing.
-        foreach (var range in ranges.Where(static range => !range.Key.IsEmpty).OrderBy(static range => range.Key, KeyComparer.Instance))
+        foreach (var range in ranges.OrderBy(static range => range.Key, KeyComparer.Instance))
         {
             byte[]? end = range.IsOpen ? null : range.IsOneKey ? [.. range.Key.Span, 0] : range.End.ToArray();
             if (_intervals is [.., var last] && IsAtMost(range.Key.Span, last.End))

@@ -81,10 +81,16 @@ public sealed class V3AuthState
     private UserPermissions Merge(V3User user)
     {
         V3Permission[] all = [.. user.Roles.SelectMany(role => Roles.GetValueOrDefault(role)?.Permissions ?? [])];
-        return new UserPermissions(user.IsRoot, Allowing(V3PermissionType.Read), Allowing(V3PermissionType.Write));
 
-        KeyIntervals Allowing(V3PermissionType type) =>
-            new(all.Where(granted => granted.Type == type || granted.Type == V3PermissionType.ReadWrite).Select(granted => granted.Keys));
+        // Old releases of etcd store a permission with an empty key. That key sorts last there, so the permission allows nothing.
+        V3Permission[] valid = [.. all.Where(static granted => !granted.Keys.Key.IsEmpty)];
+        return Of(valid) with { WithEmptyKeys = valid.Length < all.Length ? Of(all) : null };
+
+        UserPermissions Of(V3Permission[] some) =>
+            new(user.IsRoot, Allowing(some, V3PermissionType.Read), Allowing(some, V3PermissionType.Write));
+
+        static KeyIntervals Allowing(V3Permission[] some, V3PermissionType type) =>
+            new(some.Where(granted => granted.Type == type || granted.Type == V3PermissionType.ReadWrite).Select(granted => granted.Keys));
     }
 
     private static long SizeOf(V3User? user) => user is null
@@ -96,5 +102,9 @@ public sealed class V3AuthState
         : RecordOverheadBytes + role.Name.Length
             + role.Permissions.Sum(granted => ElementOverheadBytes + granted.Keys.Key.Length + granted.Keys.End.Length);
 
-    internal sealed record UserPermissions(bool IsRoot, KeyIntervals Readable, KeyIntervals Writable);
+    internal sealed record UserPermissions(bool IsRoot, KeyIntervals Readable, KeyIntervals Writable)
+    {
+        /// <summary>The permissions under <see cref="Commands.ApplyRules.HonorsEmptyKeys"/>; null if they are the same.</summary>
+        public UserPermissions? WithEmptyKeys { get; init; }
+    }
 }

@@ -40,7 +40,7 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
                 return error;
             }
 
-            var user = auth.PermissionsOf(caller.User!)!; // CheckKeys has found the user.
+            var user = FindPermissions()!; // CheckKeys has found the user.
             (isWrite ? user.Writable : user.Readable).TryFind(key.Span, out from);
         }
 
@@ -79,11 +79,14 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
         return error;
     }
 
+    private V3AuthState.UserPermissions? FindPermissions() => auth.PermissionsOf(caller.User ?? "") is var user
+        && rules.HasFlag(ApplyRules.HonorsEmptyKeys) ? user?.WithEmptyKeys ?? user : user;
+
     private V3Error? CheckKeys(KeyRange keys, bool isWrite) =>
         !auth.IsEnabled ? null
         : caller.AuthRevision == 0 ? V3Error.UserNameEmpty
         : caller.AuthRevision < auth.Revision ? V3Error.AuthRevisionOld
-        : auth.PermissionsOf(caller.User ?? "") is not { } user ? V3Error.PermissionDenied
+        : FindPermissions() is not { } user ? V3Error.PermissionDenied
         : user.IsRoot || (isWrite ? user.Writable : user.Readable).Contains(keys) ? null
         : V3Error.PermissionDenied;
 }

@@ -1,6 +1,6 @@
 namespace Netcd.Mvcc.Commands;
 
-/// <summary>The ways in which an etcd release applies an entry otherwise than netcd does on its own.</summary>
+/// <summary>The ways in which an etcd release, or netcd 0.1.0, applies an entry otherwise than netcd does on its own.</summary>
 /// <remarks>The values are stored in log entries.</remarks>
 [Flags]
 public enum ApplyRules
@@ -24,4 +24,7 @@ public enum ApplyRules
 
     /// <summary>A put in a nested transaction fails under the NOSPACE alarm.</summary>
     RejectsNestedPuts = 32,
+
+    /// <summary>A permission with an empty key starts at the first key, as in netcd 0.1.0.</summary>
+    HonorsEmptyKeys = 64,
 }

@@ -12,6 +12,7 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     private volatile IReadOnlyList<(ulong From, Version Release)> _history = markers.Read();
     private volatile bool _haveLeft = markers.HaveLeft;
     private ulong? _changesFrom = markers.ReadChangesFrom(); // Driver thread only.
+    private ulong? _emptyKeysIgnoredFrom = markers.ReadEmptyKeysIgnoredFrom(); // Driver thread only.
 
     /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? Latest => _history is [.., var last] ? last.Release : null;
@@ -48,6 +49,7 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
     public void Follow(ulong from, Version release)
     {
         _haveLeft = markers.HaveLeft = false;
+        IgnoreEmptyKeys(from);
         FollowInChanges(Latest is null ? 1 : from, release);
         if (release != Latest)
         {
@@ -66,6 +68,22 @@ internal sealed class EtcdReleaseHistory(EtcdReleaseMarkers markers)
         {
             markers.SetChangesFrom(from);
             _changesFrom = from;
+        }
+    }
+
+    /// <summary>
+    /// Whether an entry is applied as by netcd 0.1.0, which may have applied it before. That grants nothing new: a netcd checks before it
+    /// proposes. An etcd does not, so it ends when one is seen.
+    /// </summary>
+    public bool HonorsEmptyKeysAt(ulong index) => !(index >= _emptyKeysIgnoredFrom);
+
+    /// <summary>Ends <see cref="HonorsEmptyKeysAt"/> at an entry, unless it has ended. Durable on return.</summary>
+    public void IgnoreEmptyKeys(ulong from)
+    {
+        if (_emptyKeysIgnoredFrom is null)
+        {
+            markers.SetEmptyKeysIgnoredFrom(from);
+            _emptyKeysIgnoredFrom = from;
         }
     }
 

@@ -84,7 +84,13 @@ internal sealed class StartupStateLoader(
         }
 
         directory.BeginWriting(); // Every check has passed.
-        releases.FollowInChanges(from: state.Snapshot.Index + (ulong)state.Entries.Count + 1, releases.Latest);
+        var nextIndex = state.Snapshot.Index + (ulong)state.Entries.Count + 1;
+        releases.FollowInChanges(nextIndex, releases.Latest);
+        if (releases.Latest is not null && !directory.IsFromEtcd)
+        {
+            releases.IgnoreEmptyKeys(nextIndex);
+        }
+
         if (directory.IsFromEtcd)
         {
             // The directory does not name the etcd's release. Only a running one does.

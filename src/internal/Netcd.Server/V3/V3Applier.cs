@@ -54,7 +54,9 @@ internal sealed class V3Applier(
         var leasedKeys = command is V3Command.Revocation revoked ? state.V3Store.Leases.CountKeysOf(revoked.Lease) : 0;
         var compactedBefore = state.V3Store.CompactedRevision;
         var startedAt = time.GetTimestamp();
-        var result = _commands.Apply(command, hasWaiter, command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules);
+        var rules = (command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules)
+            | (etcdReleases.HonorsEmptyKeysAt(entry.Index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None);
+        var result = _commands.Apply(command, hasWaiter, rules);
         if (_commands.WaivedError is { } waived)
         {
             MemberLog.ErrorWaived(logger, entry.Index, command.Caller.User ?? "", waived);

@@ -1,0 +1,74 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
+using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
+using Netcd.Wire;
+using static Netcd.TestKit.Fuzzing.ProtoMutation;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>Entries keep the rules by which they were applied: at a restart, and in a backup.</summary>
+public sealed class PortableEntryTests
+{
+    private static readonly Version OldEtcd = new(3, 4, 23);
+
+    [Theory]
+    [InlineData(false, ApplyRules.HonorsEmptyKeys)]
+    [InlineData(true, ApplyRules.None)]
+    public async Task A_copy_names_the_rules_of_each_entry_and_has_no_ambiguous_one(bool isFromEtcd, ApplyRules beforeTheEtcd)
+    {
+        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a");
+        await cluster.StopAsync("a");
+        using var directory = Open(cluster);
+        new EtcdReleaseHistory(directory.EtcdReleases).Follow(from: 2, OldEtcd);
+        byte[] body = [.. Bytes(1, "a"u8), .. Bytes(2, [])];
+        Entry[] entries =
+        [
+            .. ((ApplyRules[])[ApplyRules.None, ApplyRules.None, ApplyRules.SkipsRangeErrors]).Select((rules, i) => new Entry
+            {
+                Id = new EntryId(Term: 1, Index: (ulong)i + 1),
+                Type = EntryType.Normal,
+                Data = V3CommandCodec.Encode(requestId: 1, EntryKind.DeleteRange, body, new V3Identity("u", 1), rules),
+            }),
+        ];
+
+        var copied = PortableEntries.Of(entries, directory.EtcdReleases, isFromEtcd);
+
+        Assert.Equal(
+            [beforeTheEtcd, EtcdApplyRules.Of(OldEtcd), ApplyRules.SkipsRangeErrors],
+            copied.Select(static entry => V3CommandCodec.Decode(entry.Data)?.Rules));
+        Assert.All(copied, static entry => Assert.Null(AmbiguousEntry.Rewrite(entry.Data)));
+    }
+
+    [Fact]
+    public async Task The_log_of_0_1_0_beside_etcds_is_replayed_by_its_rule_for_empty_keys_and_later_entries_are_not()
+    {
+        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a");
+        var last = (await cluster.LeaderAsync()).Progress.AppliedIndex;
+        await cluster.StopAsync("a");
+        using (var older = Open(cluster))
+        {
+            older.EtcdReleases.Add(from: 1, OldEtcd);
+        }
+
+        for (var start = 0; start < 2; start++)
+        {
+            await cluster.RestartAsync("a");
+            await cluster.LeaderAsync();
+            await cluster.StopAsync("a");
+        }
+
+        using var directory = Open(cluster);
+        var releases = new EtcdReleaseHistory(directory.EtcdReleases);
+        Assert.True(releases.HonorsEmptyKeysAt(last));
+        Assert.False(releases.HonorsEmptyKeysAt(directory.Read(static _ => false).LastIndex));
+    }
+
+    private static DataDirectory Open(RunningCluster cluster) => DataDirectory.Open(
+        cluster.DiskOf("a"), new DataDirectoryOptions { Path = "/data", Dialect = Dialect.Etcd34 }, NullLogger.Instance);
+}

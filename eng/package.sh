@@ -5,7 +5,7 @@
 #   eng/package.sh [linux-x64] [linux-x64-baseline] [linux-arm64] [win-x64] [osx-arm64]      (without a target: all five)
 #   eng/package.sh dotnet                      (only what is for machines with .NET)
 #   eng/package.sh Netcd.Client                (only this library, or another one)
-#   eng/package.sh --without-nuget TARGET...   (all but what is for machines with .NET)
+#   eng/package.sh --without-nuget TARGET...   (after a Release build: all but what is for machines with .NET)
 #   eng/package.sh --publish-only TARGET       (only the programs, into artifacts/native/TARGET)
 # linux-x64 needs a processor with AVX2, BMI2 and FMA; linux-x64-baseline does without. The version is the tag vX.Y.Z of the
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
@@ -66,12 +66,9 @@ compile() {
 
 # netcdctl as a package for dotnet tool install, and what it prints for shells, which is the same on every machine.
 pack_tool() {
-    if [ -n "$without_nuget" ]; then
-        dotnet build src/Netcd.Ctl --configuration Release --verbosity quiet "-p:Version=$version"
-    else
+    [ -n "$without_nuget" ] ||
         dotnet pack src/Netcd.Ctl --configuration Release --output "$packages" --verbosity quiet "-p:Version=$version" \
             -p:ContinuousIntegrationBuild=true
-    fi
     rm -rf "$work/completions"
     mkdir -p "$work/completions"
     for shell in bash zsh fish powershell; do

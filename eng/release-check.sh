@@ -1,12 +1,12 @@
 #!/bin/bash
 # Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about an hour; needs root, Debian and micromamba.
-#   eng/release-check.sh [CHECK...]      default: all of packages soak chaos upgrade client-runtimes kubernetes etcd-e2e wine
+#   eng/release-check.sh [CHECK...]      default: all of packages random soak chaos upgrade client-runtimes kubernetes etcd-e2e wine
 # It builds the packages first, and tests their native file. Each check has its log in artifacts/release-check.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages soak chaos upgrade client-runtimes kubernetes etcd-e2e wine)
+all=(packages random soak chaos upgrade client-runtimes kubernetes etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -19,9 +19,9 @@ aarch64) target=linux-arm64 ;;
 esac
 export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
 
-run_tests() { # check, filter
+run_tests() { # check, the property of eng/tests.proj that selects projects, filter
     # A shell has its background jobs ignore Ctrl-C, and all that they start.
-    env --default-signal=INT dotnet test eng/tests.proj --configuration Release --no-build -p:ForRelease=true --filter "$2" \
+    env --default-signal=INT dotnet test eng/tests.proj --configuration Release --no-build "-p:$2=true" --filter "$3" \
         --logger trx --results-directory "$logs/$1" && /usr/bin/python3 eng/sum-test-results.py "$logs/$1"
 }
 
@@ -29,10 +29,11 @@ run_check() {
     case "$1" in
     build)
         eng/install-test-tools.sh && eng/etcd35.sh && eng/debian-root.sh && dotnet build netcd.slnx --configuration Release &&
-            eng/package.sh "$target"
+            eng/run.sh --version && eng/package.sh "$target"
         ;;
-    packages) run_tests packages 'Runs=Release&FullyQualifiedName!~SoakTests' ;;
-    soak) run_tests soak 'FullyQualifiedName~SoakTests' ;;
+    packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests' ;;
+    random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'Runs!=Release' ;;
+    soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests' ;;
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;

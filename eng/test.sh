@@ -30,7 +30,7 @@ if [ "${1:-}" = --quick ]; then
     dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
     # Left out: whole servers, crashes at each place of a file, and bugs that the simulator has to find.
-    export NETCD_QUICK=1
+    export NETCD_INPUTS_PERCENT=10
     run_tests 0 -maxcpucount:3 -p:Quick=true \
         --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long&Runs!=Release' "$@" ||
         status=$?
@@ -44,6 +44,7 @@ else
     wait "$tools"
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
+    export NETCD_INPUTS_PERCENT="${NETCD_INPUTS_PERCENT:-25}"
     case "$(uname -m)" in
     aarch64) target=linux-arm64 ;;
     *) target=linux-x64 ;;
@@ -56,12 +57,11 @@ else
     root=$!
     { nice dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    eng/run.sh --version >/dev/null # Builds now what the test of the README runs, so that it does not compile under load.
-    eng/package.sh --without-nuget "$target" || { wait; exit 1; }
+    DPKG_DEB_COMPRESSOR_TYPE=none eng/package.sh --without-nuget "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
-    run_tests 0 -maxcpucount:3 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
+    run_tests 0 -maxcpucount:4 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }

@@ -7,7 +7,7 @@ namespace Netcd.Simulation;
 /// <summary>Runs the listed seeds and a set that changes every day. A failure prints the command that reproduces it.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
-    private const int SeedsInCi = 2000;
+    private const int SeedsInFull = 2000;
     private const int SeedsInLongRun = 20_000;
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         output.WriteLine($"seeds from {first} on");
         output.WriteLine(SeedSweep.Run(
             first,
-            LongRun.Choose(SeedsInCi, SeedsInLongRun),
+            LongRun.Inputs(SeedsInFull, SeedsInLongRun),
             TimeSpan.MaxValue,
             parallel: 1,
             bug: null,

@@ -1,16 +1,23 @@
+using System.Globalization;
+
 namespace Netcd.TestKit;
 
 /// <summary>
-/// Scales the iterations of randomized tests: a tenth in the quick run (<c>NETCD_QUICK=1</c>, which <c>eng/test.sh --quick</c> sets),
-/// and many more with <c>NETCD_LONG=1</c>.
+/// Scales tests. <c>NETCD_LONG=1</c> makes them much larger. <c>NETCD_INPUTS_PERCENT</c>, which <c>eng/test.sh</c> sets, draws only a part
+/// of the random inputs.
 /// </summary>
 public static class LongRun
 {
-    private const int QuickRunDivisor = 10;
+    private static readonly int InputsPercent =
+        int.TryParse(Environment.GetEnvironmentVariable("NETCD_INPUTS_PERCENT"), CultureInfo.InvariantCulture, out var percent)
+            ? percent
+            : 100;
 
     public static bool IsOn { get; } = Environment.GetEnvironmentVariable("NETCD_LONG") == "1";
 
-    private static bool IsQuick { get; } = Environment.GetEnvironmentVariable("NETCD_QUICK") == "1";
+    /// <summary>Returns the number of random inputs of a test that runs in this process.</summary>
+    public static int Inputs(int inFull, int inLongRun) => IsOn ? inLongRun : (int)Math.Max((long)inFull * InputsPercent / 100, 1);
 
-    public static int Choose(int inCi, int inLongRun) => IsOn ? inLongRun : IsQuick ? Math.Max(inCi / QuickRunDivisor, 1) : inCi;
+    /// <summary>Returns the size or duration of a test with real servers.</summary>
+    public static int Choose(int inCi, int inLongRun) => IsOn ? inLongRun : inCi;
 }

@@ -6,7 +6,7 @@ namespace Netcd.Api.Tests.Keys;
 
 public sealed class V2KeysFuzzTests
 {
-    private static readonly int RequestCount = LongRun.Choose(inCi: 50_000, inLongRun: 1_000_000);
+    private static readonly int RequestCount = LongRun.Inputs(inFull: 50_000, inLongRun: 1_000_000);
 
     private static readonly string[] Names =
     [

@@ -37,7 +37,7 @@ public sealed class MutualExclusionTests
     private static void RunAllSeeds(Func<Random, ClientSimulation, int> simulate, [CallerMemberName] string test = "")
     {
         var replayed = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } seed ? int.Parse(seed) : (int?)null;
-        var seeds = replayed is { } one ? [one] : Enumerable.Range(1, LongRun.Choose(inCi: 500, inLongRun: 100_000));
+        var seeds = replayed is { } one ? [one] : Enumerable.Range(1, LongRun.Inputs(inFull: 500, inLongRun: 100_000));
         var losses = 0;
         ClientSimulation? simulation = null;
         SynchronizationContext.SetSynchronizationContext(null); // With a context, continuations would be posted instead of running inline.

@@ -18,7 +18,7 @@ public sealed class WatchCompletenessTests
         var first = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 } seed ? int.Parse(seed) : 1;
         var count = Environment.GetEnvironmentVariable("NETCD_SEED") is { Length: > 0 }
             ? 1
-            : LongRun.Choose(inCi: 3_000, inLongRun: 300_000);
+            : LongRun.Inputs(inFull: 3_000, inLongRun: 300_000);
         var resyncs = 0;
         SynchronizationContext.SetSynchronizationContext(null); // With a context, continuations would be posted instead of running inline.
         for (var number = first; number < first + count; number++)

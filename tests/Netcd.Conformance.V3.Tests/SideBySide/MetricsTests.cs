@@ -14,9 +14,8 @@ public sealed class MetricsTests : IDisposable
     /// <summary>Metrics about etcd's internals, or about faults that netcd does not have.</summary>
     private static readonly string[] EtcdOnlyMetrics =
     [
-        "etcd_server_client_requests_total", "etcd_server_go_version",
-        "etcd_server_heartbeat_send_failures_total", "etcd_server_learner_promote_successes", "etcd_server_read_indexes_failed_total",
-        "etcd_server_slow_apply_total", "etcd_server_slow_read_indexes_total", "etcd_server_snapshot_apply_in_progress_total",
+        "etcd_server_client_requests_total", "etcd_server_go_version", "etcd_server_learner_promote_successes",
+        "etcd_server_snapshot_apply_in_progress_total",
     ];
 
     /// <summary>Metrics whose values depend only on the requests.</summary>

@@ -13,7 +13,7 @@ namespace Netcd.Disk.Tests.Crashes;
 /// </summary>
 public class DataDirectoryFuzzTests
 {
-    private static readonly int InputCount = LongRun.Choose(inCi: 50_000, inLongRun: 1_000_000);
+    private static readonly int InputCount = LongRun.Inputs(inFull: 50_000, inLongRun: 1_000_000);
 
     private static readonly Entry[] Entries =
         [.. Enumerable.Range(1, 5).Select(index => TestDirectory.Entry(term: 1, (ulong)index, bytes: 30))];

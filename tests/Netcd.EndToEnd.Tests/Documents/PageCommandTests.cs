@@ -14,29 +14,13 @@ public sealed class PageCommandTests
 {
     public static TheoryData<string> Pages => [.. DocPage.Names];
 
+    /// <summary>The netcd under test stands in for <c>eng/run.sh</c>, which would build another.</summary>
     [Theory, MemberData(nameof(Pages))]
-    public async Task The_commands_of_a_page_work_as_pasted(string page)
-    {
-        using var directory = new TemporaryDirectory();
-        var prelude = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Documents", "prelude.sh"));
-        await File.WriteAllTextAsync(directory.Child("page.sh"), prelude + new DocPage(page).ToScript());
+    public Task The_commands_of_a_page_work_as_pasted(string page) => RunAsync(page, runScript: TestServers.Netcd.Path);
 
-        var run = await ChildProcess.RunAsync(
-            "/usr/bin/unshare",
-            ["--net", "bash", "-c", "ip link set lo up && cd \"$1\" && exec bash page.sh", "bash", directory.Path],
-            new Dictionary<string, string>
-            {
-                ["NETCD"] = TestServers.Netcd.Path,
-                ["NETCDCTL"] = BuiltProgram("NetcdctlProgram"),
-                ["LOAD_TEST"] = BuiltProgram("LoadTestProgram"),
-                ["BENCHMARKS"] = BuiltProgram("BenchmarksProgram"),
-                ["SIMULATION"] = BuiltProgram("SimulationProgram"),
-                ["REPOSITORY"] = DocPage.Repository,
-                ["NuGetAudit"] = "false", // The README builds netcd, and there is no network for the package audit.
-            });
-
-        Assert.True(run.Status == 0, $"{page} ends with status {run.Status}.\n{run.Output}\n{run.Errors}");
-    }
+    [Fact]
+    [Trait("Runs", "Release")]
+    public Task The_README_builds_and_runs_netcd() => RunAsync("README.md", Path.Combine(DocPage.Repository, "eng", "run.sh"));
 
     [Fact]
     public void Every_substituted_command_appears_on_a_page() =>
@@ -64,6 +48,30 @@ public sealed class PageCommandTests
 
         Assert.NotEmpty(headings);
         Assert.All(headings, heading => Assert.Contains($"\"{heading}\"", script, StringComparison.Ordinal));
+    }
+
+    private static async Task RunAsync(string page, string runScript)
+    {
+        using var directory = new TemporaryDirectory();
+        var prelude = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Documents", "prelude.sh"));
+        await File.WriteAllTextAsync(directory.Child("page.sh"), prelude + new DocPage(page).ToScript());
+
+        var run = await ChildProcess.RunAsync(
+            "/usr/bin/unshare",
+            ["--net", "bash", "-c", "ip link set lo up && cd \"$1\" && exec bash page.sh", "bash", directory.Path],
+            new Dictionary<string, string>
+            {
+                ["NETCD"] = TestServers.Netcd.Path,
+                ["NETCDCTL"] = BuiltProgram("NetcdctlProgram"),
+                ["LOAD_TEST"] = BuiltProgram("LoadTestProgram"),
+                ["BENCHMARKS"] = BuiltProgram("BenchmarksProgram"),
+                ["SIMULATION"] = BuiltProgram("SimulationProgram"),
+                ["REPOSITORY"] = DocPage.Repository,
+                ["RUN_SCRIPT"] = runScript,
+                ["NuGetAudit"] = "false", // The README builds netcd, and there is no network for the package audit.
+            });
+
+        Assert.True(run.Status == 0, $"{page} ends with status {run.Status}.\n{run.Output}\n{run.Errors}");
     }
 
     /// <summary>Returns the path of a program that was built with the tests.</summary>

@@ -1,5 +1,5 @@
 # What a reader has before the first command of a page: netcd and netcdctl on the PATH, an empty directory, and a clone of the repository.
-# REPOSITORY, NETCD, NETCDCTL, LOAD_TEST, BENCHMARKS and SIMULATION are set by the test.
+# REPOSITORY, RUN_SCRIPT, NETCD, NETCDCTL, LOAD_TEST, BENCHMARKS and SIMULATION are set by the test.
 set -e -o pipefail
 export CURL_HOME=$PWD
 echo silent >.curlrc
@@ -28,7 +28,7 @@ answers() {
 }
 
 # The README serves in one shell and goes on in another.
-eng/run.sh() { setpriv --pdeathsig KILL -- "$REPOSITORY/eng/run.sh" --data-dir "$PWD/default.etcd" "$@" & }
+eng/run.sh() { setpriv --pdeathsig KILL -- "$RUN_SCRIPT" --data-dir "$PWD/default.etcd" "$@" & }
 # What follows stands in for commands that take too long: CommandSubstitute.cs has them, and the reasons.
 
 # The script, and the arguments that it is given.

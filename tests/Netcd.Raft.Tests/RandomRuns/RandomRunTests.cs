@@ -19,7 +19,7 @@ public sealed class RandomRunTests(ITestOutputHelper output)
     [Theory, MemberData(nameof(Groups))]
     public void A_cluster_under_random_faults_is_safe_and_recovers(int group)
     {
-        var seedCount = LongRun.Choose(inCi: 40, inLongRun: 4000);
+        var seedCount = LongRun.Inputs(inFull: 40, inLongRun: 4000);
         var first = (group * seedCount) + 1;
         var seeds = Seed is null
             ? Enumerable.Range(first, seedCount)

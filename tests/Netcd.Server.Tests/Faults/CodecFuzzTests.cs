@@ -14,7 +14,7 @@ namespace Netcd.Server.Tests.Faults;
 /// <summary>Mutated log entries and snapshots must either decode or be rejected with a format error.</summary>
 public class CodecFuzzTests
 {
-    private static readonly int Inputs = LongRun.Choose(inCi: 50_000, inLongRun: 1_000_000);
+    private static readonly int Inputs = LongRun.Inputs(inFull: 50_000, inLongRun: 1_000_000);
 
     [Fact]
     public void Commands_are_decoded_or_rejected() => Fuzz(

@@ -120,7 +120,7 @@ public class DamagedFileTests
     private static IEnumerable<int> OffsetsOf(byte[] content)
     {
         var end = content.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
-        var lastRecords = Math.Max(end - LongRun.Choose(inCi: 260, inLongRun: int.MaxValue / 2), 0);
+        var lastRecords = Math.Max(end - LongRun.Inputs(inFull: 260, inLongRun: int.MaxValue / 2), 0);
         var boundaries = Enumerable.Range(0, content.Length).Where(offset => offset % PageBytes < BoundaryBytes);
         return boundaries.Concat(Enumerable.Range(lastRecords, end - lastRecords)).Distinct();
     }

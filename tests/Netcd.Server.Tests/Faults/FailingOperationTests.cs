@@ -35,7 +35,7 @@ public class FailingOperationTests
         {
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3: true);
             var disk = await RunWithFaultAsync(history, operation, DiskError.InputOutput, keepFailing: true);
-            for (var seed = 1; seed <= LongRun.Choose(inCi: 3, inLongRun: 100); seed++)
+            for (var seed = 1; seed <= LongRun.Inputs(inFull: 3, inLongRun: 100); seed++)
             {
                 await CheckAsync(disk, history, CrashKind.TearSectors, (ulong)seed);
             }
@@ -55,7 +55,7 @@ public class FailingOperationTests
         var origin = new MemoryFileSystem();
         await history.RunAsync(origin, stopsCleanly: false);
         var loops = 0;
-        for (var operation = 1; operation <= LongRun.Choose(inCi: 40, inLongRun: 120); operation++)
+        for (var operation = 1; operation <= LongRun.Inputs(inFull: 40, inLongRun: 120); operation++)
         {
             var disk = origin.Crash(CrashKind.TearSectors, seed: 1);
             List<(int Files, long Bytes)> sizes = [];

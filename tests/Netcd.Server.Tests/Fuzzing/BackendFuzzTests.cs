@@ -20,7 +20,7 @@ public sealed class BackendFuzzTests
     private const string Path = "/data/member/snap/db";
     private const long AllocatedBytesMax = 16 * 1024 * 1024;
 
-    private static readonly int Inputs = LongRun.Choose(inCi: 5000, inLongRun: 100_000);
+    private static readonly int Inputs = LongRun.Inputs(inFull: 5000, inLongRun: 100_000);
 
     [Fact]
     public async Task Mutated_pages_are_loaded_or_refused()

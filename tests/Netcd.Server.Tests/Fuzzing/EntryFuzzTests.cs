@@ -17,7 +17,7 @@ public sealed class EntryFuzzTests
     private const int EntriesPerMember = 100;
     private const int GrowthBytesMax = 20_000;
 
-    private static readonly int Members = LongRun.Choose(inCi: 30, inLongRun: 1000);
+    private static readonly int Members = LongRun.Inputs(inFull: 30, inLongRun: 1000);
 
     private static readonly EntryKind[] StoreKinds =
         [.. Enum.GetValues<EntryKind>().Where(static kind => kind is >= EntryKind.Range and <= EntryKind.LeaseCheckpoint)];

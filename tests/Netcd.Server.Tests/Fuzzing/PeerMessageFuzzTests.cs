@@ -16,7 +16,7 @@ namespace Netcd.Server.Tests.Fuzzing;
 /// <summary>Decodes mutated peer messages and snapshots, and steps them into a follower, a candidate and a leader.</summary>
 public sealed class PeerMessageFuzzTests
 {
-    private static readonly int Members = LongRun.Choose(inCi: 150, inLongRun: 5000);
+    private static readonly int Members = LongRun.Inputs(inFull: 150, inLongRun: 5000);
 
     [Fact]
     public async Task A_member_handles_any_message_unless_it_contradicts_the_log()

@@ -5,7 +5,7 @@ namespace Netcd.TestKit.Tests.Histories;
 /// <summary>Random histories of a correct store with concurrent clients always pass. A single wrong response in them is detected.</summary>
 public sealed class RandomHistoryTests
 {
-    private static readonly int Seeds = LongRun.Choose(inCi: 500, inLongRun: 50_000);
+    private static readonly int Seeds = LongRun.Inputs(inFull: 500, inLongRun: 50_000);
 
     [Fact]
     public void A_history_of_a_correct_store_passes()

@@ -8,7 +8,8 @@ public static class Poll
     /// <summary>How long a condition may take before the test fails. Generous, because machines can be slow.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
+    private const int IntervalMsMin = 10;
+    private const int IntervalMsMax = 50;
 
     /// <summary>Polls until <paramref name="probe"/> returns a non-null value.</summary>
     /// <exception cref="TimeoutException">
@@ -34,7 +35,7 @@ public static class Poll
                 throw new TimeoutException($"Gave up waiting until {what}.\n{explain()}");
             }
 
-            await Task.Delay(Interval);
+            await Task.Delay((int)Math.Clamp(clock.ElapsedMilliseconds / 10, IntervalMsMin, IntervalMsMax)); // A long wait costs less.
         }
     }
 

@@ -137,7 +137,7 @@ public sealed class FrameTests
     private static async Task FuzzAsync(Func<Random, byte[]> mutate, Func<byte[], Task> readAsync)
     {
         var random = new Random(FuzzSeed.Value);
-        var (inputs, refused) = (LongRun.Choose(inCi: 4000, inLongRun: 100_000), 0);
+        var (inputs, refused) = (LongRun.Inputs(inFull: 4000, inLongRun: 100_000), 0);
         for (var i = 0; i < inputs; i++)
         {
             var bytes = mutate(random);

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Netcd.Simulation;
 
 /// <summary>One fault at the leader of a healthy cluster, under load and with all invariants checked.</summary>
+[Trait("Takes", "Long")]
 public sealed class EarlyElectionTests(ITestOutputHelper output)
 {
     private const int Clusters = 25;

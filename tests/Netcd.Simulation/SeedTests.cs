@@ -16,6 +16,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             RunStatistics.None, (sum, seed) => sum + SeedRun.Run(new SimulationOptions { Seed = seed })).ToString());
 
     [Fact]
+    [Trait("Takes", "Long")]
     public void The_daily_seeds_pass()
     {
         var first = LongRun.IsOn ? (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000 : FirstSeedOf(DateTimeOffset.UtcNow);

@@ -154,6 +154,7 @@ public sealed class RecoveryTests : IDisposable
     [InlineData("verify", false, false, false)]
     [InlineData("dump", true, false, true)]
     [InlineData("dump", true, true, false)] // The output itself shows the progress.
+    [Trait("Takes", "Long")]
     public async Task Progress_for_a_large_file_is_shown_on_a_terminal(
         string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown)
     {

@@ -115,8 +115,8 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         }
 
         call.Identity = call.Principal?.At(auth) ?? default;
-        return check(new V3Authorizer(auth, _store.Leases, call.Identity))
-            ?? (call.Principal is { IsByCertificate: false, PasswordHash: null } ? V3Error.PermissionDenied : null); // A deleted user's JWT.
+        var isDeletedUser = call.Principal is { IsByCertificate: false, PasswordHash: null }; // Its JWT is still valid.
+        return check(new V3Authorizer(auth, _store.Leases, call.Identity)) ?? (isDeletedUser ? V3Error.PermissionDenied : null);
     }
 
     private async ValueTask IdentifyAsync(V3Call call)

@@ -31,6 +31,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Takes", "Long")]
     public void A_seed_always_produces_the_same_run()
     {
         for (ulong seed = 1; seed <= 20; seed++)

@@ -82,9 +82,9 @@ public sealed class LeaseCheckpointTests
         cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
         var leader = await cluster.LeaderAsync();
         await GrantAsync(cluster, leader, LongLease, Hour);
-        cluster.Clock.Advance(TimeSpan.FromSeconds(100));
+        cluster.Clock.Jump(TimeSpan.FromSeconds(100));
         await GrantAsync(cluster, leader, ShortLease, seconds: 300);
-        cluster.Clock.Advance(TimeSpan.FromSeconds(200));
+        cluster.Clock.Jump(TimeSpan.FromSeconds(200));
         await cluster.TickAsync(10);
         return cluster;
     }

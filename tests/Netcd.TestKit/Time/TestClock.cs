@@ -38,6 +38,13 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
         MoveTo(until);
     }
 
+    /// <summary>Advances the time at once, so that a periodic timer fires only once. A burst of ticks could start an election.</summary>
+    public void Jump(TimeSpan time)
+    {
+        MoveTo(GetTimestamp() + time.Ticks);
+        Advance(TimeSpan.Zero);
+    }
+
     /// <summary>Steps the wall clock, as an administrator might. Timers are not affected.</summary>
     public void StepWallClock(TimeSpan step)
     {
@@ -93,7 +100,7 @@ public sealed class TestClock(DateTimeOffset start) : TimeProvider
 
         public void Fire()
         {
-            DueAt = _periodTicks > 0 ? DueAt + _periodTicks : long.MaxValue;
+            DueAt = _periodTicks > 0 ? clock.GetTimestamp() + _periodTicks : long.MaxValue;
             callback(state);
         }
 

@@ -84,6 +84,10 @@ public sealed class NetcdTestCluster : IAsyncDisposable
         try
         {
             await Task.WhenAll(cluster.Members.Select(member => member.StartAsync(cancellationToken))).ConfigureAwait(false);
+
+            // A member adopts the time of its first heartbeat, which would undo an advance of the clock since that was sent.
+            await Task.WhenAll(cluster.Members.Select(member => member.Server?.ClockSynchronized ?? Task.CompletedTask))
+                .WaitAsync(cancellationToken).ConfigureAwait(false);
             return cluster;
         }
         catch

@@ -84,7 +84,9 @@ internal sealed class RejoinClient : IRejoinClient, IDisposable
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or FormatException
             or InvalidOperationException or OverflowException)
         {
-            throw RejoinError($"returned {(int)response.StatusCode} instead of a member list; is it a client URL?", UrlAdvice);
+            throw RejoinError(
+                $"returned {(int)response.StatusCode} instead of a member list; is it a client URL?",
+                response.StatusCode == HttpStatusCode.NotFound ? $"{UrlAdvice}; that member must serve the v2 API" : UrlAdvice);
         }
     }
 

@@ -98,6 +98,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Proposes commands to the log.</summary>
     public Proposer Proposals => _parts.Proposals;
 
+    /// <summary>Completes when this member's clock follows the cluster's. Before that, it may step back.</summary>
+    public Task ClockSynchronized => _parts.ClockSync.Synchronized;
+
     /// <summary>Adds, removes and updates members.</summary>
     public IMembershipChanges Changes { get; }
 

@@ -68,7 +68,6 @@ public sealed class PageCommandTests
                 ["SIMULATION"] = BuiltProgram("SimulationProgram"),
                 ["REPOSITORY"] = DocPage.Repository,
                 ["RUN_SCRIPT"] = runScript,
-                ["NuGetAudit"] = "false", // The README builds netcd, and there is no network for the package audit.
             });
 
         Assert.True(run.Status == 0, $"{page} ends with status {run.Status}.\n{run.Output}\n{run.Errors}");

@@ -15,11 +15,11 @@ is_installed() {
 }
 
 command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
-    fail "apt-get and dpkg are missing: the tests need a Debian machine (etcd-server, etcd-client, etcd-discovery, python3-etcd, python3-etcd3, patroni, postgresql, libfaketime, qemu-user, dnsmasq-base, zsh, fish, debootstrap, systemd-container, podman, runc, chromium, fonts-wqy-microhei)."
+    fail "apt-get and dpkg are missing: the tests need a Debian machine (etcd-server, etcd-client, etcd-discovery, python3-etcd, python3-etcd3, patroni, postgresql, libfaketime, qemu-user, dnsmasq-base, zsh, fish, debootstrap, systemd-container, podman, runc, chromium-headless-shell, fonts-wqy-microhei)."
 
 missing=""
 for package in etcd-server etcd-client etcd-discovery python3-etcd python3-etcd3 patroni postgresql libfaketime prometheus qemu-user \
-    dnsmasq-base zsh fish debootstrap systemd-container podman runc chromium fonts-wqy-microhei shellcheck flake8 mypy openssl; do
+    dnsmasq-base zsh fish debootstrap systemd-container podman runc chromium-headless-shell fonts-wqy-microhei shellcheck flake8 mypy openssl; do
     is_installed "$package" || missing="$missing $package"
 done
 for command in curl python3 gcc; do

@@ -32,8 +32,8 @@ run_check() {
             eng/run.sh --version && eng/package.sh "$target"
         ;;
     packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests' ;;
-    random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'Runs!=Release' ;;
-    soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests' ;;
+    random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
+    soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;

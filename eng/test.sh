@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds in Release and runs the tests:
 #   eng/test.sh [options of dotnet test]            all but those of eng/release-check.sh; installs their tools, and starts the native file
-#   eng/test.sh --quick [options of dotnet test]    no whole servers, no planted bugs, a tenth of the random inputs
+#   eng/test.sh --quick [options of dotnet test]    no whole servers, a tenth of the random inputs
 # The last line is the sum over all test projects: "total: N passed, M failed[, K skipped]".
 set -eu
 cd "$(dirname "$0")/.."
@@ -29,11 +29,10 @@ if [ "${1:-}" = --quick ]; then
     dotnet restore netcd.slnx --verbosity quiet
     dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
-    # Left out: whole servers, crashes at each place of a file, and bugs that the simulator has to find.
+    # Left out: whole servers, and crashes at each place of a file.
     export NETCD_INPUTS_PERCENT=10
     run_tests 0 -maxcpucount:3 -p:Quick=true \
-        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&FullyQualifiedName!~PlantedBugTests&Takes!=Long&Runs!=Release' "$@" ||
-        status=$?
+        --filter 'FullyQualifiedName!~Netcd.Disk.Tests.Crashes&Takes!=Long&Runs!=Release' "$@" || status=$?
 else
     env --default-signal=INT eng/install-test-tools.sh &
     tools=$!
@@ -51,11 +50,12 @@ else
     esac
     # Tests that only calculate take what processor time the others leave, from here to the end. A node of MSBuild that was there
     # before would not be nice.
-    MSBUILDDISABLENODEREUSE=1 run_tests 10 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
+    MSBUILDDISABLENODEREUSE=1 run_tests 5 -maxcpucount:2 -p:Calculating=true --filter 'Runs!=Release' "$@" &
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
-    { nice dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/ samples/ && nice eng/lint.sh; } &
+    # The build has checked the format of the projects' files.
+    { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
     DPKG_DEB_COMPRESSOR_TYPE=none eng/package.sh --without-nuget "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.

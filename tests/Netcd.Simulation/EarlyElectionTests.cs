@@ -1,5 +1,6 @@
 using Netcd.Raft;
 using Netcd.Simulation.Running;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 using Xunit.Abstractions;
 
@@ -9,7 +10,7 @@ namespace Netcd.Simulation;
 [Trait("Takes", "Long")]
 public sealed class EarlyElectionTests(ITestOutputHelper output)
 {
-    private const int Clusters = 25;
+    private static readonly int Clusters = LongRun.Inputs(inFull: 25, inLongRun: 250);
 
     private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Until = TimeSpan.FromSeconds(7);

@@ -15,9 +15,9 @@ public static class LongRun
 
     public static bool IsOn { get; } = Environment.GetEnvironmentVariable("NETCD_LONG") == "1";
 
-    /// <summary>Returns the number of random inputs of a test that runs in this process.</summary>
+    /// <summary>Returns the number of random inputs or rounds of a test.</summary>
     public static int Inputs(int inFull, int inLongRun) => IsOn ? inLongRun : (int)Math.Max((long)inFull * InputsPercent / 100, 1);
 
-    /// <summary>Returns the size or duration of a test with real servers.</summary>
+    /// <summary>Returns a size or duration that is never cut.</summary>
     public static int Choose(int inCi, int inLongRun) => IsOn ? inLongRun : inCi;
 }

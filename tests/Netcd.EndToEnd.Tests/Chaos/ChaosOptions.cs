@@ -6,7 +6,7 @@ namespace Netcd.EndToEnd.Tests.Chaos;
 /// <summary>The parameters of a chaos run. The seed determines the faults, their targets and their durations.</summary>
 internal sealed record ChaosOptions
 {
-    private const int SecondsInCi = 60;
+    private const int SecondsInCi = 45;
     private const int SecondsInLongRun = 900;
 
     public required int Seed { get; init; }

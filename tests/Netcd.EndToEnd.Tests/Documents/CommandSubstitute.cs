@@ -17,7 +17,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
         new("eng/test.sh", "check_script eng/test.sh", "This test is part of that run."),
         new("eng/package.sh", "check_script eng/package.sh", "It compiles for minutes; the tests of Installing/ use what it has made."),
         new("eng/debian-root.sh", "check_script eng/debian-root.sh", "It fetches a Debian."),
-        new("eng/chaos.sh", "check_script eng/chaos.sh", "It takes a quarter of an hour; ChaosTests do the same for a minute."),
+        new("eng/chaos.sh", "check_script eng/chaos.sh", "It takes a quarter of an hour; ChaosTests do the same briefly."),
         new("eng/kubernetes.sh", "check_script eng/kubernetes.sh", "It downloads Kubernetes and runs for minutes."),
         new("eng/wine.sh", "check_script eng/wine.sh", "It downloads Wine, and builds and runs for minutes."),
         new("eng/release-check.sh", "check_script eng/release-check.sh", "It takes an hour."),

@@ -35,6 +35,7 @@ internal sealed class Bystander(int port) : IAsyncDisposable
     private async Task WorkAsync()
     {
         using var connection = await RawConnection.OpenAsync(port);
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10)); // Without a pause, it would take a whole processor.
         do
         {
             foreach (var request in
@@ -46,6 +47,6 @@ internal sealed class Bystander(int port) : IAsyncDisposable
                 Assert.InRange(response.Status, 200, 201);
             }
         }
-        while (!_stop.IsCancellationRequested);
+        while (await pace.WaitForNextTickAsync() && !_stop.IsCancellationRequested);
     }
 }

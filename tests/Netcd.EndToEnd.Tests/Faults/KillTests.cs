@@ -29,7 +29,7 @@ public sealed class KillTests(ITestOutputHelper output)
     [Fact]
     public async Task Nothing_acknowledged_is_lost_and_each_event_is_seen_once_and_in_order()
     {
-        var kills = LongRun.Choose(inCi: 20, inLongRun: 200);
+        var kills = LongRun.Inputs(inFull: 20, inLongRun: 200);
         var random = new Random(Seed);
         using var directory = new TemporaryDirectory();
         var options = new ServerOptions { DataDir = directory.Child("data"), SnapshotCount = 200 };

@@ -12,7 +12,7 @@ public sealed record ProcessResourceUsage(long ResidentKiB, long PeakKiB, int Ha
     {
         var lines = File.ReadAllLines($"/proc/{processId}/status");
         return new ProcessResourceUsage(
-            Number(lines, "VmRSS:"), Number(lines, "VmHWM:"), Directory.GetFiles($"/proc/{processId}/fd").Length);
+            Number(lines, "VmRSS:"), Number(lines, "VmHWM:"), Directory.EnumerateFileSystemEntries($"/proc/{processId}/fd").Count());
     }
 
     private static long Number(string[] lines, string name) =>

@@ -15,7 +15,7 @@ public sealed class RawConnection : IDisposable
     private static readonly TimeSpan ResponseDeadline = TimeSpan.FromSeconds(20);
 
     private readonly Stream _stream;
-    private readonly byte[] _buffer = new byte[64 * 1024];
+    private readonly byte[] _buffer = new byte[16 * 1024];
     private int _start;
     private int _end;
 

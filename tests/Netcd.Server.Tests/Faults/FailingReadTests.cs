@@ -1,6 +1,7 @@
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
+using Netcd.TestKit;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Faults;
@@ -27,7 +28,7 @@ public class FailingReadTests
         await history.RunAsync(origin, stoppedCleanly);
         var failedStarts = 0;
         var reads = await CountStartupReadsAsync(origin, history);
-        for (var read = 1; read <= reads; read++)
+        foreach (var read in Sample(reads))
         {
             foreach (var keepFailing in (bool[])[false, true])
             {
@@ -52,7 +53,7 @@ public class FailingReadTests
             await first.RunAsync(baseline, stopsCleanly: true);
         }
 
-        for (var read = 1; read <= baseline.Reads; read++)
+        foreach (var read in Sample(baseline.Reads))
         {
             var disk = new MemoryFileSystem();
             await using var history = new MemberHistory(Dialect.Etcd34, servesV3: false);
@@ -65,6 +66,13 @@ public class FailingReadTests
 
             await AssertKeptAsync(disk, history);
         }
+    }
+
+    /// <summary>Returns the numbers of the reads to fail: all, or an even share of them in a run with fewer inputs.</summary>
+    private static IEnumerable<int> Sample(int reads)
+    {
+        var count = LongRun.Inputs(inFull: reads, inLongRun: reads);
+        return Enumerable.Range(0, count).Select(i => 1 + (i * reads / count));
     }
 
     private static async Task<int> CountStartupReadsAsync(MemoryFileSystem origin, MemberHistory history)

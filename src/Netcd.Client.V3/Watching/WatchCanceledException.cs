@@ -25,7 +25,7 @@ public sealed class WatchCanceledException : NetcdV3Exception
     /// </summary>
     public long CompactRevision => Response.CompactRevision;
 
-    /// <summary>Has a <see cref="CompactRevision"/>, so that a caller who lists again after a compaction does so here too.</summary>
+    /// <summary>Sets <see cref="CompactRevision"/>, so that a caller who lists again after a compaction does so here too.</summary>
     internal static WatchCanceledException AfterRestore(ResponseHeader now, long seenRevision)
     {
         var reason = $"the cluster was restored or replaced: the watch has seen revision {seenRevision} of another history, and the "

@@ -53,6 +53,12 @@ public sealed record NetcdV3ClientOptions
     /// <summary>How long to wait for the response to a ping before the connection is closed. At least 1 s; default 6 s.</summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
 
+    /// <summary>The largest request to send; null for no limit. A larger one fails with the status ResourceExhausted.</summary>
+    public int? RequestBytesMax { get; init; }
+
+    /// <summary>The largest response to accept; null for no limit. A larger one fails in the same way, also after a write.</summary>
+    public int? ResponseBytesMax { get; init; }
+
     /// <summary>The HTTP proxy to tunnel HTTPS through; null for none. Proxy environment variables are ignored.</summary>
     public IWebProxy? Proxy { get; init; }
 

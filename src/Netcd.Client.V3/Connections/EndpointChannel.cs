@@ -28,6 +28,7 @@ internal sealed class EndpointChannel : IDisposable
         }
 
         Endpoint = endpoint;
+        BytesMax = (options.RequestBytesMax, options.ResponseBytesMax);
         _address = $"{(UsesTls(endpoint) ? "https" : "http")}://{(SocketPathOf(endpoint) is null ? endpoint.Authority : "localhost")}";
         _http = new(() =>
         {
@@ -35,10 +36,19 @@ internal sealed class EndpointChannel : IDisposable
             return (handler, new HttpMessageInvoker(handler));
         });
         _channel = new(() => GrpcChannel.ForAddress(
-            _address, new GrpcChannelOptions { HttpHandler = _http.Value.Handler, MaxReceiveMessageSize = null }));
+            _address,
+            new GrpcChannelOptions
+            {
+                HttpHandler = _http.Value.Handler,
+                MaxSendMessageSize = BytesMax.Request,
+                MaxReceiveMessageSize = BytesMax.Response,
+            }));
     }
 
     public Uri Endpoint { get; }
+
+    /// <summary>The limits of a message; null for none.</summary>
+    public (int? Request, int? Response) BytesMax { get; }
 
     public string Name => NameOf(Endpoint);
 

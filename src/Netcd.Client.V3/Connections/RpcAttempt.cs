@@ -45,7 +45,7 @@ internal sealed class RpcAttempt(EndpointChannel channel, string token, bool req
 
     public Task<T> UnaryAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new() =>
-        UnaryGrpcCall.SendAsync<T>(channel.Http, channel.UrlOf(service, name), this, request, cancellationToken);
+        UnaryGrpcCall.SendAsync<T>(channel, channel.UrlOf(service, name), this, request, cancellationToken);
 
     /// <summary>Opens a stream, sends the request and waits for the first response. The token covers only these steps.</summary>
     public async Task<RpcStream<T>> OpenAsync<T>(string service, string name, IMessage request, CancellationToken cancellationToken)

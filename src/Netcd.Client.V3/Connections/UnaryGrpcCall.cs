@@ -20,9 +20,14 @@ internal static class UnaryGrpcCall
     /// <summary>Sends a request and reads its response.</summary>
     /// <exception cref="RpcException">Any failure, also a cancellation. One of the connection is its debug exception.</exception>
     public static async Task<T> SendAsync<T>(
-        HttpMessageInvoker http, Uri method, RpcAttempt attempt, IMessage message, CancellationToken cancellationToken)
+        EndpointChannel channel, Uri method, RpcAttempt attempt, IMessage message, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
+        if (channel.BytesMax.Request is { } bytesMax && message.CalculateSize() is var bytes && bytes > bytesMax)
+        {
+            throw TooLarge("trying to send", bytes, bytesMax);
+        }
+
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, method)
@@ -34,14 +39,14 @@ internal static class UnaryGrpcCall
             request.Content.Headers.TryAddWithoutValidation("Content-Type", ContentType);
             request.Headers.TryAddWithoutValidation("TE", "trailers");
             attempt.AddHeaders(request.Headers, static (headers, name, value) => headers.TryAddWithoutValidation(name, value));
-            using var response = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            using var response = await channel.Http.SendAsync(request, cancellationToken).ConfigureAwait(false);
             T? result = null;
             var status = StatusIn(response.Headers);
             if (status is null)
             {
                 RequireGrpc(response);
                 var body = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-                result = await ReadAsync<T>(body, cancellationToken).ConfigureAwait(false);
+                result = await ReadAsync<T>(body, channel.BytesMax.Response, cancellationToken).ConfigureAwait(false);
                 status = StatusIn(response.TrailingHeaders);
             }
 
@@ -56,7 +61,7 @@ internal static class UnaryGrpcCall
     }
 
     /// <summary>Reads the only message, and on to the trailers. Returns null if there is no message.</summary>
-    private static async ValueTask<T?> ReadAsync<T>(Stream body, CancellationToken cancellationToken)
+    private static async ValueTask<T?> ReadAsync<T>(Stream body, int? bytesMax, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
     {
         var header = new byte[FrameHeaderBytes];
@@ -70,6 +75,11 @@ internal static class UnaryGrpcCall
         if (header[0] != 0 || length < 0)
         {
             throw new InvalidDataException("The response is compressed or larger than 2 GiB.");
+        }
+
+        if (length > bytesMax)
+        {
+            throw TooLarge("grpc: received", length, bytesMax.Value);
         }
 
         var buffer = ArrayPool<byte>.Shared.Rent(length);
@@ -88,6 +98,11 @@ internal static class UnaryGrpcCall
             ? message
             : throw new InvalidDataException("The response has more than one message.");
     }
+
+    /// <summary>The words are those of gRPC for Go.</summary>
+    private static RpcException TooLarge(string action, int bytes, int bytesMax) => new(new Status(
+        StatusCode.ResourceExhausted,
+        string.Create(CultureInfo.InvariantCulture, $"{action} message larger than max ({bytes} vs. {bytesMax})")));
 
     private static Status? StatusIn(HttpHeaders headers) => headers.NonValidated.TryGetValues("grpc-status", out var code)
         ? new Status(

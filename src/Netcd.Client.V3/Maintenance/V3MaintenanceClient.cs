@@ -34,16 +34,31 @@ public sealed class V3MaintenanceClient
     public Task<MoveLeaderResponse> MoveLeaderAsync(MoveLeaderRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MoveLeaderResponse>(Service, "MoveLeader", request, RpcPolicy.Write, cancellationToken);
 
+    /// <summary>Validates, starts or cancels a downgrade of the cluster by one minor version. Needs cluster version 3.6.</summary>
+    public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken = default) =>
+        _invoker.UnaryAsync<DowngradeResponse>(
+            Service,
+            "Downgrade",
+            request,
+            new RpcPolicy(request.Action == DowngradeRequest.Types.DowngradeAction.Validate),
+            cancellationToken);
+
     /// <summary>Downloads the database of the member, followed by its SHA-256. The request timeout covers only the first bytes.</summary>
     /// <returns>The number of bytes written.</returns>
-    public async Task<long> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default)
+    public async Task<long> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default) =>
+        (await SnapshotWithVersionAsync(destination, cancellationToken).ConfigureAwait(false)).Bytes;
+
+    /// <inheritdoc cref="SnapshotAsync" path="/summary"/>
+    /// <returns>The number of bytes written, and the storage version of the database, which is empty before 3.6.</returns>
+    public async Task<(long Bytes, string StorageVersion)> SnapshotWithVersionAsync(
+        Stream destination, CancellationToken cancellationToken = default)
     {
         using var stream = await _invoker.InvokeAsync(
             "Snapshot",
             static (attempt, token) => attempt.DownloadAsync<SnapshotResponse>(Service, "Snapshot", new SnapshotRequest(), token),
             RpcPolicy.Read,
             cancellationToken).ConfigureAwait(false);
-        var written = 0L;
+        var (written, version) = (0L, stream.Current.Version);
         try
         {
             do
@@ -52,7 +67,7 @@ public sealed class V3MaintenanceClient
                 written += stream.Current.Blob.Length;
             }
             while (await stream.MoveNextAsync(cancellationToken).ConfigureAwait(false));
-            return written;
+            return (written, version);
         }
         catch (RpcException failure)
         {

@@ -30,6 +30,9 @@ internal sealed record Command(string Name, string Usage)
     /// <summary>Whether the help of etcdutl omits it.</summary>
     public bool IsHidden { get; init; }
 
+    /// <inheritdoc cref="CommandFlag.IsOfEtcd36"/>
+    public bool IsOfEtcd36 { get; init; }
+
     /// <summary>Returns whether a word on the command line names this command.</summary>
     public bool Matches(string word) => word == Name || (Name == "help" && word == "h");
 }

@@ -12,6 +12,7 @@ internal static class V3HelpPages
 
     public static string OfEtcdctl(CommandPath path)
     {
+        path = Listed(path);
         var command = path.Command;
         var name = path.IsRoot ? command.Name : path.Words[(path.Chain[0].Name.Length + 1)..];
         var page = new StringBuilder($"NAME:\n\t{name} - {command.Usage}\n\nUSAGE:\n\t{UsageLine(path)}\n");
@@ -37,6 +38,7 @@ internal static class V3HelpPages
 
     public static string OfEtcdutl(CommandPath path)
     {
+        path = Listed(path);
         var listed = path.Command.Subcommands.Where(command => !command.IsHidden).OrderBy(command => command.Name, StringComparer.Ordinal);
         var isGroup = path.Command.Subcommands.Count > 0;
         var page = new StringBuilder($"Usage:\n  {(isGroup ? $"{path.Words} [command]" : UsageLine(path))}\n");
@@ -58,6 +60,16 @@ internal static class V3HelpPages
         FlagKind.List => $"[{value}]",
         _ => value,
     };
+
+    /// <summary>Under etcd's names the help is that of <see cref="EtcdVersion"/>, so it omits what a later version added.</summary>
+    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" ? path : new(
+    [
+        .. path.Chain.Select(command => command with
+        {
+            Flags = [.. command.Flags.Where(flag => !flag.IsOfEtcd36)],
+            Subcommands = [.. command.Subcommands.Where(subcommand => !subcommand.IsOfEtcd36)],
+        }),
+    ]);
 
     private static string UsageLine(CommandPath path) => $"{path.Words} {path.Command.Arguments}".TrimEnd() + " [flags]";
 

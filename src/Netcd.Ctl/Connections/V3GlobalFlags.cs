@@ -34,6 +34,8 @@ internal static class V3GlobalFlags
         new(FlagKind.Text, "password", "password for authentication (if this option is used, --user option shouldn't include password)"),
         new(FlagKind.Text, "discovery-srv, d", "domain name to query for SRV records describing cluster endpoints"),
         new(FlagKind.Text, "discovery-srv-name", "service name to query when using DNS discovery"),
+        new(FlagKind.Number, "max-request-bytes", "largest request to send, in bytes (0: no limit)") { IsOfEtcd36 = true },
+        new(FlagKind.Number, "max-recv-bytes", "largest response to accept, in bytes (0: no limit)") { IsOfEtcd36 = true },
     ];
 
     /// <summary>The flags that etcdctl does not have, and that the help does not list.</summary>

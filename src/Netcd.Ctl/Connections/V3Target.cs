@@ -81,6 +81,8 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
             RequestTimeout = requestTimeout,
             KeepAliveTime = keepAlive > TimeSpan.Zero ? Clamp(keepAlive, KeepAliveTimeMin) : Timeout.InfiniteTimeSpan,
             KeepAliveTimeout = Clamp(call.Global.Duration("keepalive-timeout"), KeepAliveTimeoutMin),
+            RequestBytesMax = BytesMaxOf(call, "max-request-bytes"),
+            ResponseBytesMax = BytesMaxOf(call, "max-recv-bytes"),
             Proxy = EnvironmentProxy.Find(call),
             Time = call.Clock,
         };
@@ -111,6 +113,9 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
             throw V3Exit.Error(V3Exit.Failure, invalid.Message);
         }
     }
+
+    private static int? BytesMaxOf(Invocation call, string flag) =>
+        call.Global.Number(flag) is > 0 and var bytes ? (int)Math.Min(bytes, int.MaxValue) : null;
 
     private static Uri[] Discover(Invocation call, string domain, bool acceptsHttp)
     {

@@ -40,7 +40,8 @@ internal static class V3Variables
 
         if (flags.Switch("debug"))
         {
-            foreach (var flag in flags.Definitions.Except(V3GlobalFlags.Extra).OrderBy(flag => flag.Name, StringComparer.Ordinal))
+            var shown = flags.Definitions.Except(V3GlobalFlags.Extra).Where(flag => !flag.IsOfEtcd36 || flags.Text(flag.Name).Length > 0);
+            foreach (var flag in shown.OrderBy(flag => flag.Name, StringComparer.Ordinal))
             {
                 call.Console.Errors.WriteLine($"{NameOf(flag.Name)}={V3HelpPages.ValueText(flag, Redact(flag, flags.Text(flag.Name)))}");
             }

@@ -8,7 +8,7 @@ using Netcd.Ctl.V3.Users;
 
 namespace Netcd.Ctl.V3;
 
-/// <summary>The command tables of etcdctl 3.5 and of etcdutl.</summary>
+/// <summary>The command tables of etcdctl and etcdutl: those of 3.5, and what 3.6 added.</summary>
 internal static class V3Commands
 {
     /// <param name="name">The name that the program was invoked as.</param>
@@ -22,7 +22,8 @@ internal static class V3Commands
             MaintenanceCommands.Alarm, MaintenanceCommands.Defrag, EndpointCommands.Group, MaintenanceCommands.MoveLeader,
             V3WatchCommand.Command, Version(name), LeaseCommands.Group, V3MemberCommands.Group, OfflineCommands.EtcdctlSnapshot,
             MirrorCommand.Command, ConcurrencyCommands.Lock, ConcurrencyCommands.Elect, V3AuthCommands.Group, V3UserCommands.Group,
-            V3RoleCommands.Group, CheckCommands.Group, V3CommandLineTool.HelpCommand, CompletionCommand.ForV3(name, completed),
+            V3RoleCommands.Group, CheckCommands.Group, DowngradeCommands.Group, V3CommandLineTool.HelpCommand,
+            CompletionCommand.ForV3(name, completed),
         ],
     };
 
@@ -32,7 +33,7 @@ internal static class V3Commands
         Subcommands =
         [
             OfflineCommands.Backup, OfflineCommands.Defrag, OfflineCommands.EtcdutlSnapshot, Version("etcdutl"), V2StoreCheck.Group,
-            V3CommandLineTool.HelpCommand,
+            OfflineHashCommand.Command, V3CommandLineTool.HelpCommand,
             CompletionCommand.ForV3("etcdutl", () => CompletionCommand.Merge(new("etcdutl", ""), Etcdutl(), [])),
         ],
     };

@@ -62,7 +62,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     {
         var file = Unpack(version);
 
-        Assert.Equal(await EtcdutlStatusAsync(file), SnapshotStatus.Read(file));
+        Assert.Equal(await EtcdutlStatusAsync(file) with { Version = version == "3.6.4" ? "3.6.0" : null }, SnapshotStatus.Read(file));
     }
 
     [Fact]
@@ -253,7 +253,7 @@ public sealed class EtcdSnapshotTests : IDisposable
     {
         using var status = JsonDocument.Parse(await EtcdutlAsync("snapshot", "status", file, "-w=json"));
         long Number(string name) => status.RootElement.GetProperty(name).GetInt64();
-        return new SnapshotStatus((uint)Number("hash"), Number("revision"), Number("totalKey"), Number("totalSize"));
+        return new SnapshotStatus((uint)Number("hash"), Number("revision"), Number("totalKey"), Number("totalSize"), Version: null);
     }
 
     private string Unpack(string version)

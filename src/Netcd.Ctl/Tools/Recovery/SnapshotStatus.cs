@@ -1,6 +1,5 @@
+using System.Text;
 using Netcd.Ctl.CommandLine;
-using Netcd.Disk.Backend;
-using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -10,37 +9,25 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <param name="Revision">The revision of the newest stored change.</param>
 /// <param name="TotalKey">The pairs in all buckets, as in etcd 3.5; not the number of keys.</param>
 /// <param name="TotalSize">The size of the database.</param>
-internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, long TotalSize)
+/// <param name="Version">The storage version; null before 3.6.</param>
+internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, long TotalSize, string? Version)
 {
     /// <exception cref="CommandException">The file is missing or corrupt.</exception>
-    public static SnapshotStatus Read(string path)
+    public static SnapshotStatus Read(string path) => DatabaseFile.Read(path, database =>
     {
-        if (!Path.Exists(path))
+        var (revision, pairs, version) = (0L, 0L, default(string));
+        foreach (var bucket in database.Buckets)
         {
-            throw V3Exit.Fail($"stat {path}: no such file or directory");
-        }
-
-        try
-        {
-            using var file = SourceDirectory.Files.Open(path, FileOpenMode.Observe);
-            var database = CompressedFileException.FindFormat(file) is { } format
-                ? throw V3Exit.Fail(new CompressedFileException(path, format).Message)
-                : new BoltFile(file);
-            var (revision, pairs) = (0L, 0L);
-            foreach (var bucket in database.Buckets)
+            bucket.Read((key, value) =>
             {
-                bucket.Read((key, _) =>
-                {
-                    pairs++;
-                    revision = bucket.Name == MvccBuckets.Keys ? StoredChange.RevisionOf(key) : revision;
-                });
-            }
+                pairs++;
+                revision = bucket.Name == MvccBuckets.Keys ? StoredChange.RevisionOf(key) : revision;
+                version = bucket.Name == MvccBuckets.Meta && key.SequenceEqual("storageVersion"u8)
+                    ? Encoding.ASCII.GetString(value)
+                    : version;
+            });
+        }
 
-            return new SnapshotStatus(database.Hash(), revision, pairs, database.Bytes);
-        }
-        catch (Exception problem) when (DataCopy.IsDataError(problem))
-        {
-            throw V3Exit.Fail($"invalid database\n{problem.Message}");
-        }
-    }
+        return new SnapshotStatus(database.Hash(), revision, pairs, database.Bytes, version);
+    });
 }

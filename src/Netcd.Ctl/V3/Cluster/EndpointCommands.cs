@@ -121,66 +121,16 @@ internal static class EndpointCommands
     {
         using var session = new V3Session(call, waitsForever: false);
         var (all, failure) = await QueryAsync(call, session, "status", client => client.Maintenance.StatusAsync());
-        var table = new TextTable(
-            ["endpoint", "ID", "version", "db size", "is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"],
-            [.. all.Select(one => RowOf(one.Endpoint, one.Response))]);
-        session.Output.Print(V3Report.OfTable(table) with
-        {
-            Fields = output => all.ForEach(one => PrintFields(output, one.Endpoint, one.Response)),
-            Json = () => GoJsonObject.ArrayOf(
-                all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object("Status", JsonOf(one.Response)))),
-        });
+        session.Output.Print(EndpointReports.Of(all));
         return failure is null ? ExitCode.Success : V3Exit.Failure;
     }
-
-    private static string[] RowOf(string endpoint, StatusResponse status) =>
-    [
-        endpoint, $"{status.Header.MemberId:x}", status.Version, V3Output.Size(status.DbSize),
-        V3Output.Bool(status.Leader == status.Header.MemberId), V3Output.Bool(status.IsLearner), $"{status.RaftTerm}",
-        $"{status.RaftIndex}", $"{status.RaftAppliedIndex}", string.Join(", ", status.Errors),
-    ];
-
-    private static void PrintFields(V3Output output, string endpoint, StatusResponse status)
-    {
-        output.Header(status.Header);
-        output.QuotedField("Version", status.Version);
-        output.Field("DBSize", status.DbSize);
-        output.Field("Leader", status.Leader);
-        output.Field("IsLearner", status.IsLearner);
-        output.Field("RaftIndex", status.RaftIndex);
-        output.Field("RaftTerm", status.RaftTerm);
-        output.Field("RaftAppliedIndex", status.RaftAppliedIndex);
-        output.Field("Errors", $"[{string.Join(' ', status.Errors)}]");
-        output.QuotedField("Endpoint", endpoint);
-        output.Line("");
-    }
-
-    private static GoJsonObject JsonOf(StatusResponse status) => V3Report.JsonWith(status.Header)
-        .Text("version", status.Version).Number("dbSize", status.DbSize).Number("leader", status.Leader)
-        .Number("raftIndex", status.RaftIndex).Number("raftTerm", status.RaftTerm).Number("raftAppliedIndex", status.RaftAppliedIndex)
-        .List("errors", status.Errors.Select(GoJsonObject.Quote)).Number("dbSizeInUse", status.DbSizeInUse)
-        .Flag("isLearner", status.IsLearner);
 
     private static async Task<int> HashAsync(Invocation call)
     {
         using var session = new V3Session(call, waitsForever: false);
         var request = new HashKVRequest { Revision = call.Flags.Number("rev") };
         var (all, failure) = await QueryAsync(call, session, "hash", client => client.Maintenance.HashKVAsync(request));
-        var table = new TextTable(["endpoint", "hash"], [.. all.Select(one => (string[])[one.Endpoint, $"{one.Response.Hash}"])]);
-        session.Output.Print(V3Report.OfTable(table) with
-        {
-            Fields = output => all.ForEach(one =>
-            {
-                output.Header(one.Response.Header);
-                output.QuotedField("Endpoint", one.Endpoint);
-                output.Field("Hash", one.Response.Hash);
-                output.Line("");
-            }),
-            Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object(
-                "HashKV",
-                V3Report.JsonWith(one.Response.Header).Number("hash", one.Response.Hash)
-                    .Number("compact_revision", one.Response.CompactRevision)))),
-        });
+        session.Output.Print(EndpointReports.Of(all));
         return failure is null ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, failure);
     }
 

@@ -29,10 +29,11 @@ internal static class SnapshotSaveCommand
         var (path, client) = (call.Arguments[0], session.CreateClient(endpoint));
         using var timeout = new CancellationTokenSource(client.Options.RequestTimeout, call.Clock);
         using var stop = new CtrlCHandler(timeout.Token) { HandlesSigterm = true };
+        string version;
         try
         {
             await V3Session.LoginAsync(client);
-            await SaveAsync(client, path, stop.Token);
+            version = await SaveAsync(client, path, stop.Token);
         }
         catch (NetcdV3Exception failure)
         {
@@ -48,13 +49,19 @@ internal static class SnapshotSaveCommand
         }
 
         session.Output.Print($"Snapshot saved at {path}");
+        if (version.Length > 0)
+        {
+            session.Output.Print($"Server version {version}");
+        }
+
         return ExitCode.Success;
     }
 
-    private static async Task SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
+    /// <returns>The storage version; empty before 3.6.</returns>
+    private static async Task<string> SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
     {
         using var file = Create(path);
-        var size = await client.Maintenance.SnapshotAsync(file.Stream, cancellationToken);
+        var (size, version) = await client.Maintenance.SnapshotWithVersionAsync(file.Stream, cancellationToken);
         if (size % SectorBytes != SHA256.HashSizeInBytes)
         {
             throw Failed($"sha256 checksum not found [bytes: {size}]");
@@ -62,6 +69,7 @@ internal static class SnapshotSaveCommand
 
         RequireValidHash(file.Stream);
         file.Commit();
+        return version;
     }
 
     private static OutputFile Create(string path)

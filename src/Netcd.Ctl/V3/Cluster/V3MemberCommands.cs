@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.V3.Keys;
 using Netcd.Ctl.V3.Printing;
 using Netcd.GoText;
 
@@ -38,8 +39,8 @@ internal static class V3MemberCommands
                     When --write-out is set to simple, this command prints out comma-separated member lists for each endpoint.
                     The items in the lists are ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.
                     """,
-                Run = call => V3Session.RunAsync(
-                    call, waitsForever: false, client => client.Members.ListAsync(new() { Linearizable = true }), list => Of(call, list)),
+                Flags = [V3KeyCommands.ConsistencyFlag with { IsOfEtcd36 = true }],
+                Run = ListAsync,
             },
             new("promote", "Promotes a non-voting member in the cluster")
             {
@@ -49,6 +50,12 @@ internal static class V3MemberCommands
             },
         ],
     };
+
+    private static Task<int> ListAsync(Invocation call)
+    {
+        var request = new MemberListRequest { Linearizable = !V3KeyCommands.IsSerializable(call.Flags) };
+        return V3Session.RunAsync(call, waitsForever: false, client => client.Members.ListAsync(request), list => Of(call, list));
+    }
 
     private static Task<int> AddAsync(Invocation call)
     {

@@ -29,6 +29,11 @@ internal static class MirrorCommand
                 FlagKind.Text,
                 "dest-password",
                 "Destination password for authentication (if this option is used, --user option shouldn't include password)"),
+            new(FlagKind.Number, "rev", "Replay the changes from this revision on, instead of copying the keys") { IsOfEtcd36 = true },
+            new(FlagKind.Unsigned, "max-txn-ops", "Most operations in one transaction (0: as many as the destination accepts)")
+            {
+                IsOfEtcd36 = true,
+            },
         ],
         Run = RunAsync,
     };
@@ -45,30 +50,39 @@ internal static class MirrorCommand
         using var session = new V3Session(call, waitsForever: true);
         var destination = await session.ConnectAsync(V3Target.Of(call, call.Arguments, call.Flags, "dest-", Timeout.InfiniteTimeSpan));
         var source = await session.ConnectAsync();
-        var (range, revision, total) = (V3KeyRange.Prefix(from), 0L, 0L);
+        var (range, revision, total) = (V3KeyRange.Prefix(from), Math.Max(call.Flags.Number("rev"), 1) - 1, 0L);
+        var operationsMax = call.Flags.Unsigned("max-txn-ops") is > 0 and < int.MaxValue and var limit ? (int)limit : int.MaxValue;
         using var report = call.Clock.CreateTimer(
             _ => session.Output.Print($"{Interlocked.Read(ref total)}"), state: null, ReportInterval, ReportInterval);
-        await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }))
+        if (revision == 0)
         {
-            revision = page.Header.Revision;
-            foreach (var key in page.Kvs)
-            {
-                await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value });
-                Interlocked.Increment(ref total);
-            }
+            await CopyAsync();
         }
 
         var watch = source.Watch(new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = revision + 1 });
         await foreach (var response in watch)
         {
-            foreach (var changes in response.Events.GroupBy(change => change.Kv.ModRevision))
+            foreach (var changes in response.Events.GroupBy(change => change.Kv.ModRevision).SelectMany(all => all.Chunk(operationsMax)))
             {
                 await CommitAsync(destination, [.. changes.Select(RequestOf)]);
-                Interlocked.Add(ref total, changes.Count());
+                Interlocked.Add(ref total, changes.Length);
             }
         }
 
         return V3Exit.Failure; // A watch ends only with an exception.
+
+        async Task CopyAsync()
+        {
+            await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }))
+            {
+                revision = page.Header.Revision;
+                foreach (var key in page.Kvs)
+                {
+                    await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value });
+                    Interlocked.Increment(ref total);
+                }
+            }
+        }
 
         ByteString Rename(ByteString key) => ByteString.CopyFrom([.. to.Span, .. key.Span[from.Length..]]);
 

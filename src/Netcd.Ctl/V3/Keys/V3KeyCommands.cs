@@ -14,12 +14,15 @@ internal static class V3KeyCommands
     private const string PrefixAndFromKey = "`--prefix` and `--from-key` cannot be set at the same time, choose one";
     private const string PutNeedsValue = "put command needs 1 argument and input from stdin or 2 arguments";
 
+    public static CommandFlag ConsistencyFlag { get; } =
+        new(FlagKind.Text, "consistency", "Linearizable(l) or Serializable(s)", "l") { Choices = ["l", "s"] };
+
     public static Command Get { get; } = new("get", "Gets the key or a range of keys")
     {
         Arguments = "[options] <key> [range_end]",
         Flags =
         [
-            new(FlagKind.Text, "consistency", "Linearizable(l) or Serializable(s)", "l") { Choices = ["l", "s"] },
+            ConsistencyFlag,
             new(FlagKind.Text, "order", "Order of results; ASCEND or DESCEND (ASCEND by default)") { Choices = ["ASCEND", "DESCEND"] },
             new(FlagKind.Text, "sort-by", "Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION")
             {
@@ -32,6 +35,10 @@ internal static class V3KeyCommands
             new(FlagKind.Switch, "keys-only", "Get only the keys"),
             new(FlagKind.Switch, "count-only", "Get only the count"),
             new(FlagKind.Switch, "print-value-only", "Only write values when using the \"simple\" output format"),
+            new(FlagKind.Number, "min-create-rev", "Minimum create revision") { IsOfEtcd36 = true },
+            new(FlagKind.Number, "max-create-rev", "Maximum create revision") { IsOfEtcd36 = true },
+            new(FlagKind.Number, "min-mod-rev", "Minimum modification revision") { IsOfEtcd36 = true },
+            new(FlagKind.Number, "max-mod-rev", "Maximum modification revision") { IsOfEtcd36 = true },
         ],
         Run = GetAsync,
     };
@@ -125,11 +132,7 @@ internal static class V3KeyCommands
         V3Exit.Require(
             !flags.Switch("keys-only") || !flags.Switch("count-only"),
             "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
-        if (flags.Text("consistency") is not ("l" or "s") and var consistency)
-        {
-            throw V3Exit.Error(V3Exit.BadFeature, $"unknown consistency flag {GoStrings.Quote(consistency)}");
-        }
-
+        var isSerializable = IsSerializable(flags);
         var range = RangeOf(flags);
         var order = flags.Text("order").ToUpperInvariant() switch
         {
@@ -147,6 +150,8 @@ internal static class V3KeyCommands
             "VERSION" => RangeRequest.Types.SortTarget.Version,
             _ => throw V3Exit.Error(V3Exit.BadFeature, $"bad sort target {flags.Text("sort-by")}"),
         };
+        var created = RevisionFilterOf(flags, "create", "Create");
+        var modified = RevisionFilterOf(flags, "mod", "Mod");
         return new RangeRequest
         {
             Key = range.Key,
@@ -157,11 +162,23 @@ internal static class V3KeyCommands
             // Keys are stored in ascending order; asking for it would make the server sort them.
             SortOrder = (order, target) is (RangeRequest.Types.SortOrder.Ascend, RangeRequest.Types.SortTarget.Key) ? default : order,
             SortTarget = target,
-            Serializable = flags.Text("consistency") == "s",
+            Serializable = isSerializable,
             KeysOnly = flags.Switch("keys-only"),
             CountOnly = flags.Switch("count-only"),
+            MinCreateRevision = created.Min,
+            MaxCreateRevision = created.Max,
+            MinModRevision = modified.Min,
+            MaxModRevision = modified.Max,
         };
     }
+
+    /// <summary>Reads <see cref="ConsistencyFlag"/>.</summary>
+    public static bool IsSerializable(ParsedFlags flags) => flags.Text("consistency") switch
+    {
+        "s" => true,
+        "l" => false,
+        var other => throw V3Exit.Error(V3Exit.BadFeature, $"unknown consistency flag {GoStrings.Quote(other)}"),
+    };
 
     public static PutRequest PutRequestOf(ParsedFlags flags, Func<ByteString> readInput)
     {
@@ -193,6 +210,15 @@ internal static class V3KeyCommands
         }
 
         return new DeleteRangeRequest { Key = range.Key, RangeEnd = range.End, PrevKv = flags.Switch("prev-kv") };
+    }
+
+    /// <summary>Reads a pair of flags such as <c>--min-mod-rev</c> and <c>--max-mod-rev</c>. Zero is no limit.</summary>
+    private static (long Min, long Max) RevisionFilterOf(ParsedFlags flags, string inFlag, string inError)
+    {
+        var (min, max) = (Math.Max(flags.Number($"min-{inFlag}-rev"), 0), Math.Max(flags.Number($"max-{inFlag}-rev"), 0));
+        return max > 0 && min > max
+            ? throw V3Exit.Error(V3Exit.BadFeature, $"getMin{inError}Rev(={min}) > getMax{inError}Rev(={max})")
+            : (min, max);
     }
 
     private static V3KeyRange RangeOf(ParsedFlags flags)

@@ -146,9 +146,10 @@ internal static class OfflineCommands
         V3Exit.Require(call.Arguments.Count == 1, "snapshot status requires exactly one argument");
         var printer = new V3Output(call);
         var status = SnapshotStatus.Read(call.Arguments[0]);
+        string[] version = status.Version is null ? [] : [status.Version];
         var table = new TextTable(
-            ["hash", "revision", "total keys", "total size"],
-            [[$"{status.Hash:x}", $"{status.Revision}", $"{status.TotalKey}", V3Output.Size(status.TotalSize)]]);
+            ["hash", "revision", "total keys", "total size", .. version.Select(_ => "version")],
+            [[$"{status.Hash:x}", $"{status.Revision}", $"{status.TotalKey}", V3Output.Size(status.TotalSize), .. version]]);
         printer.Print(V3Report.OfTable(table) with
         {
             Fields = output =>
@@ -157,9 +158,10 @@ internal static class OfflineCommands
                 output.Field("Revision", status.Revision);
                 output.Field("Keys", status.TotalKey);
                 output.Field("Size", status.TotalSize);
+                Array.ForEach(version, text => output.Field("Version", text));
             },
             Json = () => new GoJsonObject().Raw("hash", $"{status.Hash}").Raw("revision", $"{status.Revision}")
-                .Raw("totalKey", $"{status.TotalKey}").Raw("totalSize", $"{status.TotalSize}"),
+                .Raw("totalKey", $"{status.TotalKey}").Raw("totalSize", $"{status.TotalSize}").Text("version", status.Version ?? ""),
         });
         return Task.FromResult(ExitCode.Success);
     }

@@ -3,7 +3,7 @@ using Netcd.Raft;
 
 namespace Netcd.Rejoining;
 
-/// <summary>A member as <c>GET /v2/members</c> lists it. Immutable.</summary>
+/// <summary>A member as its cluster lists it. Immutable.</summary>
 internal sealed record ListedMember(MemberId Id, string Name, ImmutableArray<string> PeerUrls)
 {
     /// <summary>Whether it has ever run.</summary>

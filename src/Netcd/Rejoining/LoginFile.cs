@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using System.Text.Unicode;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,18 @@ namespace Netcd.Rejoining;
 /// <param name="Warning">A hint about a likely mistake, such as a trailing space; null if there is none.</param>
 internal sealed record LoginFile(string Credentials, string? Warning)
 {
+    /// <summary>The name and the password as text, as the v3 API takes them.</summary>
+    public (string User, string Password) Decode() =>
+        Encoding.UTF8.GetString(Convert.FromBase64String(Credentials)).Split(':', count: 2) is [var user, var password]
+            ? (user, password)
+            : throw new UnreachableException("A login has a colon.");
+
+    /// <summary>What to do when a cluster refuses a login, or the lack of one.</summary>
+    public static string AdviceFor(LoginFile? refused) => refused is null
+        ? "give --rejoin-login-file with name:password of a user with the role root"
+        : "--rejoin-login-file has no valid name:password of a user with the role root"
+            + (refused.Warning is { } warning ? $"; {warning}" : "");
+
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {

@@ -1,188 +1,75 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using System.Net;
-using System.Net.Http.Headers;
-using System.Text;
-using System.Text.Json;
+using Netcd.Client.V3;
 using Netcd.Host.Ports;
-using Netcd.Http.Tls;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Transport;
 
 namespace Netcd.Rejoining;
 
-/// <summary>Reads and changes a running cluster's membership through one member's v2 API.</summary>
+/// <summary>Reads and changes a running cluster's membership through one member: over v3, or over v2 where v3 does not serve.</summary>
+/// <remarks>etcd 2.3 has no v3. And v2 has users of its own, and lists the members without a login or a quorum.</remarks>
 internal sealed class RejoinClient : IRejoinClient, IDisposable
 {
-    private const int ResponseBytesMax = 1024 * 1024;
-    private const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
+    public const int ResponseBytesMax = 1024 * 1024;
+    public const string UrlAdvice = "give the client URL of a running member, such as http://10.0.0.1:2379";
 
     /// <summary>Longer than a member's own request timeout.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly HostUrl _url;
-    private readonly PeerHandshake _handshake;
-    private readonly HttpClient _http;
     private readonly LoginFile? _login;
+    private readonly V2RejoinClient _v2;
+    private IMembersApi _api;
 
     /// <param name="url">A member's client URL.</param>
     /// <param name="tls">The TLS settings for an https URL.</param>
     /// <param name="login">The credentials; null for none.</param>
-    public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login)
-    {
-        (_url, _login) = (url, login);
-        _handshake = tls.Begin(url.Host);
-        _http = new HttpClient(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            SslOptions = _handshake.Options,
-        })
-        {
-            BaseAddress = new Uri(url.ToString()),
-            Timeout = RequestTimeout,
-            MaxResponseContentBufferSize = ResponseBytesMax,
-        };
-        if (login is not null)
-        {
-            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", login.Credentials);
-        }
-    }
+    public RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) =>
+        (_url, _login, _v2, _api) = (url, login, new V2RejoinClient(url, tls, login), new V3RejoinClient(url, tls, login));
 
-    public async Task<string?> PingAsync(CancellationToken cancellationToken)
+    public Task<string?> PingAsync(CancellationToken cancellationToken) => _v2.PingAsync(cancellationToken);
+
+    public Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken) =>
+        CallAsync(api => api.ListAsync(cancellationToken), cancellationToken);
+
+    public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken) =>
+        CallAsync(api => api.AddAsync(peerUrls, cancellationToken), cancellationToken);
+
+    public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) =>
+        CallAsync(api => api.RemoveAsync(member, cancellationToken), cancellationToken);
+
+    public void Dispose() => _v2.Dispose();
+
+    private async Task<T> CallAsync<T>(Func<IMembersApi, Task<T>> call, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/version");
         try
         {
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return null;
+            return await call(_api);
         }
-        catch (HttpRequestException failure)
+        catch (NetcdV3Exception failure)
         {
-            return IsUnreachable(failure) ? $"{_url} is unreachable: {failure.Message} ({UrlAdvice})" : null;
-        }
-        catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return $"{_url} does not respond within {RequestTimeout.TotalSeconds} s ({UrlAdvice})";
-        }
-    }
-
-    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(
-        CancellationToken cancellationToken)
-    {
-        using var response = await SendAsync(HttpMethod.Get, "/v2/members", content: null, cancellationToken);
-        var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-        try
-        {
-            var cluster = response.Headers.GetValues("X-Etcd-Cluster-Id").First();
-            using var json = JsonDocument.Parse(body);
-            return (
-                new ClusterId(ulong.Parse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
-                [.. json.RootElement.GetProperty("members").EnumerateArray().Select(ReadMember)]);
-        }
-        catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or FormatException
-            or InvalidOperationException or OverflowException)
-        {
-            throw RejoinError(
-                $"returned {(int)response.StatusCode} instead of a member list; is it a client URL?",
-                response.StatusCode == HttpStatusCode.NotFound ? $"{UrlAdvice}; that member must serve the v2 API" : UrlAdvice);
-        }
-    }
-
-    public async Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken)
-    {
-        var content = new ByteArrayContent(SerializeMember(peerUrls));
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        using var response = await SendAsync(HttpMethod.Post, "/v2/members", content, cancellationToken);
-        return response.StatusCode == HttpStatusCode.Created ? null : await DescribeErrorAsync(response, cancellationToken);
-    }
-
-    public async Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken)
-    {
-        using var response = await SendAsync(HttpMethod.Delete, $"/v2/members/{member}", content: null, cancellationToken);
-        return response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.Gone
-            ? null
-            : await DescribeErrorAsync(response, cancellationToken);
-    }
-
-    public void Dispose() => _http.Dispose();
-
-    private async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string path, HttpContent? content, CancellationToken cancellationToken)
-    {
-        using var request = new HttpRequestMessage(method, path) { Content = content };
-        try
-        {
-            var response = await _http.SendAsync(request, cancellationToken);
-            return response.StatusCode == HttpStatusCode.Unauthorized ? throw Unauthorized() : response;
-        }
-        catch (HttpRequestException failure)
-        {
-            throw ConnectionFailed(failure);
-        }
-        catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw RejoinError($"does not respond within {RequestTimeout.TotalSeconds} s", UrlAdvice);
-        }
-    }
-
-    private MemberStartException ConnectionFailed(HttpRequestException failure)
-    {
-        if (_handshake.RejectionReason() is { } refusal)
-        {
-            return RejoinError(
-                $"is not trusted: {refusal}", "correct its certificate, or give its CA as --trusted-ca-file or "
-                    + "--peer-trusted-ca-file");
-        }
-
-        return _url.Scheme == "https" && !IsUnreachable(failure)
-            ? RejoinError(
-                $"ended the connection: {TlsFailures.Describe(failure)}", "the log of the member there says why; it may want a certificate "
-                    + "from a different CA than those of --cert-file and --peer-cert-file")
-            : RejoinError($"is unreachable: {failure.Message}", UrlAdvice);
-    }
-
-    private static bool IsUnreachable(HttpRequestException failure) =>
-        failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
-
-    private MemberStartException Unauthorized() => RejoinError("returned 401, because authentication is enabled", _login switch
-    {
-        null => "give --rejoin-login-file with name:password of a user with the role root",
-        _ => "--rejoin-login-file has no valid name:password of a user with the role root"
-            + (_login.Warning is { } warning ? $"; {warning}" : ""),
-    });
-
-    private async Task<string> DescribeErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        var body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken));
-        return $"{_url} returned {(int)response.StatusCode} {body.Trim()}";
-    }
-
-    private MemberStartException RejoinError(string problem, string advice) => new($"--rejoin: {_url} {problem} ({advice})");
-
-    private static byte[] SerializeMember(IEnumerable<string> peerUrls)
-    {
-        using var body = new MemoryStream();
-        using (var json = new Utf8JsonWriter(body))
-        {
-            json.WriteStartObject();
-            json.WriteStartArray("peerURLs");
-            foreach (var url in peerUrls)
+            if (!await ServesV2Async(failure, cancellationToken))
             {
-                json.WriteStringValue(url);
+                throw new MemberStartException(V3RejoinClient.IsDenied(failure)
+                    ? $"--rejoin: {_url} refused the request: {failure.Message} ({LoginFile.AdviceFor(_login)})"
+                    : $"--rejoin: {_url} serves no v2 API, and v3 failed: {failure.Message}; is it a client URL? ({UrlAdvice})");
             }
 
-            json.WriteEndArray();
-            json.WriteEndObject();
+            return await call(_api = _v2);
         }
-
-        return body.ToArray();
     }
 
-    private static ListedMember ReadMember(JsonElement json) => new(
-        new MemberId(ulong.Parse(
-            json.GetProperty("id").GetString() ?? "", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)),
-        json.GetProperty("name").GetString() ?? "",
-        [.. json.GetProperty("peerURLs").EnumerateArray().Select(url => url.GetString() ?? "")]);
+    /// <summary>Lets v2 explain a failed connection, unless v3 had a response: that port may serve only gRPC.</summary>
+    private async Task<bool> ServesV2Async(NetcdV3Exception ofV3, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _v2.IsServedAsync(cancellationToken);
+        }
+        catch (MemberStartException) when (V3RejoinClient.IsDenied(ofV3))
+        {
+            return false;
+        }
+    }
 }

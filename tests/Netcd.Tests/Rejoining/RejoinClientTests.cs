@@ -96,7 +96,7 @@ public sealed class RejoinClientTests : IDisposable
         using var listener = new TcpListener(IPAddress.Loopback, port: 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        using var client = new RejoinClient(
+        using var client = new V2RejoinClient(
             new HostUrl("http", "127.0.0.1", port), TlsOf([]), LoginFile.Read("--rejoin-login-file", file));
 
         var reading = client.ListAsync(CancellationToken.None);

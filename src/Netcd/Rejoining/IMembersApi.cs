@@ -1,0 +1,20 @@
+using System.Collections.Immutable;
+using Netcd.Raft;
+using Netcd.Server.Lifecycle;
+
+namespace Netcd.Rejoining;
+
+/// <summary>The membership calls of one API version, as a rejoining member uses them.</summary>
+internal interface IMembersApi
+{
+    /// <exception cref="MemberStartException">There is no response, or it is not from a cluster.</exception>
+    Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken);
+
+    /// <summary>Adds a member. Returns null on success, otherwise the reason to retry.</summary>
+    /// <exception cref="MemberStartException">There is no response.</exception>
+    Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken);
+
+    /// <summary>Removes a member. Returns null on success, otherwise the reason to retry.</summary>
+    /// <exception cref="MemberStartException">There is no response.</exception>
+    Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken);
+}

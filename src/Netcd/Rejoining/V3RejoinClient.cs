@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using Grpc.Core;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Messages;
+using Netcd.Host.Ports;
+using Netcd.Raft;
+using Netcd.Transport;
+
+namespace Netcd.Rejoining;
+
+/// <summary>Reads and changes a running cluster's membership through one member's v3 API.</summary>
+/// <remarks>Throws a <see cref="NetcdV3Exception"/> if the members cannot be listed, or if the caller may not change them.</remarks>
+internal sealed class V3RejoinClient(HostUrl url, IPeerTls tls, LoginFile? login) : IMembersApi
+{
+    public static bool IsDenied(NetcdV3Exception failure) =>
+        failure.Status is StatusCode.PermissionDenied or StatusCode.Unauthenticated
+        || failure.Message == V3Errors.UserEmpty
+        || failure.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal);
+
+    public async Task<(ClusterId Cluster, ImmutableArray<ListedMember> Members)> ListAsync(CancellationToken cancellationToken)
+    {
+        // Not linearizable: the cluster may need this member for its quorum.
+        var list = await SendAsync((client, stop) => client.Members.ListAsync(new MemberListRequest(), stop), cancellationToken);
+        return (
+            new ClusterId(list.Header?.ClusterId ?? 0),
+            [.. list.Members.Select(static member => new ListedMember(new MemberId(member.ID), member.Name, [.. member.PeerURLs]))]);
+    }
+
+    public Task<string?> AddAsync(IEnumerable<string> peerUrls, CancellationToken cancellationToken) => ChangeAsync(
+        (client, stop) => client.Members.AddAsync(new MemberAddRequest { PeerURLs = { peerUrls } }, stop),
+        alreadyDone: "etcdserver: Peer URLs already exists",
+        cancellationToken);
+
+    public Task<string?> RemoveAsync(MemberId member, CancellationToken cancellationToken) => ChangeAsync(
+        (client, stop) => client.Members.RemoveAsync(new MemberRemoveRequest { ID = member.Value }, stop),
+        alreadyDone: "etcdserver: member not found",
+        cancellationToken);
+
+    /// <param name="change">Sends the request.</param>
+    /// <param name="alreadyDone">The refusal that follows an earlier attempt which timed out, but was applied.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    private async Task<string?> ChangeAsync<T>(
+        Func<NetcdV3Client, CancellationToken, Task<T>> change, string alreadyDone, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SendAsync(change, cancellationToken);
+            return null;
+        }
+        catch (NetcdV3Exception failure) when (!IsDenied(failure) && failure.Status != StatusCode.Unimplemented)
+        {
+            return failure.Message == alreadyDone ? null : $"{url} returned {failure.Reason ?? failure.Message}";
+        }
+    }
+
+    /// <summary>Makes one attempt. The client would retry until its timeout, also at a member that has no v3.</summary>
+    private async Task<T> SendAsync<T>(Func<NetcdV3Client, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        NetcdV3Exception? transient = null;
+        using var client = new NetcdV3Client(new NetcdV3ClientOptions
+        {
+            Endpoints = [new Uri(url.ToString())],
+            UserName = login?.Decode().User,
+            Password = login?.Decode().Password,
+            ConnectTimeout = RejoinClient.RequestTimeout,
+            RequestTimeout = RejoinClient.RequestTimeout,
+            ResponseBytesMax = RejoinClient.ResponseBytesMax,
+            Wrap = UseOwnTls,
+            OnTransientFailure = failure =>
+            {
+                transient = failure;
+                stop.Cancel();
+            },
+        });
+        try
+        {
+            return await send(client, stop.Token);
+        }
+        catch (OperationCanceledException) when (transient is not null && !cancellationToken.IsCancellationRequested)
+        {
+            throw transient;
+        }
+    }
+
+    /// <summary>The member's TLS flags also limit versions and cipher suites, for which the client has no options.</summary>
+    private HttpMessageHandler UseOwnTls(HttpMessageHandler handler)
+    {
+        ((SocketsHttpHandler)handler).SslOptions = tls.Begin(url.Host).Options;
+        return handler;
+    }
+}

@@ -113,6 +113,7 @@ internal sealed class NetcdProcess : IDisposable
             var clientTls = OpenTls(_settings.ClientTls, _settings.UrlsWithClientTls);
             var peerTls = OpenTls(_settings.PeerTls, _settings.ListenPeerUrls);
             CertificateMetrics.Add(_meters.Meter, clientTls, peerTls);
+            FeatureGateMetrics.Add(_meters.Meter, _settings.Gates);
             _audit = _settings.AuditLog is { } file
                 ? AuditFile.Open(file, _settings.NameOf(EtcdFlags.AuditLog), _logger)
                 : null;

@@ -5,9 +5,6 @@ namespace Netcd.Configuration;
 /// <summary>The flag values that <c>--feature-gates</c> sets.</summary>
 internal sealed class FeatureGateValues : FlagSource
 {
-    private const string AllAlpha = "AllAlpha";
-    private const string AllBeta = "AllBeta";
-
     private readonly FlagValues _given;
 
     /// <param name="given">The flags from all other sources.</param>
@@ -17,22 +14,25 @@ internal sealed class FeatureGateValues : FlagSource
         var gates = given.Get(FeatureGates.List);
         foreach (var (name, flag) in FeatureGates.ByName)
         {
-            // A beta gate is on by default, and an alpha gate is off.
-            if (gates.TryGetValue(name, out var isOn) || gates.TryGetValue(flag.Read(flag.DefaultText) ? AllBeta : AllAlpha, out isOn))
+            if (FeatureGates.Find(gates, name, isBeta: flag.Default) is not { } isOn)
             {
-                Values[flag] = isOn ? "true" : "false";
+                continue;
             }
 
+            Values[flag] = isOn ? "true" : "false";
             if (gates.ContainsKey(name) && given.IsSet(flag) && given.IsValid(flag) && given.Get(flag) != isOn)
             {
                 Problems.Add($"{given.NameOf(flag)}={given.TextOf(flag)} contradicts {NameOf(flag)}={Values[flag]} (remove one of them)");
             }
         }
 
-        foreach (var unknown in gates.Keys.Except([.. FeatureGates.ByName.Keys, AllAlpha, AllBeta]))
+        Warnings.AddRange(FeatureGates.WithoutFlag.Where(gate => gates.GetValueOrDefault(gate.Name, gate.Default) != gate.Default)
+            .Select(gate => $"{given.NameOf(FeatureGates.List)}={gate.Name} is not supported - ignoring ({gate.Reason})"));
+        string[] known = [.. FeatureGates.ByName.Keys, .. FeatureGates.WithoutFlag.Select(static gate => gate.Name)];
+        foreach (var unknown in gates.Keys.Except([.. known, FeatureGates.AllAlpha, FeatureGates.AllBeta]))
         {
             Warnings.Add($"{given.NameOf(FeatureGates.List)}: unrecognized feature gate {StrayText.Sanitize(unknown)} - ignoring "
-                + $"(the gates are {string.Join(", ", FeatureGates.ByName.Keys)})");
+                + $"(the gates are {string.Join(", ", known)})");
         }
     }
 

@@ -1,15 +1,19 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Flags;
 
 namespace Netcd.Configuration;
 
 /// <summary>
-/// The feature gates of etcd 3.6. Each gate is another spelling of a boolean flag of etcd 3.5, so read the flag to get either.
+/// The feature gates of etcd 3.6 and 3.7. One of 3.6 is another spelling of a boolean flag of 3.5, so read the flag to get either.
 /// </summary>
 internal static class FeatureGates
 {
+    public const string AllAlpha = "AllAlpha";
+    public const string AllBeta = "AllBeta";
+
     public static readonly Flag<IReadOnlyDictionary<string, bool>> List = new(
-        "feature-gates", "", Parse, "etcd 3.6's switches, as Name=true or Name=false, separated by commas.")
+        "feature-gates", "", Parse, "The switches of etcd 3.6 and 3.7, as Name=true or Name=false, separated by commas.")
     {
         Accumulates = true,
     };
@@ -43,6 +47,26 @@ internal static class FeatureGates
         ["SetMemberLocalAddr"] = SetMemberLocalAddr,
         ["TxnModeWriteWithSharedBuffer"] = TxnModeWriteWithSharedBuffer,
     };
+
+    /// <summary>The gates that 3.7 added, which have no flag: each one's default, and why netcd ignores it.</summary>
+    public static IReadOnlyList<(string Name, bool Default, string Reason)> WithoutFlag { get; } =
+    [
+        ("FastLeaseKeepAlive", true, "a lease cannot expire while its renewal waits for the applied index"),
+        ("PriorityRequest", false, "netcd has limits of its own"),
+    ];
+
+    /// <summary>Returns the setting of every gate. A beta gate is on by default, and an alpha gate is off.</summary>
+    public static ImmutableArray<(string Name, bool IsBeta, bool IsOn)> Read(FlagValues flags) =>
+    [
+        .. ByName.Select(gate => (gate.Key, gate.Value.Default, flags.Get(gate.Value))),
+        .. WithoutFlag.Select(gate => (gate.Name, gate.Default, Find(flags.Get(List), gate.Name, gate.Default) ?? gate.Default)),
+        (AllAlpha, false, flags.Get(List).GetValueOrDefault(AllAlpha)),
+        (AllBeta, true, flags.Get(List).GetValueOrDefault(AllBeta)),
+    ];
+
+    /// <summary>Returns what the list says of a gate, by its name or else by its stage. Null if it says nothing.</summary>
+    public static bool? Find(IReadOnlyDictionary<string, bool> list, string name, bool isBeta) =>
+        list.TryGetValue(name, out var isOn) || list.TryGetValue(isBeta ? AllBeta : AllAlpha, out isOn) ? isOn : null;
 
     private static bool Parse(
         string text, [NotNullWhen(true)] out IReadOnlyDictionary<string, bool>? value, [NotNullWhen(false)] out string? problem)

@@ -113,6 +113,9 @@ internal sealed record NetcdSettings
     /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
     public required Func<Flag, string> NameOf { get; init; }
 
+    /// <inheritdoc cref="FeatureGates.Read"/>
+    public required IReadOnlyList<(string Name, bool IsBeta, bool IsOn)> Gates { get; init; }
+
     public static NetcdSettings From(FlagValues flags)
     {
         var member = MemberOptionsFactory.From(flags);
@@ -153,6 +156,7 @@ internal sealed record NetcdSettings
             AuditLog = flags.Get(EtcdFlags.AuditLog) is { Length: > 0 } auditLog ? auditLog : null,
             Telemetry = TelemetrySettings.From(flags),
             NameOf = flags.NameOf,
+            Gates = FeatureGates.Read(flags),
         };
     }
 

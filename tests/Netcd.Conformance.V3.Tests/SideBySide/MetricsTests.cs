@@ -18,6 +18,18 @@ public sealed class MetricsTests : IDisposable
         "etcd_server_snapshot_apply_in_progress_total",
     ];
 
+    /// <summary>Metrics of later versions of etcd, with their values after the requests.</summary>
+    private static readonly (string Series, string Value)[] LaterMetrics =
+    [
+        ("""etcd_server_apply_duration_seconds_count{op="Put",success="true",version="v3"}""", "2"),
+        ("""etcd_server_apply_duration_seconds_count{op="Compaction",success="true",version="v3"}""", "1"),
+        ("""etcd_server_request_duration_seconds_count{success="true",type="LeaseGrant"}""", "3"),
+        ("""etcd_server_request_duration_seconds_count{success="false",type="Range"}""", "1"),
+        ("""etcd_server_range_duration_seconds_count{success="false"}""", "1"),
+        ("""etcd_server_feature_enabled{name="InitialCorruptCheck",stage="ALPHA"}""", "0"),
+        ("""etcd_server_feature_enabled{name="FastLeaseKeepAlive",stage="BETA"}""", "1"),
+    ];
+
     /// <summary>Metrics whose values depend only on the requests.</summary>
     private static readonly string[] DeterministicMetrics =
     [
@@ -44,7 +56,10 @@ public sealed class MetricsTests : IDisposable
         var (expected, actual) = (await RunAndScrapeAsync(etcd), await RunAndScrapeAsync(netcd));
 
         Assert.Equal(EtcdOnlyMetrics, FamiliesOf(expected).Keys.Except(FamiliesOf(actual).Keys).Order(StringComparer.Ordinal));
-        foreach (var (name, description) in FamiliesOf(actual))
+        Assert.Equal(LaterMetrics, LaterMetrics.Select(metric => (metric.Series, ValueOf(actual, metric.Series) ?? "")));
+        Assert.EndsWith("} 1", Assert.Single(actual, line => line.StartsWith("etcd_network_known_peers{", StringComparison.Ordinal)));
+        foreach (var (name, description) in FamiliesOf(actual).Where(
+            family => !LaterMetrics.Any(later => later.Series.StartsWith(family.Key, StringComparison.Ordinal))))
         {
             Assert.Equal((name, FamiliesOf(expected).GetValueOrDefault(name)), (name, description));
         }
@@ -80,6 +95,11 @@ public sealed class MetricsTests : IDisposable
 
             await ReadUntilAsync(server, "it is gone", static number => number == "0");
         }
+
+        const string SendLoop = "etcd_debugging_server_watch_send_loop_";
+        var metrics = (await netcd.ReadMetricsAsync()).Split('\n');
+        Assert.Equal("400", ValueOf(metrics, $"{SendLoop}control_stream_duration_seconds_count"));
+        Assert.Equal("0", ValueOf(metrics, $"{SendLoop}progress_duration_seconds_count"));
 
         static Task ReadUntilAsync(V3Server server, string description, Predicate<string?> condition)
         {
@@ -124,6 +144,7 @@ public sealed class MetricsTests : IDisposable
             await server.CallAsync(request);
         }
 
+        await server.PostAsync("/v3/kv/range", """{"key":"aw==","revision":99}""");
         await server.PostAsync("/v3/lease/keepalive", """{"ID":"7"}""");
         return await Poll.UntilAsync(
             "the short lease is over",

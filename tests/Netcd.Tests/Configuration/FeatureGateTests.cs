@@ -34,6 +34,19 @@ public sealed class FeatureGateTests
         Assert.Single(Resolve("--feature-gates=Bogus=true").Warnings));
 
     [Theory]
+    [InlineData("FastLeaseKeepAlive=true,PriorityRequest=false", 0, "FastLeaseKeepAlive TxnModeWriteWithSharedBuffer")]
+    [InlineData("FastLeaseKeepAlive=false,PriorityRequest=true", 2, "PriorityRequest TxnModeWriteWithSharedBuffer")]
+    [InlineData("AllBeta=false,LeaseCheckpoint=true", 0, "LeaseCheckpoint")]
+    public void The_gates_of_etcd_37_are_known_and_warn_unless_they_have_their_default(string gates, int warnings, string enabled)
+    {
+        var given = Resolve($"--feature-gates={gates}");
+
+        Assert.Equal(warnings, given.Warnings.Count(warning => warning.Contains("is not supported", StringComparison.Ordinal)));
+        Assert.DoesNotContain(given.Warnings, warning => warning.Contains("unrecognized", StringComparison.Ordinal));
+        Assert.Equal(enabled.Split(' '), FeatureGates.Read(given.Flags).Where(gate => gate.IsOn).Select(gate => gate.Name).Order());
+    }
+
+    [Theory]
     [InlineData("LeaseCheckpoint")]
     [InlineData("LeaseCheckpoint=yes")]
     public void A_gate_needs_a_boolean(string text) => Assert.Equal(

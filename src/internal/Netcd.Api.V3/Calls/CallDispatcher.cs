@@ -42,7 +42,13 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         }
         finally
         {
-            member.V3.CallCounters.End(method.Metrics, (int)code, member.Clock.GetElapsedTime(startedAt));
+            var duration = member.Clock.GetElapsedTime(startedAt);
+            member.V3.CallCounters.End(method.Metrics, (int)code, duration);
+            if (method.RequestTypeOf(call.Request) is { } type)
+            {
+                member.V3.MvccCounters.RequestTimes.RecordRequest(type, isSuccess: code == StatusCode.OK, duration);
+            }
+
             if (method.IsAudited)
             {
                 audit?.Write(call, code);

@@ -106,7 +106,13 @@ internal sealed class KvCalls(
         await AuthorizeAsync(request, isCurrent: true, call);
         await KvWorkEstimate.ForRead(store, request);
         call.CancellationToken.ThrowIfCancellationRequested();
+        var startedAt = member.Clock.GetTimestamp();
         var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);
+        if (request is RangeRequest)
+        {
+            member.V3.MvccCounters.RequestTimes.RecordRange(read, member.Clock.GetElapsedTime(startedAt));
+        }
+
         if (store.Auth != auth)
         {
             await authorizer.RecheckAsync(call); // The read may have seen writes that followed a revocation.

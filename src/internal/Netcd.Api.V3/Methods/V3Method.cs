@@ -1,6 +1,8 @@
 using Google.Protobuf.Reflection;
 using Netcd.Api.V3.Calls;
+using Netcd.Mvcc.Requests;
 using Netcd.Server.Counters;
+using Netcd.Wire;
 
 namespace Netcd.Api.V3.Methods;
 
@@ -19,6 +21,10 @@ internal sealed record V3Method(
     Func<object?, V3Call, ValueTask> HandleAsync,
     GrpcMethodCounters Metrics)
 {
+    private readonly string? _requestType = Descriptor.Name == "Compact" ? RequestHistograms.NameOf(EntryKind.Compaction)
+        : Enum.TryParse(Descriptor.Name, out EntryKind kind) ? RequestHistograms.NameOf(kind)
+        : null;
+
     /// <summary>The gRPC path, such as <c>/etcdserverpb.KV/Range</c>.</summary>
     public string Path { get; } = PathOf(Descriptor);
 
@@ -38,4 +44,7 @@ internal sealed record V3Method(
     public bool HasSecret { get; init; }
 
     public static string PathOf(MethodDescriptor method) => $"/{method.Service.FullName}/{method.Name}";
+
+    /// <summary>Returns the label of a request in the latency histogram, or null for a method that etcd does not time there.</summary>
+    public string? RequestTypeOf(object? request) => request is TxnRequest { IsReadOnly: true } ? "ReadonlyTxn" : _requestType;
 }

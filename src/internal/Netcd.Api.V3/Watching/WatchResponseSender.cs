@@ -20,6 +20,9 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     private long _bufferedBytes;
     private Task _pendingFlush = Task.CompletedTask;
 
+    /// <summary>The number of events sent so far.</summary>
+    public long SentEvents { get; private set; }
+
     public ValueTask SendCreatedAsync(long id, long revision) =>
         SendAsync(new WatchResponse { WatchId = id, Created = true }, revision);
 
@@ -46,6 +49,7 @@ internal sealed class WatchResponseSender(ResponseHeaders headers, MvccCounters 
     public async ValueTask SendEventsAsync(V3Watch watch, List<MvccChange> changes, long revision)
     {
         watch.HasSentEvents = true;
+        SentEvents += changes.Count;
         counters.CountEvents(changes.Count);
         counters.AddPendingEvents(changes.Count);
         try

@@ -37,6 +37,7 @@ internal sealed class WatchStream(
         var requestReady = requests.WaitToReadAsync(cancellationToken).AsTask();
         // Share one timer among all waits, because a timer may stay alive until it fires.
         var interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
+        var (clock, times) = (member.Clock, member.V3.MvccCounters.WatchTimes);
         while (true)
         {
             var changed = watches.Changed; // Read this before taking the changes, or a wake-up could be lost.
@@ -45,7 +46,9 @@ internal sealed class WatchStream(
                 var isOpen = await requestReady;
                 for (var i = 0; i < RequestsPerIterationMax && requests.TryRead(out var request); i++)
                 {
+                    var receivedAt = clock.GetTimestamp();
                     await HandleAsync(request);
+                    times.RecordControl(clock.GetElapsedTime(receivedAt));
                 }
 
                 // A client that has closed its request stream still receives events.
@@ -54,10 +57,16 @@ internal sealed class WatchStream(
 
             cancellationToken.ThrowIfCancellationRequested();
             var batch = watches.TakeChanges();
+            var (startedAt, sentBefore) = (clock.GetTimestamp(), sender.SentEvents);
             await SendChangesAsync(batch);
 
             // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
             await CatchUpAsync(fullPass: _isProgressRequested && batch.FirstMissed is not null, cancellationToken);
+            if (sender.SentEvents > sentBefore)
+            {
+                times.RecordEvents(sender.SentEvents - sentBefore, clock.GetElapsedTime(startedAt));
+            }
+
             if (access.HasChanged())
             {
                 await CancelDeniedAsync(); // Before any progress, which would cover events that were withheld.
@@ -76,7 +85,9 @@ internal sealed class WatchStream(
             if (interval.IsCompleted)
             {
                 interval = Task.Delay(options.ProgressInterval, member.Clock, cancellationToken);
+                startedAt = clock.GetTimestamp();
                 await SendPeriodicProgressAsync();
+                times.RecordProgress(clock.GetElapsedTime(startedAt));
             }
 
             sender.Flush();

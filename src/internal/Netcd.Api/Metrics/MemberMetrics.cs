@@ -17,7 +17,7 @@ internal static class MemberMetrics
             PeerInstruments.RoundTrips, () => member.Statistics.Peers.Select(peer => new[] { PeerInstruments.To(peer.Member) }));
         if (member.V3.IsServed)
         {
-            foreach (var name in MvccHistograms.Names)
+            foreach (var name in MvccHistograms.Names.Concat(WatchHistograms.Names))
             {
                 reader.DeclareSeries(name, () => WithoutLabels);
             }

@@ -58,6 +58,10 @@ public sealed class MvccCounters
     /// <summary>Latency metrics.</summary>
     public MvccHistograms Times { get; } = new();
 
+    public RequestHistograms RequestTimes { get; } = new();
+
+    public WatchHistograms WatchTimes { get; } = new();
+
     /// <summary>Counts an applied request.</summary>
     /// <param name="request">The request.</param>
     /// <param name="result">Its result.</param>

@@ -40,6 +40,8 @@ internal static class MvccInstruments
         AddCounter("etcd_debugging_lease_renewed_total", () => leases.Renewed, "The number of renewed leases seen by the leader.");
         AddCounter("etcd_debugging_server_lease_expired_total", () => leases.Expired, "The total number of expired leases.");
         counts.Times.Register(meter);
+        counts.RequestTimes.Register(meter);
+        counts.WatchTimes.Register(meter);
         foreach (var prefix in (string[])["etcd_mvcc_", "etcd_debugging_mvcc_"])
         {
             AddCounter($"{prefix}delete_total", () => counts.Deletes, "Total number of deletes seen by this member.");

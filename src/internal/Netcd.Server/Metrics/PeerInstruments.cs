@@ -28,6 +28,7 @@ public sealed class PeerInstruments
             () => member.Statistics.Peers.Select(peer => new Measurement<long>(
                 member.IsActive(peer.Member) ? 1 : 0, new("Local", member.Id.ToString()), new("Remote", peer.Member.ToString()))),
             unit: null, "The current number of active peer connections.");
+        meter.CreateObservableGauge("etcd_network_known_peers", () => KnownPeers(member), unit: null, "The current number of known peers.");
         AddCounter("etcd_network_peer_received_bytes_total", "By", "The total number of bytes received from peers.",
             peer => new(peer.ReceivedBytes, new KeyValuePair<string, object?>("From", peer.Member.ToString())));
         AddCounter("etcd_network_peer_sent_bytes_total", "By", "The total number of bytes sent to peers.",
@@ -45,5 +46,13 @@ public sealed class PeerInstruments
 
         void AddCounter(string name, string? unit, string help, Func<PeerTraffic, Measurement<long>> read) =>
             meter.CreateObservableCounter(name, () => member.Statistics.Peers.Select(read), unit, help);
+    }
+
+    /// <summary>As in etcd: 1 for each member, this one included, and 0 for each removed one.</summary>
+    private static IEnumerable<Measurement<long>> KnownPeers(Member member)
+    {
+        var cluster = member.Cluster;
+        return cluster.Members.Keys.Concat(cluster.Removed).Select(peer => new Measurement<long>(
+            cluster.Members.ContainsKey(peer) ? 1 : 0, new("Local", member.Id.ToString()), new("Remote", peer.ToString())));
     }
 }

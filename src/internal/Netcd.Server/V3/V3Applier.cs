@@ -57,6 +57,7 @@ internal sealed class V3Applier(
         var rules = (command.Rules == ApplyRules.None ? FindRules(command, entry) : command.Rules)
             | (etcdReleases.HonorsEmptyKeysAt(entry.Index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None);
         var result = _commands.Apply(command, hasWaiter, rules);
+        counts.RequestTimes.RecordApply(command, result, time.GetElapsedTime(startedAt));
         if (_commands.WaivedError is { } waived)
         {
             MemberLog.ErrorWaived(logger, entry.Index, command.Caller.User ?? "", waived);

@@ -20,7 +20,7 @@ public class PeerReceiverTests
     public void A_message_for_another_member_at_the_same_URL_is_dropped(ulong to, int accepted)
     {
         var inbox = new DriverInbox();
-        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new V2Store()), inbox);
+        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new(new V2Store())), inbox);
 
         Assert.True(receiver.TryReceive(new Message
         {
@@ -37,7 +37,7 @@ public class PeerReceiverTests
     public void A_snapshot_or_a_configuration_change_without_data_is_dropped()
     {
         var inbox = new DriverInbox();
-        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new V2Store()), inbox);
+        var receiver = new PeerReceiver(Self, new ClusterMembership(new WalMetadata(Self, new ClusterId(1)), new(new V2Store())), inbox);
 
         Assert.True(receiver.TryReceive(new Message { Type = MessageType.Snapshot, From = new MemberId(1), To = Self }));
         Assert.True(receiver.TryReceive(new Message

@@ -55,7 +55,7 @@ internal static class MemberOptionsFactory
             "2.3" => Dialect.Etcd23,
             _ => Dialect.Etcd34,
         },
-        AnnouncesEtcd35 = flags.Get(EtcdFlags.Dialect) == "3.5",
+        RequestedVersion = Version.TryParse(flags.Get(EtcdFlags.Dialect), out var requested) ? requested : null,
         AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
         ServesV3 = V3Flags.IsEnabled(flags),
         TrimsHeap = true,

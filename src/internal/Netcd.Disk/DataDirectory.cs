@@ -82,6 +82,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>Whether an etcd 3 was the last to use the directory. Known after <see cref="Read"/>.</summary>
     public bool IsFromEtcd { get; private set; }
 
+    /// <summary>Whether that etcd was a 3.7 or later, whatever the cluster version. Known after <see cref="Read"/>.</summary>
+    public bool IsFromEtcd37 { get; private set; }
+
     /// <summary>The etcd releases with which this member has shared its log.</summary>
     public EtcdReleaseMarkers EtcdReleases { get; }
 
@@ -175,6 +178,7 @@ public sealed class DataDirectory : IDisposable
         FinalizeDialect(isEtcd34: Dialect == Dialect.Etcd34 || snapshot is { Dialect: Dialect.Etcd34 } ||
             contents.Entries.Any(requiresEtcd3));
         (_read, IsFromEtcd) = ((snapshotId, contents), contents.IsFromEtcd);
+        IsFromEtcd37 = contents is { IsFromEtcd: true, OmitsEntryType: true };
         if (Dialect == Dialect.Etcd34)
         {
             _backendIndex = CheckBackend(snapshotId.Index, lastIndex: snapshotId.Index + (ulong)contents.Entries.Count);
@@ -242,7 +246,7 @@ public sealed class DataDirectory : IDisposable
         Invariant.Holds(snapshot.Metadata is not null);
         var id = snapshot.Metadata!.Id; // Checked just above.
         Invariant.Holds(state.Commit >= id.Index);
-        Wal.MarkSnapshot(id, isApplied: false, cluster.IsEtcd35 ? snapshot.Metadata : null);
+        Wal.MarkSnapshot(id, isApplied: false, cluster.Features.StoresRaftState ? snapshot.Metadata : null);
         if (backend is not null)
         {
             backend.MoveTo(_backend.PathOfReceived(id.Index)); // The current file is still needed until the state is saved.

@@ -17,15 +17,19 @@ public sealed record AnnouncedVersion
         Dialect = Dialect.Etcd34,
         Server = new Version(3, 4, 23),
         MinCluster = new Version(3, 0, 0),
-        MaxCluster = new Version(3, 6, 0), // Once no etcd 3.6 runs.
+        MaxCluster = new Version(3, 7, 0),
         HasV3Api = true,
         HasLearners = true,
         HasReadIndex = true,
         ReportsCommitIndex = true,
     };
 
-    /// <summary>What a member tells its peers in a cluster of version 3.5, and its clients in every cluster of etcd 3.</summary>
+    /// <summary>What a member tells its peers in a cluster of version 3.5, and its clients in one of 3.5 or earlier.</summary>
     public static AnnouncedVersion Etcd35 { get; } = Etcd3 with { Server = new Version(3, 5, 33) };
+
+    public static AnnouncedVersion Etcd36 { get; } = Etcd3 with { Server = new Version(3, 6, 14) };
+
+    public static AnnouncedVersion Etcd37 { get; } = Etcd3 with { Server = new Version(3, 7, 1) };
 
     /// <summary>The format that this release reads and writes.</summary>
     public required Dialect Dialect { get; init; }
@@ -34,7 +38,10 @@ public sealed record AnnouncedVersion
     public required Version Server { get; init; }
 
     /// <summary>The version that clients are told. They choose features by it.</summary>
-    public Version ForClients => HasV3Api ? Etcd35.Server : Server;
+    public Version ForClients => HasV3Api && Server < Etcd35.Server ? Etcd35.Server : Server;
+
+    /// <summary>What the announced release has.</summary>
+    public EtcdFeatures Features => EtcdFeatures.Of(Server);
 
     /// <summary>The lowest cluster version that it works with.</summary>
     public required Version MinCluster { get; init; }
@@ -62,6 +69,15 @@ public sealed record AnnouncedVersion
 
     /// <summary>Returns what a member with this dialect announces in a new cluster.</summary>
     public static AnnouncedVersion For(Dialect dialect) => dialect == Dialect.Etcd23 ? Etcd2 : Etcd3;
+
+    /// <summary>Returns the release of etcd 3 that a member announces to play a version.</summary>
+    public static AnnouncedVersion Playing(Version? version) => version switch
+    {
+        { Major: 3, Minor: 5 } => Etcd35,
+        { Major: 3, Minor: 6 } => Etcd36,
+        { Major: 3, Minor: >= 7 } => Etcd37,
+        _ => Etcd3,
+    };
 
     /// <summary>Drops the patch level: <c>3.4.23</c> becomes <c>3.4.0</c>.</summary>
     public static Version ClusterVersionOf(Version member) => new(member.Major, member.Minor, 0);

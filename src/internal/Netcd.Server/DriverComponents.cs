@@ -35,23 +35,25 @@ internal sealed class DriverComponents
         Snapshots.StartFrom(start.State.Snapshot);
 
         var inFlight = new InFlightProposals(node, pending, options.ElectionTicks);
+        var filter = new V2EntryFilter(
+            shared.V2Gate, shared.Played, shared.PeerCapabilities, state.V2Store, log, shared.Receiver, shared.Inbox, logger);
         Driver = new MemberDriver(
             shared.Id,
             node,
             shared.Log,
             new Applier(
-                new V2Applier(state.V2Store, membership, versions),
+                new V2Applier(state.V2Store, state.Cluster),
                 directory.KeepsV3Data ? v3.Applier : null,
-                membership, shared.EtcdReleases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
+                membership, versions, shared.EtcdReleases.ReleaseOfChangeAt, _roster, pending, shared.WriteSteps, options.AllowV3Keys,
                 _membershipLog, logger),
             new ReadIndexBatcher(
                 node, pending, shared.RequestIds, options.ElectionTicks, startsWithLogFallback: !shared.Version.HasReadIndex,
-                mayUseLog: () => !membership.Current.IsEtcd35, shared.Delays),
+                mayUseLog: () => !membership.Current.Features.AdmitsEtcd36 && !shared.V2Gate.IsActive, shared.Delays),
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
             new MemoryUpkeep(state.V3Store, log, Snapshots, options),
-            new MessageSender(peers, shared.ClockSync, transfers),
+            new MessageSender(peers, shared.ClockSync, transfers, filter),
             shared.Inbox,
             pending,
             inFlight,
@@ -84,13 +86,15 @@ internal sealed class DriverComponents
         }
     }
 
-    private static LeaderDuties CreateLeaderDuties(
+    private LeaderDuties CreateLeaderDuties(
         SharedComponents shared, MembershipChanges changes, LearnerPromotion promotion, V3Components v3) => new(
         shared.Node,
         new V2ExpirySweep(
             shared.State.V2Store,
             shared.Options.ElectionTimeout,
             alwaysSyncs: () => shared.Version.NeedsSyncEntries && !shared.Membership.IsAlone),
+        shared.V2Gate,
+        new WayBackKeeper(shared.Node, shared.State.V2Store, shared.V2Gate, () => Snapshots.Barrier.IsSaved, shared.Clock, shared.Logger),
         v3.LeaseExpiry,
         v3.AutoCompaction,
         v3.Quota,

@@ -51,8 +51,8 @@ public sealed class Member : IAsyncDisposable
             parts.Clock);
         _status = new ClusterStatusReader(
             Id, parts.StartTime, parts.Node, parts.Membership, parts.Peers, parts.Directory.KeepsV3Data ? V3.Store : null,
-            V3.MvccCounters, parts.EtcdReleases, parts.Inbox, parts.Inquiry, Completion);
-        var etcds = new EtcdLearnerCheck(parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
+            V3.MvccCounters, parts.EtcdReleases, parts.V2Gate, parts.Inbox, parts.Inquiry, Completion);
+        var etcds = new EtcdLearnerCheck(parts.Options.LearnersMax, parts.Membership, parts.Inquiry, parts.PeerCapabilities.IsEtcd);
         var changes = new MembershipChanges(
             Id, Version, parts.Membership, parts.Peers, new PeerUrlCheck(ClusterId, parts.Inquiry),
             new LearnerLimit(parts.Options.LearnersMax, parts.Membership, new PeerHashes(parts.Membership, parts.Inquiry), etcds), etcds,
@@ -69,7 +69,9 @@ public sealed class Member : IAsyncDisposable
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start(logsLoweredDefault: V3.IsServed);
-        if (parts.Directory.KeepsV3Data)
+        parts.Played.OnClusterChanged();
+        parts.Membership.Changed += parts.Played.OnClusterChanged;
+        if (Version.HasV3Api)
         {
             parts.PeerCapabilities.Start();
         }
@@ -114,6 +116,19 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>The etcd release that this member announces, and its capabilities.</summary>
     public AnnouncedVersion Version => _parts.Version;
+
+    /// <summary>The version of the data directory's formats; null while this member plays a release that reports none.</summary>
+    /// <remarks>In a downgrade it falls once the snapshot is saved, from which the older release can start.</remarks>
+    public Version? StorageVersion =>
+        new[] { Cluster.ParsedVersion, _snapshots.Barrier.SavedVersion }.Max() is var stored && EtcdFeatures.Of(stored).HasStorageVersion
+            ? stored
+            : Version.Features.HasStorageVersion || Cluster.IsDowngrading ? AnnouncedVersion.Etcd35.Cluster : null;
+
+    /// <summary>Why v2 writes are refused now, or null.</summary>
+    public string? V2Refusal => _parts.V2Gate.Refusal?.Cause;
+
+    /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can be a member.</summary>
+    public bool IsWayBackClosed => _parts.V2Gate.IsWayBackClosed;
 
     /// <summary>The clock that sets the expiration times of keys and expires them.</summary>
     public TimeProvider Clock => _parts.Clock;
@@ -322,17 +337,22 @@ public sealed class Member : IAsyncDisposable
         var own = Version.Server.ToString();
         var version = Cluster.Version is { } known ? MembershipLogger.FormatVersion(known) : "to_be_decided";
         MemberLog.ServerStarts(_parts.Logger, own, version);
+        var proposer = new ClusterProposer(
+            _parts.Membership, _parts.Played, _parts.PeerCapabilities, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry,
+            RequestTimeout, _parts.Clock);
+        var monitor = new ClusterVersionMonitor(
+            _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
+            _parts.Options.Threads.CompletionOptions, _parts.Logger);
+        _parts.Membership.Changed += monitor.OnClusterChanged;
         _parts.Ticker.Start(_parts.Options.HeartbeatInterval);
         _parts.Options.Threads.Start(_loop);
         var publisher = new AttributePublisher(
-            _parts.Membership, Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
+            _parts.Membership, _parts.Played, proposer, _parts.Leaders, _parts.Lifetime, _parts.Options, _parts.Clock, _parts.Logger);
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         Published = publisher.RunAsync();
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
-        ObserveException(new ClusterVersionMonitor(
-            _parts.Membership, () => Version, Proposals, _parts.Leaders, _parts.Lifetime, _parts.Inquiry, _parts.Clock,
-            _parts.Logger).RunAsync());
+        ObserveException(monitor.RunAsync());
     }
 
     private async Task WarnIfV3IsOpenAsync()

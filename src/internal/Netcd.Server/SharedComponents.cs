@@ -20,8 +20,6 @@ namespace Netcd.Server;
 /// <remarks>Only the code that wires up a member takes this class. Each component gets only the dependencies it uses.</remarks>
 internal sealed class SharedComponents
 {
-    private readonly bool _announcesEtcd35;
-
     /// <param name="options">The member's settings.</param>
     /// <param name="directory">The data directory.</param>
     /// <param name="start">The state to start from.</param>
@@ -48,13 +46,13 @@ internal sealed class SharedComponents
         Lifetime = new MemberLifetime(Inbox, options.Threads.CompletionOptions);
 
         State = start.Applied;
-        Membership = new ClusterMembership(start.Identity, State.V2Store);
-        Membership.ReadFromStore();
+        State.Cluster.LearnersMax = options.LearnersMax;
+        Membership = new ClusterMembership(start.Identity, State.Cluster);
         Membership.AddJoined(start.JoinedMembers);
         Leaders = new LeaderObserver(Id, Progress, LeaderClock, options.Threads, logger);
 
         Receiver = new PeerReceiver(Id, Membership, Inbox);
-        _announcesEtcd35 = options.AnnouncesEtcd35 || start.IsReportedEtcd35;
+        Played = new PlayedVersion(directory.Dialect, options.RequestedVersion, Membership, start.Survey, logger);
         Peers = connect(
             options.ForTransport(instruments, Version, start.Identity) with { ReadServerVersion = () => Version.Server }, Receiver);
         Node = new RaftNode(options.ForRaft(directory.Dialect, Id), start.State);
@@ -67,9 +65,11 @@ internal sealed class SharedComponents
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads.CompletionOptions);
         EtcdReleases = new EtcdReleaseHistory(directory.EtcdReleases);
         PeerCapabilities = new PeerCapabilities(
-            Membership, State.V3Store, Peers, inquiry, directory, EtcdReleases, Node, Inbox, Clock, logger, Lifetime.Stopping);
+            Membership, State.V3Store, Peers, inquiry, directory, EtcdReleases, Played, Node, Inbox, Clock, logger, Lifetime.Stopping);
+        V2Gate = new V2Gate(Membership, Played, EtcdReleases, PeerCapabilities, State.V2Store);
         Proposals = new Proposer(
-            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities);
+            Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities,
+            V2Gate);
     }
 
     public MemberId Id => Membership.Id;
@@ -78,10 +78,12 @@ internal sealed class SharedComponents
 
     public DataDirectory Directory { get; }
 
-    /// <summary>Follows the cluster version: less would make an etcd 3.5 leader lower that, and more would raise it.</summary>
-    public AnnouncedVersion Version => Directory.Dialect == Dialect.Etcd34 && (_announcesEtcd35 || Membership.Current.IsEtcd35)
-        ? AnnouncedVersion.Etcd35
-        : AnnouncedVersion.For(Directory.Dialect);
+    public PlayedVersion Played { get; }
+
+    /// <summary>The release that this member announces now.</summary>
+    public AnnouncedVersion Version => Played.Current;
+
+    public V2Gate V2Gate { get; }
 
     public EtcdReleaseHistory EtcdReleases { get; }
 

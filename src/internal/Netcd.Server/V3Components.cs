@@ -13,15 +13,12 @@ using Netcd.Server.V3.Compaction;
 using Netcd.Server.V3.Corruption;
 using Netcd.Server.V3.Leases;
 using Netcd.Server.V3.Quota;
-using Netcd.Transport;
 
 namespace Netcd.Server;
 
 /// <summary>A member's v3 components: keys, leases, users and counters. Thread-safe.</summary>
 public sealed class V3Components
 {
-    private static readonly Version AlwaysPersistsCheckpointsFrom = new(3, 6);
-
     private readonly RaftNode _node;
     private readonly AppliedState _state;
     private readonly DriverInbox _inbox;
@@ -37,7 +34,7 @@ public sealed class V3Components
         IsKept = shared.Directory.KeepsV3Data;
         Store = shared.State.V3Store;
         shared.State.V3Store.PersistsLeaseCheckpoints = () => options.PersistsLeaseCheckpoints
-            || (EtcdVersion.TryParse(shared.Membership.Current.Version, out var version) && version >= AlwaysPersistsCheckpointsFrom);
+            || shared.Membership.Current.Features.PersistsLeaseCheckpoints;
         Hashes = new KeyHashes(shared.State.V3Store, shared.Membership, MvccCounters, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry);
         Corruption = new CorruptionMonitor(

@@ -293,6 +293,15 @@ public sealed class V2Store : V2ExpiryReader
         Hub.Restore(newer.Hub.CopyHistory(), before.Index, after.Index);
     }
 
+    /// <summary>Replaces the content with that of a store whose index is unrelated. Watches stay open, and get no event.</summary>
+    /// <param name="other">Must not be used afterwards.</param>
+    public void Rebase(V2Store other)
+    {
+        Expiries = other.Expiries;
+        State = other.State;
+        Hub.Restore(other.Hub.CopyHistory(), other.CurrentIndex, other.CurrentIndex);
+    }
+
     /// <summary>Inserts a new node. A null value creates a directory.</summary>
     private V2WriteResult.Done InsertNode(
         StoreAction action, KeyPath path, byte[]? value, FileNode? replaced, Expiration expiration, long nowNs)

@@ -151,12 +151,12 @@ public sealed class ApplierTests : IDisposable
     [Fact]
     public async Task Attributes_published_by_a_removed_member_are_ignored()
     {
-        var membership = new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), _store);
+        var membership = new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), new ClusterState(_store));
         var member = new MemberRecord { Id = new MemberId(1), PeerUrls = ["http://one:2380"] };
         membership.Apply(
             new ConfChange { Type = ConfChangeType.AddMember, Member = member.Id, Context = MemberJson.WriteContext(member) },
-            etcd: null, nowNs: 0);
-        membership.Apply(new ConfChange { Type = ConfChangeType.RemoveMember, Member = member.Id }, etcd: null, nowNs: 0);
+            index: 1, etcd: null, nowNs: 0);
+        membership.Apply(new ConfChange { Type = ConfChangeType.RemoveMember, Member = member.Id }, index: 1, etcd: null, nowNs: 0);
         var index = _store.CurrentIndex;
         var wait = _pending.Add(5);
 
@@ -182,7 +182,7 @@ public sealed class ApplierTests : IDisposable
         new() { Type = EntryType.Normal, Id = new EntryId(Term: 2, Index: 7), Data = data };
 
     private Applier Applier(bool allowV3) =>
-        Applier(new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), _store), allowV3);
+        Applier(new ClusterMembership(new WalMetadata(new MemberId(1), new ClusterId(1)), new ClusterState(_store)), allowV3);
 
     private Applier Applier(ClusterMembership membership, bool allowV3)
     {
@@ -198,9 +198,10 @@ public sealed class ApplierTests : IDisposable
             new PeerReceiver(new MemberId(1), membership, new DriverInbox()));
         var membershipLogger = new MembershipLogger(new ClusterId(1), loggedIndex: 0, NullLogger.Instance);
         return new Applier(
-            new V2Applier(_store, membership, new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger)),
+            new V2Applier(_store, new ClusterState(_store)),
             v3Applier: null,
             membership,
+            new VersionGate(membership, AnnouncedVersion.Etcd3, membershipLogger),
             etcdReleaseAt: static _ => null,
             new PeerRoster(new MemberId(1), peers),
             _pending,

@@ -17,7 +17,7 @@ public class ClusterMembershipTests
     private readonly ClusterMembership _membership;
     private Version? _etcd;
 
-    public ClusterMembershipTests() => _membership = new ClusterMembership(Self, _store);
+    public ClusterMembershipTests() => _membership = new ClusterMembership(Self, new ClusterState(_store));
 
     [Fact]
     public void Adding_a_member_uses_one_index_and_the_same_key_as_etcd()
@@ -138,8 +138,7 @@ public class ClusterMembershipTests
             KeyPath.Parse("/0/members/1/attributes"), directory: false, attributes, Expiration.None, nowNs: 0);
         _store.Set(KeyPath.Parse("/0/version"), directory: false, "3.4.0"u8.ToArray(), Expiration.None, nowNs: 0);
 
-        var found = new ClusterMembership(Self, _store);
-        found.ReadFromStore();
+        var found = new ClusterMembership(Self, new ClusterState(_store));
 
         var member = Assert.Single(found.Current.Members.Values);
         Assert.Equal("n1", member.Name);
@@ -157,13 +156,14 @@ public class ClusterMembershipTests
             Member = One.Id,
             Context = """{"id":1,"peerURLs":null,"isPromote":true}"""u8.ToArray(),
         },
+        index: 1,
         _etcd,
         nowNs: 0);
 
     private static MembershipResult.Failed Failed(MembershipFailure failure) => new(failure);
 
     private MembershipResult Apply(ConfChangeType type, MemberRecord member) => _membership.Apply(
-        new ConfChange { Type = type, Member = member.Id, Context = MemberJson.WriteContext(member) }, _etcd, nowNs: 0);
+        new ConfChange { Type = type, Member = member.Id, Context = MemberJson.WriteContext(member) }, index: 1, _etcd, nowNs: 0);
 
     private string ValueAt(string path) => Encoding.UTF8.GetString(_store.Peek(KeyPath.Parse(path))?.Value ?? []);
 }

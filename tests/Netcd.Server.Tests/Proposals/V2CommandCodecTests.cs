@@ -98,10 +98,12 @@ public class V2CommandCodecTests
         """{"name":"n1","clientURLs":["http:/"]}""")]
     public void Cluster_requests_of_3_5_decode_to_the_puts_of_earlier_versions(string data, string path, string value)
     {
-        var command = V2CommandCodec.Decode(Convert.FromHexString(data));
+        var decoded = ClusterCommandCodec.Decode(Convert.FromHexString(data));
 
-        Assert.NotNull(command);
-        Assert.Equal((5UL, V2Method.Put, KeyPath.Parse(path)), (command.RequestId, command.Method, command.Path));
+        Assert.NotNull(decoded);
+        Assert.Equal(data, Convert.ToHexStringLower(ClusterCommandCodec.Encode(decoded, requestId: 5).Span));
+        var command = ClusterCommandCodec.ToV2Put(decoded);
+        Assert.Equal((V2Method.Put, KeyPath.Parse(path)), (command.Method, command.Path));
         Assert.Equal(value, System.Text.Encoding.UTF8.GetString(command.Value));
     }
 }

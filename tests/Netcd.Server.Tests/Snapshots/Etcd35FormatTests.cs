@@ -22,7 +22,14 @@ public sealed class Etcd35FormatTests
     {
         var disk = new MemoryFileSystem();
         var running = await RunningMember.StartAsync(
-            disk, new MemberOptions { Name = "default", DataDirectory = "/data", SnapshotCount = 4, AnnouncesEtcd35 = isEtcd35 });
+            disk,
+            new MemberOptions
+            {
+                Name = "default",
+                DataDirectory = "/data",
+                SnapshotCount = 4,
+                RequestedVersion = isEtcd35 ? new Version(3, 5) : null,
+            });
         await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, V3ReplicationTests.Put("k", "v"), int.MaxValue, default);
         await running.DisposeAsync();
 

@@ -68,7 +68,7 @@ public class ForceNewClusterChangesTests
         var (view, configuration) = recovered;
         foreach (var change in ForceNewClusterChanges.Build(Options, dialect, Self, recovered))
         {
-            var done = Assert.IsType<MembershipResult.Done>(MembershipRules.Validate(view, change, etcd: null));
+            var done = Assert.IsType<MembershipResult.Done>(MembershipRules.Validate(view, change, etcd: null, learnersMax: 1));
             view = MembershipRules.Apply(view, change.Type, done.Member);
             configuration = configuration.With(change);
             Assert.NotEmpty(configuration.Voters);
@@ -84,7 +84,7 @@ public class ForceNewClusterChangesTests
             HardState = new HardState(Term: 1, MemberId.None, Commit: (ulong)changes.Length),
             Entries = [.. changes.Select((change, position) => EntryOf(change, (ulong)position + 1))],
         },
-        new V2Store(),
+        new ClusterState(new V2Store()),
         etcdReleaseAt: static _ => null);
 
     private static ConfChange Change(ConfChangeType type, MemberId member, string url) => new()

@@ -110,8 +110,8 @@ public class StartupStateTests
     }
 
     [Theory]
-    [InlineData("3.7.0")]
-    [InlineData("3.7.0-rc.1")]
+    [InlineData("3.8.0")]
+    [InlineData("3.8.0-rc.1")]
     [InlineData("2.0.0")]
     [InlineData("not_decided")]
     public async Task Joining_a_cluster_of_an_incompatible_version_fails(string version)
@@ -126,29 +126,13 @@ public class StartupStateTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Joining_or_founding_a_cluster_with_an_etcd_3_6_fails(bool joins)
+    public async Task A_member_that_joins_or_founds_beside_an_etcd_3_6_plays_3_6_at_once(bool joins)
     {
         StubEtcd36();
 
-        var text = await StartErrorAsync(Options() with { JoinsExisting = joins });
+        await using var member = await StartAsync(Options() with { JoinsExisting = joins }, new MemoryFileSystem(), _network.Connect);
 
-        Assert.Contains("is etcd 3.6.4, and netcd runs beside etcd 3.5 at most. Stop all members", text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_restart_beside_an_etcd_3_6_fails_before_anything_is_written_or_sent()
-    {
-        var disk = new MemoryFileSystem();
-        await (await StartAsync(Options(), disk, _network.Connect)).DisposeAsync();
-        disk.Open("/data/member/etcd-1-3.5.30", FileOpenMode.CreatePrivate).Dispose();
-        var before = MemberFiles.All(disk).Select(disk.ReadAll).ToList();
-        StubEtcd36();
-
-        var refusal = await Assert.ThrowsAsync<MemberStartException>(
-            () => StartAsync(Options(), disk, static (_, _) => throw new InvalidOperationException("connected")));
-
-        Assert.Contains("is etcd 3.6.4", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(before, MemberFiles.All(disk).Select(disk.ReadAll));
+        Assert.Same(AnnouncedVersion.Etcd36, member.Version);
     }
 
     [Theory]

@@ -28,7 +28,8 @@ internal sealed class SimulatedInquiry(
     public Task<byte[]?> GetStatusAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(
         peerUrl,
         timeout,
-        static member => Encoding.UTF8.GetBytes($$"""{"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}"""));
+        static member => Encoding.UTF8.GetBytes(
+            $$"""{"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}"""));
 
     /// <summary>Serves forwarded lease requests as the peer API does.</summary>
     public Task<byte[]?> SendLeaseRequestAsync(

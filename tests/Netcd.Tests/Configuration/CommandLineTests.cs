@@ -22,7 +22,7 @@ public sealed class CommandLineTests
             "--initial-cluster-state foo", 2,
             "invalid value \"foo\" for flag -initial-cluster-state: invalid value (give new or existing)"
         },
-        { "--dialect 3.6", 2, "invalid value \"3.6\" for flag -dialect: invalid value (give 3.5, 3.4 or 2.3)" },
+        { "--dialect 3.8", 2, "invalid value \"3.8\" for flag -dialect: invalid value (give 3.7, 3.6, 3.5, 3.4 or 2.3)" },
         {
             "--log-level loud", 2,
             "invalid value \"loud\" for flag -log-level: invalid value " +

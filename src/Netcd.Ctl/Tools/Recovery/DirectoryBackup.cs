@@ -79,8 +79,8 @@ internal static class DirectoryBackup
     private static string? DescribeOmission(Entry entry, bool withV3) =>
         entry.Type == EntryType.ConfChange ? "ignoring EntryConfChange raft entry"
         : V3Data.IsV3(entry) ? withV3 ? null : "ignoring v3 raft entry"
-        : V2CommandCodec.Decode(entry.Data) is { Method: V2Method.Put } put && ClusterKeys.TryParseAttributes(put.Path, out _)
-            ? $"ignoring member attribute update on {put.Path}"
+        : ClusterCommandCodec.Decode(entry.Data) is ClusterCommand.SetAttributes attributes
+            ? $"ignoring member attribute update on {ClusterKeys.Attributes(attributes.Member)}"
         : null;
 
     private static DataDirectoryOptions PathsOf(string directory, string directoryFlag, string wal, string walFlag) => new()

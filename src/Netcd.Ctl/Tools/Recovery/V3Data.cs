@@ -25,7 +25,8 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
     public bool IsEmpty => Buckets.Count + Entries.Count == 0;
 
     public static bool IsV3(Entry entry) =>
-        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && V2CommandCodec.Decode(entry.Data) is null;
+        entry.Type == EntryType.Normal && !entry.Data.IsEmpty && V2CommandCodec.Decode(entry.Data) is null
+        && ClusterCommandCodec.Decode(entry.Data) is null;
 
     /// <summary>Reads the directory of a netcd or an etcd, which may be running, and passes its log and v3 data to a function.</summary>
     /// <param name="reader">The directory.</param>

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Netcd.Api.V3.Calls;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
+using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
 using Netcd.Wire;
@@ -44,8 +45,9 @@ internal sealed class SimpleTokens(Member member, V3Options options)
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
                 // An etcd accepts only the number that its release would issue.
-                var isEtcd35 = member.Cluster.IsEtcd35 || member.V3.EtcdRelease?.Minor >= 5;
-                return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index - (isEtcd35 ? 1UL : 0)}");
+                var isBefore = member.Cluster.Features.NumbersTokensBeforeLogin
+                    || EtcdFeatures.Of(member.V3.EtcdRelease).NumbersTokensBeforeLogin;
+                return string.Create(CultureInfo.InvariantCulture, $"{letters}.{login.Index - (isBefore ? 1UL : 0)}");
             case ProposalResult.Failed failed when isV3User && failed != ProposalResult.NoSpace:
                 throw RpcErrors.Of(failed);
             default:

@@ -99,7 +99,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             alarms = (await raft.ProposeAsync<V3Result.Alarms>(EntryKind.Alarm, request, call)).List;
         }
 
-        var response = new AlarmResponse { Header = member.Cluster.IsEtcd35 ? headers.AtCurrentRevision() : null };
+        var response = new AlarmResponse { Header = member.Cluster.Features.HasAlarmHeader ? headers.AtCurrentRevision() : null };
         response.Alarms.AddRange(
             alarms.Select(static alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }));
         return response;
@@ -122,30 +122,6 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         return transferee == member.Id || await member.TransferLeadershipAsync(transferee)
             ? new MoveLeaderResponse()
             : throw RpcErrors.LeaderTransferTimedOut();
-    }
-
-    /// <summary>Validates a downgrade as etcd 3.5 does, but never starts one: no etcd 3.4 or 3.5 would start on the result.</summary>
-    public ValueTask<IMessage> DowngradeAsync(DowngradeRequest request, V3Call call)
-    {
-        if (request.Action == DowngradeRequest.Types.DowngradeAction.Cancel)
-        {
-            throw RpcErrors.NoDowngradeJob();
-        }
-
-        if (!Version.TryParse(request.Version, out var target))
-        {
-            throw RpcErrors.WrongDowngradeVersionFormat();
-        }
-
-        if (!Version.TryParse(member.Cluster.Version, out var current)
-            || (target.Major, target.Minor + 1) != (current.Major, current.Minor))
-        {
-            throw RpcErrors.InvalidDowngradeTarget();
-        }
-
-        return request.Action == DowngradeRequest.Types.DowngradeAction.Validate
-            ? new(new DowngradeResponse { Header = headers.AtCurrentRevision(), Version = member.Cluster.Version })
-            : throw RpcErrors.DowngradeNotSupported();
     }
 
     /// <summary>Does nothing: the space of deleted and compacted keys is reclaimed automatically.</summary>

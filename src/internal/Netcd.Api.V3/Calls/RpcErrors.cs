@@ -150,6 +150,8 @@ internal static class RpcErrors
 
     public static RpcException NoDowngradeJob() => New(StatusCode.FailedPrecondition, "no inflight downgrade job");
 
+    public static RpcException DowngradeInProgress() => New(StatusCode.FailedPrecondition, "cluster has a downgrade job in progress");
+
     public static RpcException WrongDowngradeVersionFormat() => New(StatusCode.InvalidArgument, "wrong downgrade target version format");
 
     public static RpcException InvalidDowngradeTarget() => New(StatusCode.InvalidArgument, "invalid downgrade target version");

@@ -144,7 +144,7 @@ internal sealed class JsonGateway : IHttpHandler
             return;
         }
 
-        await new JsonCall(exchange, method, requests, _member.Cluster.IsEtcd35).RunAsync(_dispatcher, origin);
+        await new JsonCall(exchange, method, requests, _member.Cluster.Features.HasNewGatewayErrors).RunAsync(_dispatcher, origin);
     }
 
     private readonly struct CallSlot(SemaphoreSlim? slots) : IDisposable

@@ -121,7 +121,7 @@ internal sealed class WatchStream(
     private async Task CreateAsync(WatchCreateRequest request)
     {
         var current = revisions.CurrentRevision;
-        if (request.StartRevision < 0 && member.Cluster.IsEtcd35)
+        if (request.StartRevision < 0 && member.Cluster.Features.CancelsNegativeWatch)
         {
             await sender.SendRejectedAsync(RpcErrors.Of(V3Error.Compacted).Status.Detail, current);
             return;

@@ -43,7 +43,7 @@ internal sealed class HealthEndpoint
         }
 
         var problem = await FindProblemAsync(ProbeQuery.Parse(exchange.RawQuery));
-        var reason = _member.Cluster.IsEtcd35 ? $",\"reason\":\"{problem}\"" : "";
+        var reason = _member.Cluster.Features.HasHealthReason ? $",\"reason\":\"{problem}\"" : "";
         var body = Encoding.ASCII.GetBytes($"{{\"health\":\"{(problem is null ? "true" : "false")}\"{reason}}}");
         if (problem is null)
         {

@@ -51,6 +51,13 @@ internal static class ClusterStatusJson
             json.Text(release.ToString());
         }
 
+        json.Raw(status.IsWayBackClosed ? ",\"wayBackClosed\":true"u8 : ",\"wayBackClosed\":false"u8);
+        if (status.V2Refusal is { } refusal)
+        {
+            json.Raw(",\"v2Refusal\":"u8);
+            json.Text(refusal);
+        }
+
         json.Raw(",\"members\":["u8);
         var separator = ""u8;
         foreach (var member in status.Members)

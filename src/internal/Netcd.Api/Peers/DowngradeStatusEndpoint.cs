@@ -5,7 +5,7 @@ using Netcd.Server;
 
 namespace Netcd.Api.Peers;
 
-/// <summary>Serves <c>/downgrade/enabled</c>, which a joining etcd 3.5 queries. netcd takes part in no downgrade.</summary>
+/// <summary>Serves <c>/downgrade/enabled</c>, which a joining etcd 3.5 or later queries.</summary>
 internal sealed class DowngradeStatusEndpoint(Member member, ClusterIdHeader clusterId)
 {
     public static ReadOnlySpan<byte> Path => "/downgrade/enabled"u8;
@@ -26,6 +26,6 @@ internal sealed class DowngradeStatusEndpoint(Member member, ClusterIdHeader clu
         }
 
         exchange.AddHeader("Content-Type"u8, "text/plain"u8);
-        exchange.Write("false"u8);
+        exchange.Write(member.Cluster.IsDowngrading ? "true"u8 : "false"u8);
     }
 }

@@ -24,6 +24,12 @@ internal sealed class VersionEndpoint(Member member, bool isForPeers)
         json.Text((isForPeers ? member.Version.Server : member.Version.ForClients).ToString());
         json.Raw(",\"etcdcluster\":"u8);
         json.Text(member.Cluster.Version ?? "not_decided");
+        if (member.StorageVersion is { } storage)
+        {
+            json.Raw(",\"storage\":"u8);
+            json.Text(storage.ToString());
+        }
+
         json.Raw("}"u8);
         json.Flush();
     }

@@ -13,11 +13,15 @@ namespace Netcd.Disk.Backend;
 public sealed record BackendMembership(
     IReadOnlyDictionary<MemberId, byte[]> Members, IReadOnlyCollection<MemberId> Removed, string? Version)
 {
-    private const string MembersBucket = "members";
-    private const string RemovedBucket = "members_removed";
-    private const string ClusterBucket = "cluster";
+    public const string MembersBucket = "members";
+    public const string RemovedBucket = "members_removed";
+    public const string ClusterBucket = "cluster";
 
     public static readonly BackendMembership Empty = new(new Dictionary<MemberId, byte[]>(), [], Version: null);
+
+    public static ReadOnlySpan<byte> VersionKey => "clusterVersion"u8;
+
+    public static ReadOnlySpan<byte> DowngradeKey => "downgrade"u8;
 
     /// <summary>The members that do not vote.</summary>
     public IReadOnlyCollection<MemberId> Learners { get; init; } = [];
@@ -25,8 +29,11 @@ public sealed record BackendMembership(
     /// <summary>The term of the entry at which this membership was read; 0 if unknown.</summary>
     public ulong Term { get; init; }
 
-    /// <summary>Whether the cluster is of version 3.5 or later, whose files also record the term and Raft's configuration.</summary>
-    public bool IsEtcd35 => IsAtLeast(minor: 5);
+    /// <summary>The JSON of the last downgrade job; null if there never was one.</summary>
+    public byte[]? Downgrade { get; init; }
+
+    /// <summary>What the files of this cluster version have.</summary>
+    public EtcdFeatures Features => EtcdFeatures.Of(System.Version.TryParse(Version, out var version) ? version : null);
 
     /// <summary>The names of the buckets that store the membership.</summary>
     internal static readonly IReadOnlyList<string> Buckets = [MembersBucket, RemovedBucket, ClusterBucket];
@@ -35,18 +42,22 @@ public sealed record BackendMembership(
     [
         new(MembersBucket, Sorted(Members.Select(member => (KeyOf(member.Key), member.Value)))),
         new(RemovedBucket, Sorted(Removed.Select(member => (KeyOf(member), "removed"u8.ToArray())))),
-        new(ClusterBucket, Version is null ? [] : [("clusterVersion"u8.ToArray(), Encoding.UTF8.GetBytes(Version))]),
+        new(ClusterBucket, [.. ClusterPairs()]),
     ];
 
     /// <summary>Whether a key that an etcd left in the bucket <c>meta</c> would be wrong in a new file.</summary>
     internal bool IsStaleMetaKey(ReadOnlySpan<byte> metaKey) =>
-        metaKey.SequenceEqual(TermKey) || metaKey.SequenceEqual(ConfStateKey)
-        || (metaKey.SequenceEqual("storageVersion"u8) && !IsAtLeast(minor: 6));
+        metaKey.SequenceEqual(TermKey) || metaKey.SequenceEqual(ConfStateKey) || metaKey.SequenceEqual(StorageVersionKey);
 
-    /// <summary>Writes the keys that etcd 3.5 added to the bucket <c>meta</c>. Late releases of 3.4 refuse a file with them.</summary>
+    /// <summary>Writes the keys that etcd 3.5 and 3.6 added to the bucket <c>meta</c>. Late releases of 3.4 refuse a file with them.</summary>
     internal void WriteMeta(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
-        if (!IsEtcd35 || Term == 0)
+        if (Features.HasStorageVersion)
+        {
+            visit(StorageVersionKey, Encoding.ASCII.GetBytes(Version!)); // Only a version has features.
+        }
+
+        if (!Features.StoresRaftState || Term == 0)
         {
             return;
         }
@@ -63,7 +74,20 @@ public sealed record BackendMembership(
 
     private static ReadOnlySpan<byte> ConfStateKey => "confState"u8;
 
-    private bool IsAtLeast(int minor) => System.Version.TryParse(Version, out var version) && version >= new Version(3, minor);
+    private static ReadOnlySpan<byte> StorageVersionKey => "storageVersion"u8;
+
+    private IEnumerable<(byte[] Key, byte[] Value)> ClusterPairs()
+    {
+        if (Version is not null)
+        {
+            yield return (VersionKey.ToArray(), Encoding.UTF8.GetBytes(Version));
+        }
+
+        if (Downgrade is not null)
+        {
+            yield return (DowngradeKey.ToArray(), Downgrade);
+        }
+    }
 
     private static byte[] KeyOf(MemberId member) => Encoding.ASCII.GetBytes(member.ToString());
 

@@ -35,6 +35,9 @@ internal sealed class WalContents
     /// <summary>Whether an etcd 3 wrote the end of the log.</summary>
     public bool IsFromEtcd { get; set; }
 
+    /// <summary>Whether the last normal entry was written without its type, as from etcd 3.7 on.</summary>
+    public bool OmitsEntryType { get; set; }
+
     /// <summary>A description of the torn write after the last record; null if there is none.</summary>
     public string? TornTail { get; set; }
 }

@@ -150,6 +150,11 @@ internal sealed class WalReader(IReadOnlyList<LockedSegment> segments, EntryId s
     private void AcceptEntry(LockedSegment segment, SegmentReader reader)
     {
         var entry = EntryCodec.Decode(reader.Data);
+        if (entry.Type == EntryType.Normal)
+        {
+            _contents.OmitsEntryType = reader.Data[0] >> 3 != 1; // The type is field 1.
+        }
+
         _contents.LastIndex = entry.Index;
         var entries = _contents.Entries;
         if (entry.Index <= start.Index)

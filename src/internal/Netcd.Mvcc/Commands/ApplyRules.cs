@@ -27,4 +27,7 @@ public enum ApplyRules
 
     /// <summary>A permission with an empty key starts at the first key, as in netcd 0.1.0.</summary>
     HonorsEmptyKeys = 64,
+
+    /// <summary>The opposite of <see cref="SkipsRangeErrors"/>. It changes nothing, but an entry with it names its rules.</summary>
+    ChecksRanges = 128,
 }

@@ -9,17 +9,18 @@ public static class EtcdApplyRules
     /// <summary>Returns the rules of a member of this release that has no waiting client; for an unknown one, those of all.</summary>
     public static ApplyRules Of(Version release)
     {
+        var ranges = release.Minor >= 7 ? ApplyRules.ChecksRanges : ApplyRules.SkipsRangeErrors;
         if (!IsKnown(release))
         {
-            return ApplyRules.SkipsRangeErrors;
+            return ranges;
         }
 
-        return ApplyRules.SkipsRangeErrors
+        return ranges
             | (IsBefore(in34: 42, in35: 28, in36: 9) ? ApplyRules.SkipsNestedPermissions : 0)
             | (IsBefore(in34: 44, in35: 30, in36: 11) ? ApplyRules.SkipsTxnPutPermissions : 0)
             | (IsBefore(in34: 25, in35: 8, in36: 0) ? ApplyRules.StoresInvalidPermissions : 0)
             | (IsBefore(in34: 27, in35: 10, in36: 0) ? ApplyRules.ChecksRootRevision : 0)
-            | (IsBefore(in34: int.MaxValue, in35: 33, in36: 14) ? 0 : ApplyRules.RejectsNestedPuts);
+            | (IsBefore(in34: int.MaxValue, in35: 33, in36: 14) || release is { Minor: 7, Build: 0 } ? 0 : ApplyRules.RejectsNestedPuts);
 
         bool IsBefore(int in34, int in35, int in36) => release.Minor switch
         {

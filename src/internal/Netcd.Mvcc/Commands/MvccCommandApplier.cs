@@ -9,7 +9,7 @@ namespace Netcd.Mvcc.Commands;
 /// <param name="hashPassword">Hashes the clear text that an etcd 3.4 proposes, alike on all members. If null, none matches.</param>
 public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin, Func<V3AuthChange, string>? hashPassword = null)
 {
-    private const ApplyRules StricterRules = ApplyRules.ChecksRootRevision | ApplyRules.RejectsNestedPuts;
+    private const ApplyRules StricterRules = ApplyRules.ChecksRootRevision | ApplyRules.RejectsNestedPuts | ApplyRules.ChecksRanges;
 
     /// <summary>The error with which netcd's own rules would have rejected the last command, if it was applied nevertheless.</summary>
     public V3Error? WaivedError { get; private set; }
@@ -37,7 +37,7 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
     public bool DependsOnRelease(V3Command command, Version since) =>
         command is V3Command.Keys { Request: TxnRequest } or V3Command.Revocation or V3Command.AuthChange
         && PassesRules(command, EtcdApplyRules.Of(new Version(since.Major, since.Minor, 0)))
-        != PassesRules(command, EtcdApplyRules.Of(new Version(3, 7, 0)));
+        != PassesRules(command, EtcdApplyRules.Of(new Version(3, 7, 1)));
 
     private bool PassesRules(V3Command command, ApplyRules rules) =>
         (!store.Auth.IsEnabled || FindDenial(command, rules) is null) && command switch

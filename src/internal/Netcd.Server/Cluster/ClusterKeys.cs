@@ -11,6 +11,9 @@ public static class ClusterKeys
     public static readonly KeyPath RemovedMembers = KeySpaces.Cluster.Append("removed_members"u8);
     public static readonly KeyPath Version = KeySpaces.Cluster.Append("version"u8);
 
+    /// <summary>Exists while all v2 data was written under v3 authentication. etcd stores this key and ignores it.</summary>
+    public static readonly KeyPath V2Unused = KeySpaces.Cluster.Append("netcd_v2_unused"u8);
+
     public static KeyPath Member(MemberId member) => KeyPath.Parse($"{Members}/{member}");
 
     public static KeyPath RaftAttributes(MemberId member) => KeyPath.Parse($"{Members}/{member}/raftAttributes");

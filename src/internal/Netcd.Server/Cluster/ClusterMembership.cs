@@ -1,22 +1,16 @@
 using System.Collections.Immutable;
-using System.Text;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Membership;
-using Netcd.Store.V2;
 
 namespace Netcd.Server.Cluster;
 
-/// <summary>
-/// The replicated membership. The driver thread applies changes to it and to the store. Any thread may read <see cref="Current"/>.
-/// </summary>
+/// <summary>Publishes the cluster's state. The driver thread applies changes. Any thread may read <see cref="Current"/>.</summary>
 /// <param name="self">The IDs of this member and its cluster.</param>
-/// <param name="store">The store that holds the membership.</param>
-internal sealed class ClusterMembership(WalMetadata self, V2Store store)
+/// <param name="state">The applied state.</param>
+internal sealed class ClusterMembership(WalMetadata self, ClusterState state)
 {
-    private ClusterView _applied = ClusterView.Empty; // The applied membership. Changes are validated against this alone.
-    private ImmutableArray<MemberRecord> _joined = [];
-    private volatile ClusterView _current = ClusterView.Empty;
+    private volatile ClusterView _current = state.View;
 
     /// <summary>Raised on the driver thread after <see cref="Current"/> has changed.</summary>
     public event Action? Changed;
@@ -34,94 +28,37 @@ internal sealed class ClusterMembership(WalMetadata self, V2Store store)
     /// <summary>Whether there is no other member.</summary>
     public bool IsAlone => Current.Members is { Count: 1 } members && members.ContainsKey(Id);
 
-    /// <summary>Loads the membership from a store that was restored from a snapshot.</summary>
-    public void ReadFromStore()
-    {
-        _joined = [];
-        Publish(ClusterViewReader.Read(store));
-    }
-
     /// <summary>Adds the members of the cluster being joined, until the log has them.</summary>
     public void AddJoined(ImmutableArray<MemberRecord> members)
     {
-        _joined = members;
-        Publish(_applied);
+        state.Joined = members;
+        Publish();
     }
 
-    /// <summary>Repeats the reads that etcd makes on a recovered store at startup, only so that the statistics match.</summary>
-    public static void CountRecoveryReads(V2StoreReader store)
+    /// <inheritdoc cref="ClusterState.Apply(ConfChange, ulong, Version?, long)"/>
+    public MembershipResult Apply(ConfChange change, ulong index, Version? etcd, long nowNs)
     {
-        store.Get(ClusterKeys.Version);
-        CountValidationReads(store);
-    }
-
-    /// <summary>
-    /// Applies a configuration change. If it is invalid for the current membership, it fails identically on every member and has no
-    /// effect. etcd also validates on apply, not on proposal.
-    /// </summary>
-    /// <param name="change">The change.</param>
-    /// <param name="etcd">The release of the etcds that apply the change too; null if there is none.</param>
-    /// <param name="nowNs">The current time.</param>
-    public MembershipResult Apply(ConfChange change, Version? etcd, long nowNs)
-    {
-        CountValidationReads(store);
-        var result = MembershipRules.Validate(_applied, change, etcd);
-        if (result is MembershipResult.Done done)
+        var result = state.Apply(change, index, etcd, nowNs);
+        if (result is MembershipResult.Done)
         {
-            Write(change.Type, done.Member, nowNs);
-            Publish(MembershipRules.Apply(_applied, change.Type, done.Member));
+            Publish();
         }
 
         return result;
     }
 
-    /// <summary>Applies the attributes that a member published.</summary>
-    public void ApplyAttributes(MemberId member, byte[] json)
+    /// <inheritdoc cref="ClusterState.Apply(ClusterCommand, long)"/>
+    public void Apply(ClusterCommand command, long nowNs)
     {
-        if (_applied.Members.TryGetValue(member, out var known))
-        {
-            var published = MemberJson.Read(json, known with { Name = "", ClientUrls = [] });
-            Publish(_applied with { Members = _applied.Members.SetItem(member, published) });
-        }
+        state.Apply(command, nowNs);
+        Publish();
     }
 
-    public void ApplyVersion(byte[] version) =>
-        Publish(_applied with { Version = Encoding.UTF8.GetString(version) });
-
-    // etcd validates a change against the membership in the store, and those reads count in the statistics.
-    private static void CountValidationReads(V2StoreReader store)
+    /// <summary>Publishes the applied state. Call it after a snapshot has replaced that.</summary>
+    public void Publish()
     {
-        if (store.Get(ClusterKeys.Members) is V2GetResult.Found)
-        {
-            store.Get(ClusterKeys.RemovedMembers);
-        }
-    }
-
-    private void Write(ConfChangeType change, MemberRecord member, long nowNs)
-    {
-        if (change == ConfChangeType.RemoveMember)
-        {
-            store.Delete(ClusterKeys.Member(member.Id), directory: true, recursive: true, nowNs);
-            store.Create(ClusterKeys.Removed(member.Id), directory: false, [], inOrder: false, Expiration.None, nowNs);
-            return;
-        }
-
-        var (path, json) = (ClusterKeys.RaftAttributes(member.Id), MemberJson.WriteRaftAttributes(member));
-        if (_applied.Members.ContainsKey(member.Id))
-        {
-            store.Update(path, json, Expiration.None, nowNs);
-        }
-        else
-        {
-            store.Create(path, directory: false, json, inOrder: false, Expiration.None, nowNs);
-        }
-    }
-
-    private void Publish(ClusterView applied)
-    {
-        _applied = applied;
-        var members = applied.Members;
-        foreach (var member in _joined)
+        var (applied, members) = (state.View, state.View.Members);
+        foreach (var member in state.Joined)
         {
             members = members.ContainsKey(member.Id) || applied.Removed.Contains(member.Id)
                 ? members

@@ -5,7 +5,7 @@ using Netcd.Transport;
 
 namespace Netcd.Server.Cluster;
 
-/// <summary>The members, the removed members and the cluster version at one applied index. Immutable.</summary>
+/// <summary>The members, the removed members, the cluster version and the downgrade at one applied index. Immutable.</summary>
 public sealed record ClusterView
 {
     public static readonly ClusterView Empty = new();
@@ -21,11 +21,21 @@ public sealed record ClusterView
     public string? Version
     {
         get;
-        init => (field, IsEtcd35) = (value, EtcdVersion.TryParse(value, out var version) && version >= AnnouncedVersion.Etcd35.Cluster);
+        init => (field, ParsedVersion) = (value, EtcdVersion.TryParse(value, out var version) ? version : null);
     }
 
-    /// <summary>Whether the version is 3.5 or later. Where 3.5 responds otherwise than 3.4, this decides.</summary>
-    public bool IsEtcd35 { get; private init; }
+    /// <summary>The same as numbers.</summary>
+    public Version? ParsedVersion { get; private init; }
+
+    /// <summary>What every member has at this version.</summary>
+    public EtcdFeatures Features => EtcdFeatures.Of(ParsedVersion);
+
+    /// <summary>The last downgrade; null if there never was one.</summary>
+    public DowngradeJob? Downgrade { get; init; }
+
+    public bool IsDowngrading => Downgrade is { IsEnabled: true };
+
+    public int LearnerCount => Members.Values.Count(static member => member.IsLearner);
 
     /// <summary>Converts to the form in the backend file that etcd 3 keeps next to its snapshots.</summary>
     /// <param name="term">The term of the entry at which this is the membership.</param>
@@ -34,5 +44,6 @@ public sealed record ClusterView
         {
             Learners = [.. Members.Values.Where(static member => member.IsLearner).Select(static member => member.Id)],
             Term = term,
+            Downgrade = Downgrade?.ToJson(),
         };
 }

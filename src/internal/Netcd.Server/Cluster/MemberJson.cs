@@ -26,6 +26,15 @@ public static class MemberJson
         return output.WrittenSpan.ToArray();
     }
 
+    /// <summary>The context that adds a learner, with the limit by which every netcd applies it. etcd drops that field.</summary>
+    public static byte[] WriteContext(MemberRecord learner, int learnersMax) =>
+        [.. WriteContext(learner).AsSpan(..^1), .. Encoding.ASCII.GetBytes($",\"netcdMaxLearners\":{learnersMax}}}")];
+
+    /// <summary>Reads that limit. Returns null if the context has none.</summary>
+    /// <exception cref="JsonException">The text is not JSON.</exception>
+    public static int? ReadLearnersMax(ReadOnlyMemory<byte> json) => Parse(
+        json, static root => root.TryGetProperty("netcdMaxLearners", out var limit) && limit.TryGetInt32(out var max) ? max : (int?)null);
+
     /// <summary>The context of the configuration change that promotes a learner (etcd 3.4).</summary>
     public static byte[] WritePromotion(MemberId member) =>
         Encoding.ASCII.GetBytes($"{{\"id\":{member.Value},\"peerURLs\":null,\"isPromote\":true}}");

@@ -80,6 +80,25 @@ internal sealed class MembershipLogger(ClusterId cluster, ulong loggedIndex, ILo
         MemberLog.CapabilitiesEnabled(logger, formatted); // Tools that start etcd wait for this line.
     }
 
+    /// <summary>Logs the start or the end of a downgrade.</summary>
+    public void LogDowngrade(DowngradeJob job)
+    {
+        if (_isReplay)
+        {
+            return;
+        }
+
+        if (job.IsEnabled)
+        {
+            var target = FormatVersion(job.TargetVersion);
+            MemberLog.DowngradeEnabled(logger, target);
+        }
+        else
+        {
+            MemberLog.DowngradeEnded(logger);
+        }
+    }
+
     /// <summary>Formats a cluster version as etcd logs it, without the patch number.</summary>
     public static string FormatVersion(string version) =>
         Version.TryParse(version, out var parsed) ? parsed.ToString(fieldCount: 2) : version;

@@ -13,12 +13,13 @@ internal static class MembershipRules
     /// <param name="view">The membership before the change.</param>
     /// <param name="change">The change.</param>
     /// <param name="etcd">The release of the etcds that apply the change too; null if there is none.</param>
-    public static MembershipResult Validate(ClusterView view, ConfChange change, Version? etcd) =>
+    /// <param name="learnersMax">How many members may have the learner flag after an addition.</param>
+    public static MembershipResult Validate(ClusterView view, ConfChange change, Version? etcd, int learnersMax) =>
         view.Removed.Contains(change.Member)
             ? new MembershipResult.Failed(MembershipFailure.IdRemoved)
             : change.Type switch
             {
-                ConfChangeType.AddMember or ConfChangeType.AddLearner => Add(view, change),
+                ConfChangeType.AddMember or ConfChangeType.AddLearner => Add(view, change, learnersMax),
                 ConfChangeType.UpdateMember => Update(view, change, etcd),
                 ConfChangeType.RemoveMember => view.Members.TryGetValue(change.Member, out var known)
                     ? new MembershipResult.Done(known)
@@ -33,12 +34,14 @@ internal static class MembershipRules
             : view with { Members = view.Members.SetItem(member.Id, member) };
 
     /// <summary>Whether an etcd leaves the learner flag alone when it applies an update. Earlier releases overwrite it.</summary>
-    public static bool UpdatesOnlyUrls(Version? etcd) => etcd is { Major: 3, Minor: 5, Build: >= 31 } || etcd >= new Version(3, 6, 12);
+    /// <remarks>An unknown 3.6 counts as a late one: a flag that is lost would reject a promotion that its log has.</remarks>
+    public static bool UpdatesOnlyUrls(Version? etcd) =>
+        etcd is { Major: 3, Minor: 5, Build: >= 31 } or { Major: 3, Minor: 6, Build: < 0 } || etcd >= new Version(3, 6, 12);
 
     public static bool IsPeerUrlTaken(ClusterView view, MemberRecord member) => view.Members.Values.Any(
         other => other.Id != member.Id && other.PeerUrls.Any(url => member.PeerUrls.Contains(url)));
 
-    private static MembershipResult Add(ClusterView view, ConfChange change)
+    private static MembershipResult Add(ClusterView view, ConfChange change, int learnersMax)
     {
         // As in etcd, a Raft learner may lack the flag, and does not count against the limit then.
         var member = MemberJson.Read(change.Context, new MemberRecord { Id = change.Member });
@@ -61,7 +64,7 @@ internal static class MembershipRules
             return new MembershipResult.Failed(MembershipFailure.PeerUrlExists);
         }
 
-        return member.IsLearner && view.Members.Values.Any(other => other.IsLearner) // etcd 3.4 allows one.
+        return member.IsLearner && view.LearnerCount >= learnersMax
             ? new MembershipResult.Failed(MembershipFailure.TooManyLearners)
             : new MembershipResult.Done(member);
     }

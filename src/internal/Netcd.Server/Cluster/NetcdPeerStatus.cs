@@ -7,7 +7,8 @@ namespace Netcd.Server.Cluster;
 /// <param name="KeepsV3">Whether it keeps v3 data.</param>
 /// <param name="KeepsUsers">Whether it enforces v3 users.</param>
 /// <param name="EtcdRelease">The release of the etcds that it has last shared its log with; null for none.</param>
-internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease)
+/// <param name="KnowsWayBack">Whether it applies the record of <see cref="V2WayBack"/>.</param>
+internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease, bool KnowsWayBack)
 {
     /// <summary>Returns null if the response is not such a status.</summary>
     public static NetcdPeerStatus? Parse(byte[] json)
@@ -19,7 +20,8 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
                 ? new NetcdPeerStatus(
                     root.TryGetProperty("v3Revision", out _),
                     root.TryGetProperty("v3AuthEnabled", out _),
-                    root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null)
+                    root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null,
+                    root.TryGetProperty("wayBackClosed", out _))
                 : null;
         }
         catch (JsonException)

@@ -11,12 +11,13 @@ namespace Netcd.Server.Cluster;
 /// <param name="Status">What a netcd adds; null for an etcd, and in the 2.3 dialect.</param>
 internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster, NetcdPeerStatus? Status)
 {
-    private static readonly Version FirstWithoutV2 = new(3, 6, 0);
-
     public bool IsEtcd3 => Status is null && Release.Major >= 3;
 
     /// <summary>Whether it panics at a v2 entry.</summary>
-    public bool LacksV2 => Release >= FirstWithoutV2;
+    public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
+
+    /// <summary>Whether it is a netcd 0.1.0, which knows neither the record of the way back nor a limit of learners.</summary>
+    public bool IsOlderNetcd => Status is { KnowsWayBack: false };
 
     /// <summary>Returns null if the member does not respond at any of its URLs.</summary>
     public static async Task<PeerProgram?> QueryAsync(

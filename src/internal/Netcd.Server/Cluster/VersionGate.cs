@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Transport;
@@ -10,9 +9,8 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
 {
     /// <summary>Checks and logs a version that an entry sets.</summary>
     /// <exception cref="MemberStartException">The version is too high.</exception>
-    public void Check(byte[] version)
+    public void Check(string next)
     {
-        var next = Encoding.UTF8.GetString(version);
         Check(next, announced);
         news.LogVersion(membership.Current.Version, next);
     }
@@ -31,8 +29,9 @@ internal sealed class VersionGate(ClusterMembership membership, AnnouncedVersion
             ? "Start a version that the cluster speaks with this data directory."
             : $"netcd takes over clusters up to version {highest.ToString(2)}: start the etcd that the directory came from. Then "
                 + $"downgrade the cluster to {highest.ToString(2)}, or save a snapshot and restore it with 'netcdctl snapshot restore'.";
+        var newest = announced.HasV3Api ? AnnouncedVersion.Playing(highest).Server : announced.Server;
         throw new MemberStartException(
-            $"cluster cannot be downgraded (current version: {announced.ForClients} is lower than determined cluster "
+            $"cluster cannot be downgraded (current version: {newest} is lower than determined cluster "
             + $"version: {cluster.ToString(2)}). {advice}");
     }
 }

@@ -18,6 +18,7 @@ namespace Netcd.Server.Driver;
 /// <param name="v2Applier">Applies v2 requests.</param>
 /// <param name="v3Applier">Applies v3 requests; null if the data directory keeps no v3 data.</param>
 /// <param name="membership">The cluster membership, which some entries change.</param>
+/// <param name="versions">Checks and logs a new cluster version.</param>
 /// <param name="etcdReleaseAt">Returns the etcd release whose rules hold for the membership change at an index, or null.</param>
 /// <param name="roster">The peers that this member communicates with.</param>
 /// <param name="pending">The proposals that wait for a result.</param>
@@ -29,6 +30,7 @@ internal sealed class Applier(
     V2Applier v2Applier,
     V3Applier? v3Applier,
     ClusterMembership membership,
+    VersionGate versions,
     Func<ulong, Version?> etcdReleaseAt,
     PeerRoster roster,
     PendingProposals pending,
@@ -44,17 +46,24 @@ internal sealed class Applier(
     public bool FreeCompacted() => v3Applier is not null && v3Applier.FreeCompacted();
 
     /// <summary>
-    /// Applies an entry and completes its local waiter, if any. Returns the v2 command, or null if the entry is empty or for v3.
+    /// Applies an entry and completes its local waiter, if any. Returns the v2 command, or null if the entry has none.
     /// </summary>
     /// <param name="entry">A committed entry of type <see cref="EntryType.Normal"/>.</param>
     /// <param name="nowNs">The current time, used only for the remaining TTLs in results. No stored state depends on it.</param>
     public V2Command? ApplyCommand(Entry entry, long nowNs)
     {
         membershipLog.BeginEntry(entry.Index);
-        var (envelope, v2) = DecodeOrThrow(entry, static e => Decode(e));
+        var (envelope, v2, cluster) = DecodeOrThrow(entry, static e => Decode(e));
+        if (cluster is not null)
+        {
+            ApplyCluster(cluster, entry.Id, nowNs);
+            pending.Complete(envelope.Header.RequestId, ProposalResult.Done);
+            return v2;
+        }
+
         if (v2 is not null)
         {
-            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Id, nowNs));
+            pending.Complete(v2.RequestId, ApplyV2(v2, entry.Index, nowNs));
             return v2;
         }
 
@@ -79,10 +88,11 @@ internal sealed class Applier(
 
         return null;
 
-        static (EntryEnvelope, V2Command?) Decode(Entry entry)
+        static (EntryEnvelope, V2Command?, ClusterCommand?) Decode(Entry entry)
         {
             var envelope = EntryEnvelope.Decode(entry.Data);
-            return (envelope, V2CommandCodec.Decode(envelope));
+            var v2 = V2CommandCodec.Decode(envelope);
+            return (envelope, v2, ClusterCommandCodec.Decode(envelope, v2));
         }
     }
 
@@ -91,7 +101,7 @@ internal sealed class Applier(
     {
         membershipLog.BeginEntry(entry.Index);
         var change = DecodeOrThrow(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
-        var result = DecodeOrThrow(entry, _ => membership.Apply(change, etcdReleaseAt(entry.Index), nowNs));
+        var result = DecodeOrThrow(entry, _ => membership.Apply(change, entry.Index, etcdReleaseAt(entry.Index), nowNs));
         pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
         if (result is MembershipResult.Done done)
         {
@@ -104,12 +114,26 @@ internal sealed class Applier(
         return null;
     }
 
-    private ProposalResult ApplyV2(V2Command command, EntryId entry, long nowNs)
+    private ProposalResult ApplyV2(V2Command command, ulong index, long nowNs)
     {
-        using var step = tracer.StartApply(entry.Index, command.RequestId);
+        using var step = tracer.StartApply(index, command.RequestId);
+        return v2Applier.Apply(command, index, nowNs);
+    }
+
+    private void ApplyCluster(ClusterCommand command, EntryId entry, long nowNs)
+    {
+        if (command is ClusterCommand.SetVersion set)
+        {
+            versions.Check(set.Version);
+        }
+        else if (command is ClusterCommand.SetDowngrade downgrade)
+        {
+            membershipLog.LogDowngrade(downgrade.Job);
+        }
+
         try
         {
-            return v2Applier.Apply(command, nowNs);
+            membership.Apply(command, nowNs);
         }
         catch (JsonException malformed)
         {

@@ -54,6 +54,7 @@ internal sealed class DriverLoop(
             if (_stopReason is { } reason && !snapshots.IsSaving)
             {
                 snapshots.Saving.GetAwaiter().GetResult(); // The task is complete. This rethrows any unhandled failure.
+                driver.FinishStop();
                 _isFinished = true;
                 onStopped(reason);
             }

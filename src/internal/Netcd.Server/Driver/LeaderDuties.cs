@@ -19,6 +19,8 @@ namespace Netcd.Server.Driver;
 /// </summary>
 /// <param name="node">The Raft node.</param>
 /// <param name="expiry">Finds the v2 keys that are due to expire.</param>
+/// <param name="v2">Knows whether a v2 entry may be proposed.</param>
+/// <param name="wayBack">Opens the way back to etcd, and logs its state on followers too.</param>
 /// <param name="leases">Expires v3 leases.</param>
 /// <param name="compaction">Compacts old v3 revisions.</param>
 /// <param name="quota">Raises the alarm when memory runs low, on followers too.</param>
@@ -30,6 +32,8 @@ namespace Netcd.Server.Driver;
 internal sealed class LeaderDuties(
     RaftNode node,
     V2ExpirySweep expiry,
+    V2Gate v2,
+    WayBackKeeper wayBack,
     LeaseExpiry leases,
     AutoCompaction compaction,
     StorageQuota quota,
@@ -63,6 +67,7 @@ internal sealed class LeaderDuties(
         capabilities.ProbeInBackground();
         corruption.Tick();
         learners.Observe(node);
+        wayBack.Tick();
     }
 
     /// <summary>Proposes what is due if this member is the leader. Call it in each driver iteration.</summary>
@@ -87,7 +92,7 @@ internal sealed class LeaderDuties(
             expiry.BeginTerm(nowNs);
         }
 
-        if (expiry.NextTime(nowNs) is { } timeNs)
+        if (expiry.NextTime(nowNs) is { } timeNs && v2.Refusal is null)
         {
             node.Propose(V2CommandCodec.Encode(new V2Command { Method = V2Method.Sync, TimeNs = timeNs }));
         }

@@ -97,6 +97,11 @@ internal sealed class MemberDriver(
         }
 
         DrainReady();
+        if (snapshots.HasUnmarked && !installer.IsPending && log.TryWrite(snapshots.Mark))
+        {
+            snapshots.Purge();
+        }
+
         if (snapshots.IsDue && !installer.IsPending && !snapshots.TrySkip())
         {
             log.TryWrite(snapshots.Take);
@@ -112,6 +117,15 @@ internal sealed class MemberDriver(
         if (batch.Tick)
         {
             memory.Tick();
+        }
+    }
+
+    /// <summary>Completes a snapshot that was still being saved in the last iteration. Driver thread only.</summary>
+    public void FinishStop()
+    {
+        if (snapshots.HasUnmarked && !installer.IsPending)
+        {
+            log.TryWrite(snapshots.Mark);
         }
     }
 
@@ -293,6 +307,7 @@ internal sealed class MemberDriver(
     private void ApplyCommand(Entry entry, long nowNs)
     {
         var command = applier.ApplyCommand(entry, nowNs);
+        snapshots.Barrier.OnApplied(entry.Index, command);
         if (command is { Method: V2Method.QuorumGet })
         {
             reads.OnEntryApplied(command.RequestId);
@@ -311,6 +326,7 @@ internal sealed class MemberDriver(
     {
         var change = applier.ApplyConfChange(entry, nowNs);
         node.ApplyConfChange(change);
+        snapshots.Barrier.OnApplied(entry.Index, v2: null);
         if (change is { Type: ConfChangeType.RemoveMember } && change.Member == self)
         {
             _ticksUntilStop = ticks.PerSecond; // As in etcd, keep running briefly: it may still need to tell other members of the commit.

@@ -6,11 +6,11 @@ using Netcd.Transport;
 namespace Netcd.Server.Driver;
 
 /// <summary>Sends Raft messages to other members. Driver thread only.</summary>
-internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots)
+internal sealed class MessageSender(IPeerTransport peers, LeaderClockSync time, SnapshotTransfers snapshots, V2EntryFilter filter)
 {
     public void Send(IReadOnlyList<Message> messages)
     {
-        var stamped = time.Stamp(messages);
+        var stamped = time.Stamp(filter.Apply(messages));
         if (stamped.Count == 0)
         {
             return;

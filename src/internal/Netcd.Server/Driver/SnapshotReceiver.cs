@@ -95,8 +95,7 @@ internal sealed class SnapshotReceiver(
                     $"the v3 keys sent with the snapshot are at index {state.ConsistentIndex}, not {snapshot.Index}");
             }
 
-            var cluster = ClusterViewReader.Read(state.V2Store); // Reject a bad member here, before the driver depends on it.
-            backend?.ConvertToCheckpoint(cluster.ToBackend(snapshot.Term));
+            backend?.ConvertToCheckpoint(state.Cluster.View.ToBackend(snapshot.Term));
             return state;
         }
         catch (OutOfMemoryException)
@@ -113,16 +112,21 @@ internal sealed class SnapshotReceiver(
         }
     }
 
+    /// <summary>etcd 3.6 and later send a new v2 store. It may replace one that has nothing to lose.</summary>
+    private bool MayStartAnew(ReceivedSnapshot received) => received.State.Cluster.View.Features.AdmitsEtcd36 && !V2WayBack.HasData(keys);
+
     private async Task PassToDriverAsync(ReceivedSnapshot received)
     {
         var done = new TaskCompletionSource(threads.CompletionOptions);
         inbox.Post(() =>
         {
             var v2Index = received.State.V2Store.CurrentIndex;
-            if (received.Message.Snapshot?.Id.Index > driver.Node.CommitIndex && v2Index < keys.CurrentIndex)
+            if (received.Message.Snapshot?.Id.Index > driver.Node.CommitIndex && v2Index < keys.CurrentIndex && !MayStartAnew(received))
             {
                 received.Dispose();
-                done.SetException(new IOException($"its v2 index {v2Index} is behind this member's {keys.CurrentIndex}"));
+                done.SetException(new IOException(
+                    $"its v2 index {v2Index} is behind this member's {keys.CurrentIndex}. If the leader is an etcd 3.6 or later, "
+                    + "it has no v2 data: back up this member's, and start it with --rejoin"));
             }
             else if (driver.TryInstallSnapshot(received))
             {

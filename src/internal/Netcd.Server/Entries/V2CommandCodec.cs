@@ -39,18 +39,13 @@ public static class V2CommandCodec
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Decodes an entry. Returns null if it does not change the v2 store.</summary>
+    /// <summary>Decodes an entry. Returns null if it has no v2 command.</summary>
     /// <exception cref="WireFormatException">The envelope or the request is malformed.</exception>
     public static V2Command? Decode(ReadOnlyMemory<byte> data) => Decode(EntryEnvelope.Decode(data));
 
-    /// <summary>Decodes the body of an entry. Returns null if it does not change the v2 store.</summary>
+    /// <summary>Decodes the body of an entry. Returns null if it has no v2 command.</summary>
     /// <exception cref="WireFormatException">The request is malformed.</exception>
-    public static V2Command? Decode(EntryEnvelope entry) => entry.Kind switch
-    {
-        EntryKind.V2 => DecodeBody(entry.Body.Span),
-        EntryKind.ClusterVersionSet or EntryKind.ClusterMemberAttrSet => MembershipRequest.Decode(entry),
-        _ => null,
-    };
+    public static V2Command? Decode(EntryEnvelope entry) => entry.Kind == EntryKind.V2 ? DecodeBody(entry.Body.Span) : null;
 
     private static V2Command DecodeBody(ReadOnlySpan<byte> data)
     {

@@ -375,10 +375,37 @@ internal static partial class MemberLog
         Message = "took over the data directory of an etcd at v3 revision {Revision}")]
     public static partial void TookOver(ILogger logger, long revision);
 
-    [LoggerMessage(EventId = 3222, Level = LogLevel.Error,
-        Message = "member {Member} is etcd {Release}, which crashes at a v2 request. netcd rejects v2 writes while it is a member. "
-            + "Mixed clusters need etcd 3.4 or 3.5: replace that member or this one")]
+    [LoggerMessage(EventId = 3222, Level = LogLevel.Information,
+        Message = "member {Member} is etcd {Release}, which crashes at a v2 request. netcd rejects v2 writes while it is a member")]
     public static partial void PeerLacksV2(ILogger logger, MemberId member, Version release);
+
+    [LoggerMessage(EventId = 3600, Level = LogLevel.Warning,
+        Message = "the way back to etcd is closed, because v2 is in use: etcd 3.6 does not start on this data directory, and etcd 3.7 "
+            + "crashes or drops the v2 data. To open it again, {Advice}")]
+    public static partial void WayBackClosed(ILogger logger, string advice);
+
+    [LoggerMessage(EventId = 3601, Level = LogLevel.Information,
+        Message = "the way back to etcd is open again: no v2 data is left, and a snapshot covers the v2 entries")]
+    public static partial void WayBackOpen(ILogger logger);
+
+    [LoggerMessage(EventId = 3602, Level = LogLevel.Error,
+        Message = "member {Member} gets no entries and no snapshot: it is etcd {Release}, and the cluster has v2 data. "
+            + "Remove it, or replace it by a netcd with --rejoin. Before the next try, {Advice}")]
+    public static partial void EtcdExcluded(ILogger logger, MemberId member, Version release, string advice);
+
+    [LoggerMessage(EventId = 3603, Level = LogLevel.Information, Message = "a downgrade of the cluster to {Target} is enabled")]
+    public static partial void DowngradeEnabled(ILogger logger, string target);
+
+    [LoggerMessage(EventId = 3604, Level = LogLevel.Information, Message = "the cluster has been downgraded to {Target}")]
+    public static partial void Downgraded(ILogger logger, string target);
+
+    [LoggerMessage(EventId = 3605, Level = LogLevel.Information, Message = "the downgrade job has ended")]
+    public static partial void DowngradeEnded(ILogger logger);
+
+    [LoggerMessage(EventId = 3606, Level = LogLevel.Warning,
+        Message = "--dialect {Requested} is ignored until the next start, because the cluster is downgraded to {Target}. "
+            + "Take the flag away, or the cluster is raised again once all members have restarted")]
+    public static partial void DialectSuspended(ILogger logger, Version requested, string target);
 
     [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
         Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "

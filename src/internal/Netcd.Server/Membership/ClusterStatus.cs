@@ -32,6 +32,12 @@ public sealed record ClusterStatus
     /// <summary>The release of the etcds that are members, or were last; null if there never was one.</summary>
     public Version? EtcdRelease { get; init; }
 
+    /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can be a member.</summary>
+    public bool IsWayBackClosed { get; init; }
+
+    /// <summary>Why the reporting member refuses v2 writes, or null.</summary>
+    public string? V2Refusal { get; init; }
+
     /// <summary>Sorted by ID.</summary>
     public required ImmutableArray<MemberStatus> Members { get; init; }
 

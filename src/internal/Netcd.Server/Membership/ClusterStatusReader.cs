@@ -20,6 +20,7 @@ internal sealed class ClusterStatusReader(
     MvccReader? v3,
     MvccCounters counters,
     EtcdReleaseHistory etcdReleases,
+    V2Gate v2,
     DriverInbox inbox,
     IClusterInquiry inquiry,
     Task completion)
@@ -68,6 +69,8 @@ internal sealed class ClusterStatusReader(
             V3Revision = v3?.CurrentRevision,
             IsV3AuthEnabled = v3?.Auth.IsEnabled,
             EtcdRelease = v3 is null ? null : etcdReleases.Latest,
+            IsWayBackClosed = v2.IsWayBackClosed,
+            V2Refusal = v2.Refusal?.Cause,
             V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),
             Members = [.. membership.Current.Members.Values.Select(
                 member => StatusOf(

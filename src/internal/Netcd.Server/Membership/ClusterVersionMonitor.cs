@@ -1,9 +1,7 @@
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
-using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
@@ -13,79 +11,131 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Server.Membership;
 
 /// <summary>While this member is the leader, polls the versions of all members and sets the cluster version to the lowest.</summary>
-/// <remarks>The cluster version is never lowered. A single-member cluster sets it when the member publishes its attributes.</remarks>
+/// <remarks>Only a downgrade lowers it. A single-member cluster raises it when the member publishes its attributes.</remarks>
 internal sealed class ClusterVersionMonitor(
     ClusterMembership membership,
-    Func<AnnouncedVersion> announced,
-    Proposer proposals,
+    PlayedVersion played,
+    ClusterProposer proposals,
     LeaderObserver leaders,
     MemberLifetime life,
     IClusterInquiry inquiry,
     TimeProvider time,
+    TaskCreationOptions completionOptions,
     ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
+
+    private volatile TaskCompletionSource _downgradeStep = new(completionOptions);
+
+    /// <summary>Takes the next step of a downgrade without waiting for the next poll. Driver thread, after each change.</summary>
+    public void OnClusterChanged()
+    {
+        if (membership.Current.IsDowngrading)
+        {
+            _downgradeStep.TrySetResult();
+        }
+    }
 
     public async Task RunAsync()
     {
         while (!life.Completion.IsCompleted)
         {
             var change = leaders.NextChange;
-            if (leaders.Progress.Role == RaftRole.Leader && membership.Current.Members.Count > 1)
+            _downgradeStep = new(completionOptions);
+            if (leaders.Progress.Role == RaftRole.Leader && membership.Current is { Members.Count: > 1 } or { IsDowngrading: true })
             {
                 await CheckAsync();
             }
 
             using var wait = new CancellationTokenSource(); // Stops the timer after the wait.
-            await Task.WhenAny(change, Task.Delay(Interval, time, wait.Token), life.Completion);
+            await Task.WhenAny(change, _downgradeStep.Task, Task.Delay(Interval, time, wait.Token), life.Completion);
             wait.Cancel();
         }
     }
 
     private async Task CheckAsync()
     {
-        var decided = await DecideAsync();
-        var current = membership.Current.Version;
-        if (current is null)
+        var before = membership.Current;
+        var versions = await FetchVersionsAsync(before);
+        var view = membership.Current;
+        if (view.Downgrade != before.Downgrade)
         {
-            var first = decided ?? announced().MinCluster;
+            return; // The members reported their versions for another job.
+        }
+
+        if (view.Version is null)
+        {
+            var first = versions?.Min() ?? played.Current.MinCluster;
             var formatted = Format(first);
             MemberLog.SetsInitialVersion(logger, formatted);
-            await ProposeAsync(first);
+            await ProposeAsync(new ClusterCommand.SetVersion(first.ToString()));
         }
-        else if (decided is not null && EtcdVersion.TryParse(current, out var known) && known < decided)
+        else if (versions is null || view.ParsedVersion is not { } current)
         {
-            var (before, after) = (Format(known), Format(decided));
-            MemberLog.UpdatesVersion(logger, before, after);
-            await ProposeAsync(decided);
+            return;
+        }
+        else if (view.Downgrade is { IsEnabled: true } job)
+        {
+            await ContinueDowngradeAsync(job, current, versions);
+        }
+        else if (versions.Min() is { } lowest && current < lowest)
+        {
+            await ChangeAsync(current, lowest);
         }
     }
 
-    /// <summary>Returns the lowest version of all members, or null if one does not report its version.</summary>
-    private async Task<Version?> DecideAsync()
+    /// <summary>Lowers the cluster version, and ends the job once every member reports the target.</summary>
+    private async Task ContinueDowngradeAsync(DowngradeJob job, Version current, List<Version> versions)
     {
-        var own = announced().Server;
-        var others = membership.Current.Members.Values.Where(other => other.Id != membership.Id).ToArray();
-        var versions = await Task.WhenAll(others.Select(FetchVersionAsync));
-        var lowest = own;
+        // Only an etcd 3.5 starts a job whose own version cannot finish it.
+        if (!EtcdVersion.TryParse(job.TargetVersion, out var target) || !EtcdFeatures.Of(target).HasClusterEntries)
+        {
+            return;
+        }
+
+        if (current > target)
+        {
+            await ChangeAsync(current, target);
+        }
+        else if (versions.TrueForAll(version => version == target))
+        {
+            var formatted = Format(target);
+            MemberLog.Downgraded(logger, formatted);
+            await ProposeAsync(new ClusterCommand.SetDowngrade(DowngradeJob.Ended));
+        }
+    }
+
+    private Task ChangeAsync(Version current, Version next)
+    {
+        var (before, after) = (Format(current), Format(next));
+        MemberLog.UpdatesVersion(logger, before, after);
+        return ProposeAsync(new ClusterCommand.SetVersion(next.ToString()));
+    }
+
+    /// <summary>Returns the versions of all members, without their patch levels. Null if one does not report its version.</summary>
+    private async Task<List<Version>?> FetchVersionsAsync(ClusterView view)
+    {
+        var others = view.Members.Values.Where(other => other.Id != membership.Id).ToArray();
+        var releases = await Task.WhenAll(others.Select(FetchVersionAsync));
+        var own = played.Current;
+        List<Version> versions = [own.Cluster];
         for (var i = 0; i < others.Length; i++)
         {
-            if (versions[i] is not { } version)
+            if (releases[i] is not { } release)
             {
                 return null;
             }
 
-            if (AnnouncedVersion.ClusterVersionOf(version) > AnnouncedVersion.ClusterVersionOf(announced().ForClients))
+            versions.Add(AnnouncedVersion.ClusterVersionOf(release));
+            if (versions[^1] > own.MaxCluster)
             {
-                MemberLog.NotUpToDate(logger, own.ToString());
-                MemberLog.HasHigherVersion(logger, others[i].Id, version.ToString());
+                MemberLog.NotUpToDate(logger, own.Server.ToString());
+                MemberLog.HasHigherVersion(logger, others[i].Id, release.ToString());
             }
-
-            lowest = version < lowest ? version : lowest;
         }
 
-        return AnnouncedVersion.ClusterVersionOf(lowest);
+        return versions;
     }
 
     private async Task<Version?> FetchVersionAsync(MemberRecord other)
@@ -105,17 +155,9 @@ internal sealed class ClusterVersionMonitor(
 
     private static string Format(Version version) => version.ToString(fieldCount: 2);
 
-    private async Task ProposeAsync(Version version)
+    private async Task ProposeAsync(ClusterCommand command)
     {
-        var result = await proposals.ProposeAsync(
-            new V2Command
-            {
-                Method = V2Method.Put,
-                Path = ClusterKeys.Version,
-                Value = Encoding.UTF8.GetBytes(version.ToString()),
-            },
-            life.Stopping);
-        if (result is ProposalResult.Failed failed)
+        if (await proposals.ProposeAsync(command) is ProposalResult.Failed failed)
         {
             MemberLog.VersionNotSet(logger, failed.Cause);
         }

@@ -6,17 +6,18 @@ namespace Netcd.Server.Membership;
 
 /// <summary>Asks the etcds among the members before a change of learners that they would apply differently. Thread-safe.</summary>
 /// <remarks>
-/// etcd admits one member with the learner flag. A further learner gets its flag by an update, which newer releases ignore. They list
-/// that learner as a voter, and reject its promotion (decision 45).
+/// Up to 3.5, etcd admits one member with the learner flag. A further learner gets its flag by an update, which newer releases ignore.
+/// They list that learner as a voter, and reject its promotion. From 3.6 on, etcd admits as many as its flag says (decision 21).
 /// </remarks>
+/// <param name="learnersMax">This member's <c>--max-learners</c>, which is taken for that of the etcds.</param>
 /// <param name="membership">The membership.</param>
 /// <param name="inquiry">Queries other members.</param>
 /// <param name="isEtcd">Returns whether a member was an etcd when it was last probed.</param>
-internal sealed class EtcdLearnerCheck(ClusterMembership membership, IClusterInquiry inquiry, Func<MemberId, bool> isEtcd)
+internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership membership, IClusterInquiry inquiry, Func<MemberId, bool> isEtcd)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns an etcd that would take a further learner for a voter. Returns null if there is none, or no learner yet.</summary>
+    /// <summary>Returns an etcd that would not admit a further learner as one. Returns null if there is none, or no learner yet.</summary>
     public async Task<PeerProgram?> FindEtcdWithoutRoomAsync(ClusterView view, CancellationToken cancellationToken)
     {
         if (!view.Members.Values.Any(static member => member.IsLearner))
@@ -24,10 +25,15 @@ internal sealed class EtcdLearnerCheck(ClusterMembership membership, IClusterInq
             return null;
         }
 
-        var programs = await Task.WhenAll(view.Members.Values.Where(member => member.Id != membership.Id)
-            .Select(member => PeerProgram.QueryAsync(member, inquiry, ProbeTimeout, cancellationToken)));
-        return programs.FirstOrDefault(static program => program is { IsEtcd3: true } && MembershipRules.UpdatesOnlyUrls(program.Release));
+        var peers = await QueryPeersAsync(view, cancellationToken);
+        return view.Features.HasLearnerLimit && !peers.Any(static peer => peer.IsOlderNetcd)
+            ? peers.FirstOrDefault(peer => peer.IsEtcd3 && view.LearnerCount >= learnersMax)
+            : peers.FirstOrDefault(static peer => peer.IsEtcd3 && MembershipRules.UpdatesOnlyUrls(peer.Release));
     }
+
+    /// <summary>Whether a netcd 0.1.0 is a member. It admits one learner with the flag at every version.</summary>
+    public async Task<bool> HasOlderNetcdAsync(ClusterView view, CancellationToken cancellationToken) =>
+        (await QueryPeersAsync(view, cancellationToken)).Any(static peer => peer.IsOlderNetcd);
 
     /// <summary>Returns why a learner must not be promoted, or null. An etcd that rejects the entry would count another quorum.</summary>
     public async Task<MembershipResult.Failed?> ValidatePromotionAsync(MemberId learner, CancellationToken cancellationToken)
@@ -50,4 +56,7 @@ internal sealed class EtcdLearnerCheck(ClusterMembership membership, IClusterInq
 
         return null;
     }
+
+    private async Task<IReadOnlyList<PeerProgram>> QueryPeersAsync(ClusterView view, CancellationToken cancellationToken) =>
+        (await PeerSurvey.TakeAsync(view.Members.Remove(membership.Id).Values, inquiry, ProbeTimeout, cancellationToken)).Peers;
 }

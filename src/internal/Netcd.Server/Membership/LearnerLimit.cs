@@ -34,7 +34,8 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
 
         if (await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is { } etcd)
         {
-            return TooMany($"member {etcd.Id} is etcd {etcd.Release}, which allows only one learner; promote or remove {learners[0].Id}");
+            var allowed = learners.Length == 1 ? "one learner" : $"{learners.Length} learners";
+            return TooMany($"member {etcd.Id} is etcd {etcd.Release}, which allows only {allowed}; promote or remove {learners[0].Id}");
         }
 
         var responses = await peers.FetchAllAsync(ProbeRevision, ProbeTimeout, cancellationToken);
@@ -43,6 +44,12 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
             ? TooMany($"member {silent.Id} is down, or is an older netcd, which allows only one learner; start, upgrade or remove it")
             : null;
     }
+
+    /// <summary>Returns the limit that the entry of a validated addition names; null before version 3.6, where it is one.</summary>
+    public async ValueTask<int?> FindEntryLimitAsync(ClusterView view, CancellationToken cancellationToken) =>
+        !view.Features.HasLearnerLimit ? null
+        : await etcds.HasOlderNetcdAsync(view, cancellationToken) ? 1
+        : Math.Max(learnersMax, view.LearnerCount + 1);
 
     private static MembershipResult.Failed TooMany(string explanation) =>
         new(MembershipFailure.TooManyLearners) { Explanation = explanation };

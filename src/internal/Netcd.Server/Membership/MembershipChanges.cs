@@ -33,9 +33,6 @@ internal sealed class MembershipChanges(
 
     private static readonly TimeSpan FlagPollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The first cluster version in which all members support learners.</summary>
-    private static readonly Version FirstWithLearners = new(3, 4);
-
     private static readonly MembershipResult.Failed NoLearnersYet = new(MembershipFailure.Unhealthy)
     {
         Explanation = "a learner needs a cluster of version 3.4; start or upgrade all members first",
@@ -86,16 +83,18 @@ internal sealed class MembershipChanges(
             return Refuse(view, peerUrls, rejection);
         }
 
-        // etcd rejects a second member with the learner flag. So a further learner is added without it, and gets it from the promoter.
+        // Up to 3.5, a second member with the learner flag is rejected. A further learner then gets its flag from the promoter.
+        var limit = isLearner ? await learners.FindEntryLimitAsync(view, cancellationToken) : null;
         var id = IdentityHash.OfAddedMember(peerUrls, time.GetUtcNow());
         var member = new MemberRecord
         {
             Id = isLearner && !isStandby ? AutoPromotionMark.ApplyTo(id) : id,
             PeerUrls = Sorted(peerUrls),
-            IsLearner = isLearner && !view.Members.Values.Any(static other => other.IsLearner),
+            IsLearner = isLearner && view.LearnerCount < (limit ?? 1),
         };
         var type = isLearner ? ConfChangeType.AddLearner : ConfChangeType.AddMember;
-        var result = await ProposeAsync(type, member.Id, MemberJson.WriteContext(member), cancellationToken);
+        var context = limit is { } max ? MemberJson.WriteContext(member, max) : MemberJson.WriteContext(member);
+        var result = await ProposeAsync(type, member.Id, context, cancellationToken);
         if (isLearner == member.IsLearner || result is not MembershipResult.Done)
         {
             return result;
@@ -109,7 +108,7 @@ internal sealed class MembershipChanges(
         return new MembershipResult.Done(member with { IsLearner = true });
     }
 
-    /// <summary>Whether a standby is the one learner that an etcd allows. A new member then votes at once, as with etcd.</summary>
+    /// <summary>Whether standbys are all the learners that an etcd allows. A new member then votes at once, as with etcd.</summary>
     private async Task<bool> HasStandbyInOnlyPlaceAsync(ClusterView view, CancellationToken cancellationToken) =>
         !view.Members.Values.Any(static member => member.IsLearner && AutoPromotionMark.IsOn(member.Id))
         && await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is not null;
@@ -188,8 +187,7 @@ internal sealed class MembershipChanges(
     private bool IsLearner(MemberId member) =>
         membership.Current.Members.TryGetValue(member, out var known) && known.IsLearner;
 
-    private bool SupportsLearners(ClusterView view) => announced.HasLearners
-        && EtcdVersion.TryParse(view.Version, out var version) && version >= FirstWithLearners;
+    private bool SupportsLearners(ClusterView view) => announced.HasLearners && view.Features.HasLearners;
 
     private async ValueTask<MembershipResult.Failed?> ValidateAddAsync(
         ClusterView view, IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken)

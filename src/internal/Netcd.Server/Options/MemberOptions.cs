@@ -94,8 +94,8 @@ public sealed record MemberOptions
     /// <summary>The etcd version that must be able to open the directory. Null keeps the directory's current dialect.</summary>
     public Dialect? Dialect { get; init; }
 
-    /// <summary>Whether to found a cluster of version 3.5, or raise one to it once all members agree (<c>--dialect 3.5</c>).</summary>
-    public bool AnnouncesEtcd35 { get; init; }
+    /// <summary>The version at which to found a cluster, or to which to raise one once all members agree (<c>--dialect</c>).</summary>
+    public Version? RequestedVersion { get; init; }
 
     /// <summary>Whether v3 requests that this member cannot apply are skipped; without <see cref="ServesV3"/>, all of an etcd's.</summary>
     public bool AllowV3Keys { get; init; }

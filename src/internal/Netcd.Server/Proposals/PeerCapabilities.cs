@@ -26,6 +26,7 @@ internal sealed class PeerCapabilities(
     IClusterInquiry inquiry,
     DataDirectory directory,
     EtcdReleaseHistory etcdReleases,
+    PlayedVersion played,
     RaftNode node,
     DriverInbox inbox,
     TimeProvider time,
@@ -38,8 +39,8 @@ internal sealed class PeerCapabilities(
     private readonly Lock _gate = new();
     private readonly Dictionary<MemberId, Peer> _peers = [];
     private bool _isStarted;
-    private volatile ApplyRules _proposalRules = ApplyRules.SkipsRangeErrors;
-    private volatile ProposalResult.Failed? _v2Rejection;
+    private volatile Version? _etcdRelease;
+    private volatile PeerProgram? _etcdWithoutV2;
 
     private enum Support
     {
@@ -51,10 +52,20 @@ internal sealed class PeerCapabilities(
     }
 
     /// <summary>The rules for an entry that this member proposes: those of the etcds, if there may be any.</summary>
-    public ApplyRules ProposalRules => IsAlone ? ApplyRules.SkipsRangeErrors : _proposalRules;
+    /// <remarks>In a cluster of version 3.7 only a 3.7 can be a member, or replay the log later.</remarks>
+    public ApplyRules ProposalRules
+    {
+        get
+        {
+            var release = IsAlone ? null : _etcdRelease;
+            return membership.Current.Features.ChecksTxnRanges && !EtcdFeatures.Of(release).ChecksTxnRanges
+                ? EtcdApplyRules.Of(AnnouncedVersion.Etcd37.Server)
+                : release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
+        }
+    }
 
-    /// <summary>Why no v2 request of a client may be proposed, or null.</summary>
-    public ProposalResult.Failed? V2Rejection => IsAlone ? null : _v2Rejection;
+    /// <summary>A member that was an etcd 3.6 or later when it was last probed, or null.</summary>
+    public PeerProgram? EtcdWithoutV2 => IsAlone ? null : _etcdWithoutV2;
 
     private bool IsAlone => membership.Current.Members.Count <= 1;
 
@@ -74,6 +85,11 @@ internal sealed class PeerCapabilities(
         // A joining member seems alone until it has applied the membership. A member that is alone records that the etcds have left.
         if (!_isStarted || (IsAlone && !(etcdReleases.Present is not null && membership.Current.Members.ContainsKey(membership.Id))))
         {
+            if (_isStarted && membership.IsAlone)
+            {
+                played.FollowEtcds(lowest: null);
+            }
+
             return;
         }
 
@@ -84,7 +100,8 @@ internal sealed class PeerCapabilities(
             foreach (var peer in peers)
             {
                 // A proxy in front of a netcd may hide its status, so that it looks like an etcd.
-                var isInDoubt = peer.Support is Support.Unknown or Support.Etcd || (!HasKeys && !KeepsV3(peer.Support));
+                var isInDoubt = peer.Support is Support.Unknown or Support.Etcd || !peer.IsConfirmed
+                    || (!HasKeys && !KeepsV3(peer.Support));
                 var isRetryDue = isInDoubt && time.GetElapsedTime(peer.ProbedAt) >= RetryInterval;
                 if (HasReconnected(peer) || (isRetryDue && transport.ActiveSince(peer.Record.Id) is not null)
                     || (peer.Record.HasPublished && !peer.HadPublished))
@@ -147,6 +164,56 @@ internal sealed class PeerCapabilities(
 
             return peer.Support == Support.Unknown || !peer.Probe.IsCompleted ? null
                 : peer.Support is Support.KeepsV3AndUsers or Support.Etcd;
+        }
+    }
+
+    /// <summary>Probes the peers that may be another program by now, or were never seen.</summary>
+    public Task RefreshAsync()
+    {
+        lock (_gate)
+        {
+            return Task.WhenAll(UpdatePeers().FindAll(peer => !peer.IsConfirmed || HasReconnected(peer)).Select(Probe));
+        }
+    }
+
+    /// <summary>Returns a member that has not responded since this one started, or null.</summary>
+    public MemberRecord? FindUnseen()
+    {
+        lock (_gate)
+        {
+            return UpdatePeers().Find(static peer => peer.Program is null)?.Record;
+        }
+    }
+
+    /// <summary>Whether every peer was a netcd later than 0.1.0 when it was last probed.</summary>
+    public bool AreAllCurrentNetcds()
+    {
+        lock (_gate)
+        {
+            return UpdatePeers().TrueForAll(static peer => peer.Program is { Status: not null, IsOlderNetcd: false });
+        }
+    }
+
+    /// <summary>Returns what a peer said on its present connection, or null. Probes it if that connection is new.</summary>
+    /// <param name="id">The peer.</param>
+    /// <param name="isPending">Whether the result is yet to come. False with null: it is connected, and does not say.</param>
+    public PeerProgram? FindConnected(MemberId id, out bool isPending)
+    {
+        lock (_gate)
+        {
+            if (_peers.GetValueOrDefault(id) is not { } peer || transport.ActiveSince(id) is not { } since)
+            {
+                isPending = true;
+                return null;
+            }
+
+            if (since != peer.ProbedConnection)
+            {
+                _ = Probe(peer);
+            }
+
+            isPending = since != peer.ProbedConnection || (!peer.Probe.IsCompleted && peer.SeenOn != since);
+            return peer.SeenOn == since ? peer.Program : null;
         }
     }
 
@@ -242,7 +309,7 @@ internal sealed class PeerCapabilities(
                 MemberLog.PeerLacksV2(logger, program.Id, program.Release);
             }
 
-            (peer.Program, peer.IsConfirmed) = (program, true);
+            (peer.Program, peer.IsConfirmed, peer.SeenOn) = (program, true, peer.ProbedConnection);
             peer.Support = program.Status switch
             {
                 null => Support.Etcd,
@@ -250,7 +317,11 @@ internal sealed class PeerCapabilities(
                 { KeepsUsers: false } => Support.KeepsV3,
                 _ => Support.KeepsV3AndUsers,
             };
-            Persist(peer.Record.Id, peer.Support);
+            if (directory.KeepsV3Data)
+            {
+                Persist(peer.Record.Id, peer.Support);
+            }
+
             Summarize(UpdatePeers());
         }
     }
@@ -271,13 +342,13 @@ internal sealed class PeerCapabilities(
         }
     }
 
-    /// <summary>Derives the apply rules, and whether v2 writes are safe, from the etcd members' releases.</summary>
+    /// <summary>Derives the apply rules, the played version and whether v2 writes are safe from the etcd members' releases.</summary>
     private void Summarize(List<Peer> peers)
     {
         var etcds = peers.Select(static peer => peer.Program).OfType<PeerProgram>().Where(static program => program.IsEtcd3).ToList();
         var release = EtcdReleaseHistory.Prevailing(etcds.Select(static etcd => etcd.Release));
         var hasUnseenPeer = peers.Exists(static peer => peer.Program is null);
-        if (release is not null && release != etcdReleases.Present)
+        if (release is not null && release != etcdReleases.Present && directory.KeepsV3Data)
         {
             PostWrite(() => etcdReleases.Follow(node.AppliedIndex + 1, release));
         }
@@ -286,11 +357,12 @@ internal sealed class PeerCapabilities(
             PostWrite(etcdReleases.RecordDeparture);
         }
 
-        release ??= hasUnseenPeer ? etcdReleases.Present : null;
-        _proposalRules = release is null ? ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
-        _v2Rejection = etcds.Find(static etcd => etcd.LacksV2) is { } newer
-            ? new ProposalResult.Failed($"etcdserver: not capable: member {newer.Id} is etcd {newer.Release}, which has no v2 API")
-            : null;
+        _etcdRelease = release ?? (hasUnseenPeer ? etcdReleases.Present : null);
+        _etcdWithoutV2 = etcds.Find(static etcd => etcd.LacksV2);
+        if (etcds.Count > 0 || !hasUnseenPeer)
+        {
+            played.FollowEtcds(etcds.Min(static etcd => etcd.Release));
+        }
     }
 
     private void Persist(MemberId peer, Support support) => PostWrite(() =>
@@ -322,6 +394,9 @@ internal sealed class PeerCapabilities(
 
         /// <summary>Whether the last probe succeeded. Otherwise the peer may be another program by now.</summary>
         public bool IsConfirmed { get; set; }
+
+        /// <summary>The connection on which it said that.</summary>
+        public DateTimeOffset? SeenOn { get; set; }
 
         public bool HadPublished { get; set; }
 

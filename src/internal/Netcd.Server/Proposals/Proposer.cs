@@ -22,6 +22,7 @@ public sealed class Proposer
     private readonly Task _clockSynchronized;
     private readonly Func<bool> _isDiskFull;
     private readonly PeerCapabilities _capabilities;
+    private readonly V2Gate _v2;
 
     /// <param name="inbox">Queues proposals for the driver.</param>
     /// <param name="pending">The proposals that wait for a result.</param>
@@ -32,6 +33,7 @@ public sealed class Proposer
     /// <param name="clockSynchronized">Completes when that clock is synchronized with the cluster.</param>
     /// <param name="isDiskFull">Reports whether the disk is full.</param>
     /// <param name="capabilities">Checks that all members support v3 requests.</param>
+    /// <param name="v2">Checks that all members support v2 requests.</param>
     internal Proposer(
         DriverInbox inbox,
         PendingProposals pending,
@@ -41,11 +43,12 @@ public sealed class Proposer
         SteadyClock clock,
         Task clockSynchronized,
         Func<bool> isDiskFull,
-        PeerCapabilities capabilities)
+        PeerCapabilities capabilities,
+        V2Gate v2)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
         (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
-        _capabilities = capabilities;
+        (_capabilities, _v2) = (capabilities, v2);
     }
 
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
@@ -69,36 +72,28 @@ public sealed class Proposer
     /// which is faster than waking another thread.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    public ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken) =>
+        _v2.IsActive ? AdmitAsync(command, completeInline, cancellationToken) : SubmitAsync(command, completeInline, cancellationToken);
+
+    /// <summary>Proposes a change of the cluster's state and waits until it is applied. Failures are returned, not thrown.</summary>
+    /// <param name="command">The change.</param>
+    /// <param name="asV2Put">Whether to propose it in the form that etcd 3.4 needs.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<ProposalResult> ProposeAsync(ClusterCommand command, bool asV2Put, CancellationToken cancellationToken)
     {
+        if (asV2Put)
+        {
+            return await SubmitAsync(ClusterCommandCodec.ToV2Put(command), completeInline: false, cancellationToken);
+        }
+
         if (_isDiskFull())
         {
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        if (_capabilities.V2Rejection is { } rejection && command.Path != ClusterKeys.Version
-            && !ClusterKeys.TryParseAttributes(command.Path, out _))
-        {
-            return _pending.Reject(rejection);
-        }
-
-        using var span = ServerActivitySource.Source.StartActivity("propose");
         var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
-        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
-        {
-            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
-            var stepped = _clock.SteppedNs;
-            await Task.WhenAny(_clockSynchronized, result);
-            command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
-        }
-
-        var data = V2CommandCodec.Encode(command with { RequestId = requestId });
-        if (!_inbox.TryPropose(new Proposal(requestId, data)))
-        {
-            _pending.Complete(requestId, ProposalResult.TooManyRequests);
-        }
-
+        var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
+        Post(requestId, ClusterCommandCodec.Encode(command, requestId));
         return await result.WaitAsync(cancellationToken);
     }
 
@@ -149,11 +144,7 @@ public sealed class Proposer
 
         using var span = ServerActivitySource.Source.StartActivity("propose");
         var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
-        if (!_inbox.TryPropose(new Proposal(requestId, data)))
-        {
-            _pending.Complete(requestId, ProposalResult.TooManyRequests);
-        }
-
+        Post(requestId, data);
         return await result.WaitAsync(cancellationToken);
     }
 
@@ -181,5 +172,49 @@ public sealed class Proposer
         }
 
         return await result.WaitAsync(cancellationToken) as ProposalResult.Failed;
+    }
+
+    /// <summary>Proposes a v2 command unless an etcd would stop at it. The first one records that the way back is closed.</summary>
+    private async ValueTask<ProposalResult> AdmitAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    {
+        if (await _v2.FindRefusalAsync(cancellationToken) is { } refusal)
+        {
+            return _pending.Reject(refusal);
+        }
+
+        return _v2.FindMissingRecord() is { } record
+            && await SubmitAsync(record, completeInline: false, cancellationToken) is ProposalResult.Failed failed
+            ? failed
+            : await SubmitAsync(command, completeInline, cancellationToken);
+    }
+
+    private async ValueTask<ProposalResult> SubmitAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    {
+        if (_isDiskFull())
+        {
+            return _pending.Reject(ProposalResult.NoSpace);
+        }
+
+        using var span = ServerActivitySource.Source.StartActivity("propose");
+        var requestId = _requestIds.Next();
+        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
+        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
+        {
+            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
+            var stepped = _clock.SteppedNs;
+            await Task.WhenAny(_clockSynchronized, result);
+            command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
+        }
+
+        Post(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
+        return await result.WaitAsync(cancellationToken);
+    }
+
+    private void Post(ulong requestId, ReadOnlyMemory<byte> data)
+    {
+        if (!_inbox.TryPropose(new Proposal(requestId, data)))
+        {
+            _pending.Complete(requestId, ProposalResult.TooManyRequests);
+        }
     }
 }

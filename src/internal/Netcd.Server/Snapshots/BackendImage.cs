@@ -2,7 +2,6 @@ using System.Buffers;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
-using Netcd.Server.Cluster;
 using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
@@ -19,7 +18,7 @@ public sealed class BackendImage
 
     /// <summary>Captures the current state. Driver thread only.</summary>
     internal static BackendImage Capture(EntryId applied, AppliedState state) =>
-        new(applied.Index, ClusterViewReader.Read(state.V2Store).ToBackend(applied.Term), state.Freeze());
+        new(applied.Index, state.Cluster.View.ToBackend(applied.Term), state.Freeze());
 
     /// <summary>Writes the file without the tokens: a restore must not revive them.</summary>
     public void Write(IBufferWriter<byte> output) =>

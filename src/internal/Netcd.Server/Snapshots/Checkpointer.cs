@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft.Log;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.State;
 
@@ -47,7 +46,7 @@ internal sealed class Checkpointer(DataDirectory directory, AppliedState state, 
     {
         directory.Wal.SyncCommitIndex(); // After a power failure, db must not be ahead of the commit index.
         Reset();
-        var cluster = ClusterViewReader.Read(state.V2Store).ToBackend(applied.Term);
+        var cluster = state.Cluster.View.ToBackend(applied.Term);
         var (buckets, lastV3Index) = (state.Freeze().Buckets, _lastV3Index);
         return () => Write(applied.Index, lastV3Index, cluster, buckets, isFinal);
     }

@@ -54,6 +54,15 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
         }
     }
 
+    /// <summary>Discards applied entries that must not be sent. A follower that lacks them gets a snapshot.</summary>
+    public void DiscardThrough(ulong index)
+    {
+        if (index > node.Compacted.Index && index <= node.AppliedIndex)
+        {
+            node.CompactTo(index);
+        }
+    }
+
     /// <summary>Limits the size in bytes. May be called at any time.</summary>
     public void LimitBytes()
     {

@@ -38,7 +38,7 @@ internal sealed class SnapshotInstaller(
         Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
         _isAccepted = true;
         directory.InstallSnapshot(
-            file, _offered.Backend, ClusterViewReader.Read(_offered.State.V2Store).ToBackend(metadata.Id.Term), state);
+            file, _offered.Backend, _offered.State.Cluster.View.ToBackend(metadata.Id.Term), state);
     }
 
     /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>
@@ -46,7 +46,7 @@ internal sealed class SnapshotInstaller(
     {
         var restored = _offered!; // Saved just before.
         state.Restore(restored.State);
-        membership.ReadFromStore();
+        membership.Publish();
         roster.Reset(membership.Current);
         MemberLog.RestoredSnapshot(logger, restored.File.Metadata!.Id.Index); // Not null, as in Save.
         membershipLog.LogCurrent(membership.Current);

@@ -3,7 +3,6 @@ using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.State;
@@ -69,7 +68,7 @@ internal sealed class SnapshotTransfers(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        var cluster = ClusterViewReader.Read(state.V2Store).ToBackend(metadata.Id.Term);
+        var cluster = state.Cluster.View.ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
         _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
         MemberLog.SendsSnapshot(logger, index, message.To);

@@ -3,7 +3,6 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
@@ -31,12 +30,23 @@ internal sealed class Snapshotter(
     private long _appliedBytes;
     private int _skipped; // Snapshots that were due but skipped since the last one.
     private Task _saving = Task.CompletedTask;
+    private volatile SavedFiles? _unmarked; // Set by the writing thread.
 
     /// <summary>An entry that no etcd may replay. A snapshot is taken as soon as it is applied. 0 for none.</summary>
     public ulong RequiredIndex { get; init; }
 
+    /// <summary>Forces snapshots too, and ends the log in memory there.</summary>
+    public ReplayBarrier Barrier { get; } = new(state);
+
+    /// <summary>Whether a snapshot is saved, and waits for <see cref="Mark"/>.</summary>
+    public bool HasUnmarked => _unmarked is not null;
+
     /// <summary>Restarts the counters at the snapshot that this member started from or installed.</summary>
-    public void StartFrom(EntryId snapshot) => (_lastSnapshot, _lastDueIndex, _appliedBytes, _skipped) = (snapshot, snapshot.Index, 0, 0);
+    public void StartFrom(EntryId snapshot)
+    {
+        RestartCounters(snapshot);
+        Barrier.OnSaved(snapshot.Index, state.Cluster.View.ParsedVersion);
+    }
 
     /// <summary>Counts the bytes of an applied entry.</summary>
     public void RecordApplied(Entry applied) => _appliedBytes += applied.Data.Length;
@@ -45,7 +55,7 @@ internal sealed class Snapshotter(
     /// Whether enough was applied since the last snapshot and none is being written. The byte threshold is at least the size of the
     /// last snapshot, so a large store is written less often.
     /// </summary>
-    public bool IsDue => _saving.IsCompleted
+    public bool IsDue => _saving.IsCompleted && !HasUnmarked
         && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
             || IsRequired);
 
@@ -86,14 +96,38 @@ internal sealed class Snapshotter(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        var cluster = ClusterViewReader.Read(state.V2Store).ToBackend(id.Term);
-        directory.MarkSnapshot(id, cluster.IsEtcd35 ? metadata : null);
+        var cluster = state.Cluster.View.ToBackend(id.Term);
+        if (MarksLast(cluster))
+        {
+            directory.Wal.SyncCommitIndex(); // After a power failure, db must not be ahead of the commit index.
+        }
+        else
+        {
+            directory.MarkSnapshot(id, cluster.Features.StoresRaftState ? metadata : null);
+        }
+
         var frozen = state.Freeze();
         _checkpointer.Reset();
-        StartFrom(id);
+        RestartCounters(id);
         _lastV3Bytes = state.V3Store.ReadSize().Bytes;
         _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
     }
+
+    /// <summary>Writes the marker of a saved snapshot, unless a leader's has replaced it. If that throws, nothing has changed.</summary>
+    public void Mark()
+    {
+        if (_unmarked is { } saved && saved.Metadata.Id == _lastSnapshot)
+        {
+            directory.MarkSnapshot(saved.Metadata.Id, saved.Metadata);
+            MemberLog.SnapshotSaved(logger, saved.Metadata.Id.Index);
+            Release(saved);
+        }
+
+        _unmarked = null;
+    }
+
+    /// <summary>Deletes old files in the background. Call it after <see cref="Mark"/>.</summary>
+    public void Purge() => _saving = RunAfterAsync(_saving, () => TryWrite(_lastSnapshot, directory.Purge));
 
     /// <inheritdoc cref="Checkpointer.OnV3Entry"/>
     public void OnV3Entry(ulong index) => _checkpointer.OnV3Entry(index);
@@ -122,7 +156,8 @@ internal sealed class Snapshotter(
     /// <summary>Completes when no snapshot is being written.</summary>
     public Task Saving => _saving;
 
-    private bool IsRequired => _lastSnapshot.Index < RequiredIndex && RequiredIndex <= node.AppliedIndex;
+    private bool IsRequired => (_lastSnapshot.Index < RequiredIndex && RequiredIndex <= node.AppliedIndex)
+        || _lastSnapshot.Index < Barrier.Index;
 
     private EntryId Applied => new(node.TermAt(node.AppliedIndex), node.AppliedIndex);
 
@@ -132,26 +167,50 @@ internal sealed class Snapshotter(
         await options.Threads.Run(job);
     }
 
-    private void Save(SnapshotMetadata metadata, BackendMembership cluster, FrozenState frozen)
+    /// <summary>etcd 3.7 starts from the last marker in the WAL, and panics if <c>db</c> is behind it.</summary>
+    private static bool MarksLast(BackendMembership cluster) => cluster.Features.HasStorageVersion;
+
+    private void RestartCounters(EntryId snapshot) =>
+        (_lastSnapshot, _lastDueIndex, _appliedBytes, _skipped) = (snapshot, snapshot.Index, 0, 0);
+
+    private void Save(SnapshotMetadata metadata, BackendMembership cluster, FrozenState frozen) => TryWrite(metadata.Id, () =>
+    {
+        var bytes = directory.SaveSnapshot(metadata, cluster, frozen.Buckets, frozen.WriteTo);
+        var saved = new SavedFiles(metadata, Version.TryParse(cluster.Version, out var version) ? version : null, bytes);
+        if (MarksLast(cluster))
+        {
+            _unmarked = saved;
+            inbox.Post(static () => { }); // Wakes the driver.
+            return;
+        }
+
+        MemberLog.SnapshotSaved(logger, metadata.Id.Index);
+        inbox.Post(() => Release(saved));
+        directory.Purge();
+    });
+
+    private void TryWrite(EntryId snapshot, Action write)
     {
         try
         {
-            var bytes = directory.SaveSnapshot(metadata, cluster, frozen.Buckets, frozen.WriteTo);
-            MemberLog.SnapshotSaved(logger, metadata.Id.Index);
-            inbox.Post(() => Release(metadata.Id.Index, bytes));
-            directory.Purge();
+            write();
         }
         catch (IOException failure)
         {
             // Nothing is lost: the WAL still has all entries, and the next snapshot will cover them.
-            MemberLog.SnapshotFailed(logger, metadata.Id.Index, failure.Message);
+            MemberLog.SnapshotFailed(logger, snapshot.Index, failure.Message);
         }
     }
 
-    private void Release(ulong index, long bytes)
+    private void Release(SavedFiles saved)
     {
-        _lastBytes = bytes;
+        var index = saved.Metadata.Id.Index;
+        _lastBytes = saved.Bytes;
         directory.ReleaseWal(index);
         log.LimitCount(index);
+        log.DiscardThrough(Math.Min(index, Barrier.Index));
+        Barrier.OnSaved(index, saved.Version);
     }
+
+    private sealed record SavedFiles(SnapshotMetadata Metadata, Version? Version, long Bytes);
 }

@@ -1,11 +1,10 @@
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
-using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
+using Netcd.Server.Membership;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Transport;
@@ -15,8 +14,8 @@ namespace Netcd.Server.Startup;
 /// <summary>Publishes this member's name and client URLs to the cluster, retrying until it succeeds.</summary>
 internal sealed class AttributePublisher(
     ClusterMembership membership,
-    AnnouncedVersion announced,
-    Proposer proposals,
+    PlayedVersion played,
+    ClusterProposer proposals,
     LeaderObserver leaders,
     MemberLifetime life,
     MemberOptions options,
@@ -36,6 +35,7 @@ internal sealed class AttributePublisher(
         var publishing = PublishAsync();
         var version = membership.IsAlone ? RaiseVersionAsync() : Task.CompletedTask; // Proposed in the same batch.
         await publishing;
+        played.OnCaughtUp();
         await version;
         var attributes = $"{{Name:{options.Name} ClientURLs:[{string.Join(' ', options.AdvertiseClientUrls)}]}}";
         MemberLog.Published(logger, attributes, membership.ClusterId);
@@ -47,12 +47,8 @@ internal sealed class AttributePublisher(
     /// </summary>
     private bool IsRestartedWithoutLeader => leaders.Progress.Leader == MemberId.None && membership.Self is { HasPublished: true };
 
-    private Task PublishAsync() => ProposeAsync(new V2Command
-    {
-        Method = V2Method.Put,
-        Path = ClusterKeys.Attributes(membership.Id),
-        Value = MemberJson.WriteAttributes(options.Name, options.AdvertiseClientUrls),
-    });
+    private Task PublishAsync() => ProposeAsync(
+        new ClusterCommand.SetAttributes(membership.Id, MemberJson.WriteAttributes(options.Name, options.AdvertiseClientUrls)));
 
     /// <summary>
     /// Sets the version of a single-member cluster, or raises it after the directory was upgraded to a later dialect. No other member
@@ -60,7 +56,7 @@ internal sealed class AttributePublisher(
     /// </summary>
     private async Task RaiseVersionAsync()
     {
-        var own = announced.Cluster;
+        var own = played.Current.Cluster;
         if (EtcdVersion.TryParse(membership.Current.Version, out var known) && known >= own)
         {
             return;
@@ -72,20 +68,15 @@ internal sealed class AttributePublisher(
             MemberLog.SetsInitialVersion(logger, shown);
         }
 
-        await ProposeAsync(new V2Command
-        {
-            Method = V2Method.Put,
-            Path = ClusterKeys.Version,
-            Value = Encoding.UTF8.GetBytes(own.ToString()),
-        });
+        await ProposeAsync(new ClusterCommand.SetVersion(own.ToString()));
     }
 
     /// <summary>Retries the proposal until it is applied. Each attempt uses the client request timeout.</summary>
-    private async Task ProposeAsync(V2Command command)
+    private async Task ProposeAsync(ClusterCommand command)
     {
         while (true)
         {
-            var result = await proposals.ProposeAsync(command, CancellationToken.None); // Completes when the member stops.
+            var result = await proposals.ProposeAsync(command); // Completes when the member stops.
             if (result is not ProposalResult.Failed failed)
             {
                 return;

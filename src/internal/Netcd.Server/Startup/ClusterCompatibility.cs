@@ -23,7 +23,7 @@ internal static class ClusterCompatibility
         throw Incompatible(versions.Count == 0
             ? "none of its members reports the version of the cluster; start this member when they have a leader"
             : $"its members report {string.Join(", ", versions.Distinct().Order())}; netcd joins clusters of the versions "
-                + "2.2 and 2.3, or 3.0 to 3.5");
+                + "2.2 and 2.3, or 3.0 to 3.7");
     }
 
     private static MemberStartException Incompatible(string reason) =>

@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
@@ -23,9 +22,7 @@ internal static class ClusterVersionEntry
                 return null; // Cheaper than decoding each entry.
             }
 
-            return V2CommandCodec.Decode(envelope) is { Method: V2Method.Put } command && command.Path == ClusterKeys.Version
-                ? Encoding.UTF8.GetString(command.Value)
-                : null;
+            return (ClusterCommandCodec.Decode(envelope, V2CommandCodec.Decode(envelope)) as ClusterCommand.SetVersion)?.Version;
         }
         catch (WireFormatException)
         {

@@ -18,7 +18,7 @@ internal static class MemberRecovery
         var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
         var applied = Load(directory, recovery);
-        ClusterMembership.CountRecoveryReads(applied.V2Store);
+        ClusterState.CountRecoveryReads(applied.V2Store);
         var state = new PersistedRaftState
         {
             Snapshot = snapshot?.Id ?? EntryId.Zero,

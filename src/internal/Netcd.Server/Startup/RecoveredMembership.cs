@@ -5,7 +5,6 @@ using Netcd.Raft.Membership;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
-using Netcd.Store.V2;
 using Netcd.Wire;
 
 namespace Netcd.Server.Startup;
@@ -17,16 +16,21 @@ internal sealed record RecoveredMembership(ClusterView View, Configuration Confi
 {
     /// <summary>Replays the committed configuration changes with the same validation as apply: an invalid change has no effect.</summary>
     /// <exception cref="EntryNotApplicableException">A change is malformed.</exception>
-    public static RecoveredMembership Of(PersistedRaftState state, V2StoreReader store, Func<ulong, Version?> etcdReleaseAt)
+    public static RecoveredMembership Of(PersistedRaftState state, ClusterState cluster, Func<ulong, Version?> etcdReleaseAt)
     {
-        var (view, configuration) = (ClusterViewReader.Read(store), state.Configuration);
-        foreach (var entry in state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit)
-            .Where(entry => entry.Type == EntryType.ConfChange))
+        var (view, configuration) = (cluster.View, state.Configuration);
+        foreach (var entry in state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit))
         {
+            if (entry.Type != EntryType.ConfChange)
+            {
+                view = ClusterVersionEntry.Read(entry) is { } version ? view with { Version = version } : view;
+                continue;
+            }
+
             try
             {
                 var change = ConfChangeCodec.Decode(entry.Data.Span);
-                if (MembershipRules.Validate(view, change, etcdReleaseAt(entry.Index)) is MembershipResult.Done done)
+                if (cluster.Validate(view, change, entry.Index, etcdReleaseAt(entry.Index)) is MembershipResult.Done done)
                 {
                     view = MembershipRules.Apply(view, change.Type, done.Member);
                     configuration = configuration.With(change);

@@ -22,8 +22,8 @@ internal sealed record StartupState
     /// <summary>The last entry in the WAL that an etcd would apply differently; 0 for none. A snapshot must cover it.</summary>
     public ulong LastAmbiguousIndex { get; init; }
 
-    /// <summary>Whether a peer has reported a cluster version of 3.5 or later.</summary>
-    public bool IsReportedEtcd35 { get; init; }
+    /// <summary>What the peers said about their versions, if they were asked.</summary>
+    public PeerSurvey Survey { get; init; } = PeerSurvey.None;
 
     /// <summary>The members reported by the cluster being joined; empty unless this member is joining.</summary>
     public ImmutableArray<MemberRecord> JoinedMembers { get; init; } = [];

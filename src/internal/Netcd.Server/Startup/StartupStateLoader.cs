@@ -7,7 +7,6 @@ using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.State;
 using Netcd.Server.V3.Corruption;
-using Netcd.Transport;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -35,7 +34,7 @@ internal sealed class StartupStateLoader(
                 State = new PersistedRaftState(),
                 Applied = new AppliedState(),
                 JoinedMembers = joining.Members,
-                IsReportedEtcd35 = joining.Survey.IsEtcd35,
+                Survey = joining.Survey,
             };
         }
         else
@@ -50,7 +49,7 @@ internal sealed class StartupStateLoader(
                 Identity = bootstrap.Identity,
                 State = bootstrap.Write(directory),
                 Applied = new AppliedState(),
-                IsReportedEtcd35 = survey.IsEtcd35,
+                Survey = survey,
             };
         }
 
@@ -67,8 +66,9 @@ internal sealed class StartupStateLoader(
             : state.Entries;
         V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
-        var recovered = RecoveredMembership.Of(state, applied.V2Store, releases.ReleaseOfChangeAt);
-        foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(recovered.View.Version).OfType<string>())
+        applied.Cluster.LearnersMax = options.LearnersMax;
+        var recovered = RecoveredMembership.Of(state, applied.Cluster, releases.ReleaseOfChangeAt);
+        foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(applied.Cluster.View.Version).OfType<string>())
         {
             VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
             recovered = recovered with { View = recovered.View with { Version = version } };
@@ -94,7 +94,7 @@ internal sealed class StartupStateLoader(
         if (directory.IsFromEtcd)
         {
             // The directory does not name the etcd's release. Only a running one does.
-            var unknown = new Version(3, EtcdVersion.TryParse(recovered.View.Version, out var cluster) ? cluster.Minor : 0);
+            var unknown = new Version(3, directory.IsFromEtcd37 ? 7 : recovered.View.ParsedVersion?.Minor ?? 0);
             Follow(survey.EtcdRelease ?? unknown, from: applied.ConsistentIndex + 1);
             MemberLog.TookOver(logger, applied.V3Store.CurrentRevision);
         }
@@ -111,7 +111,7 @@ internal sealed class StartupStateLoader(
             Applied = applied,
             LastLoggedIndex = state.HardState.Commit,
             LastAmbiguousIndex = lastAmbiguous,
-            IsReportedEtcd35 = survey.IsEtcd35,
+            Survey = survey,
         };
         if (state.Snapshot.Index > 0)
         {
@@ -152,7 +152,7 @@ internal sealed class StartupStateLoader(
             return PeerSurvey.None;
         }
 
-        var mayBeEtcd35 = view.IsEtcd35 || directory.IsFromEtcd || directory.EtcdReleases.Read() is [.., (_, { Minor: >= 5 })];
+        var mayBeEtcd35 = view.Features.AdmitsEtcd36 || directory.IsFromEtcd || directory.EtcdReleases.Read() is [.., (_, { Minor: >= 5 })];
         return mayBeEtcd35
             ? await PeerSurvey.TakeAsync(view.Members.Remove(identity.Member).Values, inquiry, SurveyTimeout, cancellationToken)
             : PeerSurvey.None;
@@ -181,7 +181,7 @@ internal sealed class StartupStateLoader(
         var joining = await new ClusterJoiner(options, inquiry, logger).DiscoverAsync(cancellationToken);
         Follow(joining.Survey.EtcdRelease, from: 1);
         return joining.Identity == interrupted.Identity
-            ? interrupted with { JoinedMembers = joining.Members, IsReportedEtcd35 = joining.Survey.IsEtcd35 }
+            ? interrupted with { JoinedMembers = joining.Members, Survey = joining.Survey }
             : throw ClusterBootstrap.IdentityMismatch(options, interrupted.Identity, joining.Identity);
     }
 }

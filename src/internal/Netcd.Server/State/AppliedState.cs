@@ -1,5 +1,6 @@
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
+using Netcd.Server.Cluster;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.State;
@@ -10,6 +11,7 @@ internal sealed class AppliedState
 {
     private readonly IBucketOwner[] _owners;
     private readonly CarriedBuckets _carried;
+    private readonly ClusterBuckets _cluster;
 
     /// <summary>Creates the state before the first entry.</summary>
     public AppliedState()
@@ -21,10 +23,14 @@ internal sealed class AppliedState
     {
         var v3 = new V3StoreBuckets();
         _carried = new CarriedBuckets(v3.Store);
-        (V2Store, V3Store, _owners) = (keys, v3.Store, [v3, _carried]);
+        _cluster = new ClusterBuckets(new ClusterState(keys));
+        (V2Store, V3Store, _owners) = (keys, v3.Store, [v3, _cluster, _carried]);
     }
 
-    /// <summary>The v2 keys, with members, users and roles.</summary>
+    /// <summary>The members, the cluster version and the downgrade.</summary>
+    public ClusterState Cluster => _cluster.State;
+
+    /// <summary>The v2 keys, users and roles.</summary>
     public V2Store V2Store { get; }
 
     /// <summary>The v3 keys, leases, alarms, users and roles.</summary>
@@ -46,6 +52,7 @@ internal sealed class AppliedState
         var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData));
         state.ConsistentIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
         Array.ForEach(state._owners, static owner => owner.FinishLoad());
+        state.Cluster.Load(state._cluster.Loaded with { Index = state.ConsistentIndex });
         return state;
     }
 
@@ -55,7 +62,15 @@ internal sealed class AppliedState
     /// <summary>Replaces the state with a loaded one.</summary>
     public void Restore(AppliedState loaded)
     {
-        V2Store.Restore(loaded.V2Store);
+        if (loaded.V2Store.CurrentIndex < V2Store.CurrentIndex)
+        {
+            V2Store.Rebase(loaded.V2Store); // etcd 3.6 and later make the store anew for each snapshot.
+        }
+        else
+        {
+            V2Store.Restore(loaded.V2Store);
+        }
+
         foreach (var (owner, replacement) in _owners.Zip(loaded._owners))
         {
             owner.Restore(replacement);

@@ -7,15 +7,21 @@ using Netcd.Store.V2;
 namespace Netcd.Server.V2;
 
 /// <summary>Applies v2 commands to the v2 store. Driver thread only.</summary>
-internal sealed class V2Applier(V2Store store, ClusterMembership membership, VersionGate? versions)
+internal sealed class V2Applier(V2Store store, ClusterState cluster)
 {
     /// <param name="command">The command from the log.</param>
+    /// <param name="index">The index of its entry.</param>
     /// <param name="nowNs">The current time, used only for the remaining TTLs in results. No stored state depends on it.</param>
-    public ProposalResult Apply(V2Command command, long nowNs)
+    public ProposalResult Apply(V2Command command, ulong index, long nowNs)
     {
         switch (command.Method)
         {
             case V2Method.Put:
+                if (command.Path == V2WayBack.Key)
+                {
+                    V2WayBack.Align(store, cluster, command.Value, index);
+                }
+
                 return Put(command, nowNs);
             case V2Method.Post:
                 return Applied(store.Create(
@@ -34,7 +40,7 @@ internal sealed class V2Applier(V2Store store, ClusterMembership membership, Ver
         }
     }
 
-    private ProposalResult Put(V2Command command, long nowNs)
+    private ProposalResult.V2Applied Put(V2Command command, long nowNs)
     {
         var expiration = ExpirationOf(command);
         return command.PrevExist switch
@@ -43,30 +49,10 @@ internal sealed class V2Applier(V2Store store, ClusterMembership membership, Ver
                 store.Update(command.Path, command.Value, expiration, nowNs)),
             false => Applied(store.Create(
                 command.Path, command.Directory, command.Value, inOrder: false, expiration, nowNs)),
-            null when !command.IsConditional => Set(command, expiration, nowNs),
+            null when !command.IsConditional => Applied(store.Set(command.Path, command.Directory, command.Value, expiration, nowNs)),
             _ => Applied(store.CompareAndSwap(
                 command.Path, command.PrevValue, command.PrevIndex, command.Value, expiration, nowNs)),
         };
-    }
-
-    private ProposalResult Set(V2Command command, Expiration expiration, long nowNs)
-    {
-        if (ClusterKeys.TryParseAttributes(command.Path, out var member))
-        {
-            if (membership.Current.Removed.Contains(member))
-            {
-                return ProposalResult.Done; // As in etcd, ignore attributes that a removed member still publishes.
-            }
-
-            membership.ApplyAttributes(member, command.Value);
-        }
-        else if (command.Path == ClusterKeys.Version)
-        {
-            versions?.Check(command.Value); // An offline replay accepts any version.
-            membership.ApplyVersion(command.Value);
-        }
-
-        return Applied(store.Set(command.Path, command.Directory, command.Value, expiration, nowNs));
     }
 
     private V2WriteResult Delete(V2Command command, long nowNs) => command.IsConditional

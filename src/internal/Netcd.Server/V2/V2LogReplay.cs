@@ -21,20 +21,23 @@ public static class V2LogReplay
     public static V2Store Run(RecoveredState content, long nowNs)
     {
         var store = content.OpenSnapshotData is { } open ? V2Store.Load(open()) : new V2Store();
-        var membership = new ClusterMembership(content.Metadata, store);
-        membership.ReadFromStore();
-        var keys = new V2Applier(store, membership, versions: null);
+        var cluster = new ClusterState(store);
+        var keys = new V2Applier(store, cluster);
         foreach (var entry in content.Entries)
         {
             try
             {
                 if (entry.Type == EntryType.ConfChange)
                 {
-                    membership.Apply(ConfChangeCodec.Decode(entry.Data.Span), etcd: null, nowNs);
+                    cluster.Apply(ConfChangeCodec.Decode(entry.Data.Span), entry.Index, etcd: null, nowNs);
+                }
+                else if (ClusterCommandCodec.Decode(entry.Data) is { } change)
+                {
+                    cluster.Apply(change, nowNs);
                 }
                 else if (V2CommandCodec.Decode(entry.Data) is { } command)
                 {
-                    keys.Apply(command, nowNs);
+                    keys.Apply(command, entry.Index, nowNs);
                 }
             }
             catch (Exception malformed) when (malformed is WireFormatException or JsonException)

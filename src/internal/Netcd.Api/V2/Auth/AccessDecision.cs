@@ -17,4 +17,7 @@ internal enum AccessDecision
 
     /// <summary>Undecided: this member could not confirm that its state is current.</summary>
     NoQuorum,
+
+    /// <summary>The write is allowed, but an etcd among the members would stop at it.</summary>
+    NotCapable,
 }

@@ -16,6 +16,9 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     public const string UnusedAdvice = "v3 authentication is on, and this cluster has not used the v2 API: write as a v3 user with the "
         + "role root, or start the members with --enable-v2 to let everybody write v2 keys";
 
+    public const string NotCapableCause =
+        "etcdserver: not capable: a member is etcd 3.6 or later, which has no v2 API, or has not responded yet; /netcd/members names it";
+
     private readonly V2Usage _usage = new(member.V2Store, member.Proposals);
 
     /// <summary>Whether a v2 write must pass <see cref="CheckWriteAsync"/>. False in clusters that use v2 or have no v3 users.</summary>
@@ -52,7 +55,9 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             : !V2AuthRecords.IsEnabledIn(member.V2Store) ? await CheckRootAsync(exchange, denial: AccessDecision.V2Unused)
             : await v2.IsUserAsync(exchange) ? AccessDecision.Granted
             : AccessDecision.Denied;
-        return decision != AccessDecision.Granted || await _usage.TryMarkAsync(isUnused: isClosed) ? decision : AccessDecision.NoQuorum;
+        return decision != AccessDecision.Granted || await _usage.TryMarkAsync(isUnused: isClosed) ? decision
+            : member.V2Refusal is null ? AccessDecision.NoQuorum
+            : AccessDecision.NotCapable;
     }
 
     private static bool HasScheme(ReadOnlySpan<byte> header, ReadOnlySpan<byte> scheme) =>

@@ -107,6 +107,7 @@ internal sealed class V2KeysEndpoint(
     {
         AccessDecision.Busy => V2Errors.TooManyLogins,
         AccessDecision.NoQuorum => V2Errors.ProposalFailed(ProposalResult.TimedOut.Cause),
+        AccessDecision.NotCapable => V2Errors.ProposalFailed(V3AuthGuard.NotCapableCause),
         AccessDecision.V2Unused => V2Errors.AuthRequired with { Cause = V3AuthGuard.UnusedAdvice },
         _ => V2Errors.AuthRequired,
     });

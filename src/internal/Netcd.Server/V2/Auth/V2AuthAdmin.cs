@@ -14,7 +14,7 @@ namespace Netcd.Server.V2.Auth;
 /// </summary>
 public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogger logger)
 {
-    private readonly V2AuthCommands _commands = new(proposals);
+    private readonly V2AuthCommands _commands = new(proposals, records);
     private Task _previousChange = Task.CompletedTask;
 
     public Task<V2AuthResult<bool>> EnableAsync() => SerializeAsync(async () =>

@@ -7,7 +7,7 @@ namespace Netcd.Server.V2.Auth;
 
 /// <summary>Writes users and roles through the Raft log, with etcd-compatible commands. Not thread-safe.</summary>
 /// <remarks>All methods throw <see cref="V2AuthNotReplicatedException"/> if the cluster does not respond in time.</remarks>
-internal sealed class V2AuthCommands(Proposer proposals)
+internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
 {
     private bool _hasDirectories;
 
@@ -59,7 +59,7 @@ internal sealed class V2AuthCommands(Proposer proposals)
     /// </summary>
     private async Task EnsureDirectoriesAsync()
     {
-        if (_hasDirectories)
+        if (_hasDirectories && records.HasDirectories) // They are dropped if the way back to etcd opens and closes again.
         {
             return;
         }

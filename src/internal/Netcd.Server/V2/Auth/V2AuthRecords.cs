@@ -23,6 +23,9 @@ public sealed class V2AuthRecords(V2StoreReader store) : IUserDirectory
     /// <summary>Whether authentication is enabled. For the member's internal use, so it does not count in the statistics.</summary>
     public static bool IsEnabledIn(V2StoreReader store) => IsOn(store.Peek(V2AuthKeys.Enabled));
 
+    /// <summary>Whether the store has the switch, which is created after the directories of users and roles.</summary>
+    public bool HasDirectories => store.Peek(V2AuthKeys.Enabled) is not null;
+
     /// <summary>The user names in byte order, without hidden ones (<c>_x</c>). Empty if nothing was ever stored.</summary>
     public IReadOnlyList<byte[]> UserNames => NamesIn(V2AuthKeys.Users);
 

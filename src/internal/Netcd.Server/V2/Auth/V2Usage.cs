@@ -1,3 +1,4 @@
+using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
@@ -7,13 +8,10 @@ namespace Netcd.Server.V2.Auth;
 /// <summary>Decides from replicated state whether clients have used the v2 API (decision 39). Thread-safe.</summary>
 public sealed class V2Usage(V2StoreReader store, Proposer proposals)
 {
-    /// <summary>Exists while all v2 data was written under v3 authentication. etcd stores this key and ignores it.</summary>
-    private static readonly KeyPath UnusedKey = KeySpaces.Cluster.Append("netcd_v2_unused"u8);
-
     /// <summary>Reads the marker last, because it is written before the data that it overrides.</summary>
     public bool IsUsed => HasData && !IsMarkedUnused;
 
-    public bool IsMarkedUnused => store.Peek(UnusedKey) is not null;
+    public bool IsMarkedUnused => store.Peek(ClusterKeys.V2Unused) is not null;
 
     private bool HasData => store.Peek(KeySpaces.Client) is { ChildCount: > 0 }
         || store.Peek(KeySpaces.Auth) is not null
@@ -22,6 +20,6 @@ public sealed class V2Usage(V2StoreReader store, Proposer proposals)
     /// <summary>Sets or deletes the marker before a write. Returns false if the proposal failed.</summary>
     public async ValueTask<bool> TryMarkAsync(bool isUnused) => IsMarkedUnused == isUnused
         || await proposals.ProposeAsync(
-            new V2Command { Method = isUnused ? V2Method.Put : V2Method.Delete, Path = UnusedKey }, CancellationToken.None)
+            new V2Command { Method = isUnused ? V2Method.Put : V2Method.Delete, Path = ClusterKeys.V2Unused }, CancellationToken.None)
             is not ProposalResult.Failed;
 }

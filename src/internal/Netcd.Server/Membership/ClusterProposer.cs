@@ -1,0 +1,79 @@
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Leadership;
+using Netcd.Server.Proposals;
+using Netcd.Transport.Inquiry;
+
+namespace Netcd.Server.Membership;
+
+/// <summary>Proposes a <see cref="ClusterCommand"/> in the form that every member can apply. Thread-safe.</summary>
+/// <remarks>etcd 3.4 panics at the entries of 3.5, and etcd 3.7 at the v2 puts that they replace.</remarks>
+internal sealed class ClusterProposer(
+    ClusterMembership membership,
+    PlayedVersion played,
+    PeerCapabilities peers,
+    Proposer proposals,
+    LeaderObserver leaders,
+    MemberLifetime life,
+    IClusterInquiry inquiry,
+    TimeSpan requestTimeout,
+    TimeProvider time)
+{
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Waits until the command is applied, or the member stops. Failures are returned, not thrown.</summary>
+    public async Task<ProposalResult> ProposeAsync(ClusterCommand command)
+    {
+        if (played.Current.HasV3Api && !EtcdFeatures.Of(played.Cluster).IsDecided && !membership.IsAlone)
+        {
+            return await ProposeToFoundersAsync(command);
+        }
+
+        return await proposals.ProposeAsync(command, asV2Put: !AllHaveEntries(command), CancellationToken.None);
+    }
+
+    private bool AllHaveEntries(ClusterCommand command) =>
+        EtcdFeatures.Of(played.Cluster).HasClusterEntries
+        || peers.EtcdWithoutV2 is not null // It proposes such entries itself.
+        || (membership.IsAlone && played.Current.Features.HasClusterEntries)
+        || (command is ClusterCommand.SetVersion set && EtcdFeatures.Of(Version.Parse(set.Version)).HasClusterEntries);
+
+    /// <summary>Without a cluster version, any release may be a member. Once there is a leader, a quorum runs and can be asked.</summary>
+    private async Task<ProposalResult> ProposeToFoundersAsync(ClusterCommand command)
+    {
+        if (!await WaitForLeaderAsync())
+        {
+            return life.Completion.IsCompleted ? ProposalResult.Stopped : ProposalResult.TimedOut;
+        }
+
+        var others = membership.Current.Members.Remove(membership.Id);
+        PeerSurvey survey;
+        try
+        {
+            survey = await PeerSurvey.TakeAsync(others.Values, inquiry, SurveyTimeout, life.Stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            return ProposalResult.Stopped;
+        }
+
+        // A founder that starts later gets a snapshot instead of the puts, if it needs one.
+        var lowest = EtcdFeatures.Of(survey.Peers.Select(static peer => peer.Release).Append(played.Current.Server).Min());
+        var haveEntries = AllHaveEntries(command) || survey.Peers.Any(static peer => peer.LacksV2) || lowest.LacksV2
+            || (lowest.HasClusterEntries && survey.Peers.Count == others.Count);
+        return await proposals.ProposeAsync(command, asV2Put: !haveEntries, CancellationToken.None);
+    }
+
+    private async Task<bool> WaitForLeaderAsync()
+    {
+        using var wait = new CancellationTokenSource(); // Stops the timer after the wait.
+        var end = Task.WhenAny(Task.Delay(requestTimeout, time, wait.Token), life.Completion);
+        for (var change = leaders.NextChange; leaders.Progress.Leader == MemberId.None && !end.IsCompleted; change = leaders.NextChange)
+        {
+            await Task.WhenAny(change, end);
+        }
+
+        wait.Cancel();
+        return leaders.Progress.Leader != MemberId.None && !life.Completion.IsCompleted;
+    }
+}

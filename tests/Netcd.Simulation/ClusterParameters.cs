@@ -60,6 +60,9 @@ internal sealed record ClusterParameters
         };
     }
 
+    /// <summary>Returns these parameters for a cluster that serves v3.</summary>
+    public ClusterParameters WithV3() => this with { Dialect = Dialect.Etcd34, ServesV3 = true };
+
     private static ClusterParameters DrawAll(SimulationRandom random) => new()
     {
         MemberCount = random.Pick(MemberCounts),

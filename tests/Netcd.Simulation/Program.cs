@@ -5,7 +5,7 @@ using Netcd.Simulation;
 using Netcd.Simulation.Runs;
 
 const string Usage = """
-    usage: Netcd.Simulation --seed N [--only 1,2|none] [--clients N] [--until MS] [--bug NAME [--leave-bug-out]] [--shrink]
+    usage: Netcd.Simulation --seed N [--only 1,2|none] [--clients N] [--until MS] [--minor 6|7] [--bug NAME [--leave-bug-out]] [--shrink]
            Netcd.Simulation --seeds N [--first N] [--parallel N] [--bug NAME]
            Netcd.Simulation --minutes M [--first N] [--parallel N]
     """;
@@ -38,6 +38,7 @@ int RunOne()
             : only == "none" ? [] : [.. only.Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))],
         ClientsMax = (int)Number("--clients", int.MaxValue),
         Until = values.ContainsKey("--until") ? TimeSpan.FromMilliseconds(Number("--until", 0)) : TimeSpan.MaxValue,
+        Minor = (int)Number("--minor", 0),
         Bug = values.GetValueOrDefault("--bug"),
         LeavesBugOut = values.ContainsKey("--leave-bug-out"),
     };

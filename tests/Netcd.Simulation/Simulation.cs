@@ -41,6 +41,11 @@ internal sealed class Simulation
         _options = options;
         var random = new SimulationRandom(options.Seed);
         _parameters = ClusterParameters.Draw(random.Fork());
+        if (options.Minor > 0)
+        {
+            (Versions, _parameters) = (new VersionScript(this, options.Minor, options.Seed), _parameters.WithV3());
+        }
+
         _hostRandom = random.Fork();
         var bug = PlantedBugs.Create(options.Bug, random.Fork());
         Bug = options.LeavesBugOut ? new PlantedBug() : bug;
@@ -65,6 +70,9 @@ internal sealed class Simulation
     public HostNetwork Network { get; }
 
     public AllChecks Checks { get; }
+
+    /// <summary>Null unless the run is at version 3.6 or 3.7.</summary>
+    public VersionScript? Versions { get; }
 
     public List<Host> Hosts { get; } = [];
 
@@ -95,9 +103,11 @@ internal sealed class Simulation
         Watchers.ForEach(watcher => watcher.Start());
         V3Watchers.ForEach(watcher => watcher.Start());
         _injector.Schedule(_faults);
+        Versions?.Start(_faultsUntil);
         RunUntil(() => Timeline.Now >= _faultsUntil, _faultsUntil, Rule.Recovery, () => "the faults to end");
         IsQuiet = true;
         _injector.HealAll();
+        Versions?.Finish();
         new RecoveryCheck(this).Run();
         return CollectStatistics();
     }
@@ -142,6 +152,7 @@ internal sealed class Simulation
             AdvertiseClientUrls = [$"http://{name}:2379"],
             AdvertisePeerUrls = [Host.UrlOf(name)],
             Dialect = _parameters.Dialect,
+            RequestedVersion = Versions?.Requested,
             ElectionTimeout = ElectionTimeout,
             PreVote = _parameters.PreVote,
             ServesV3 = _parameters.ServesV3,
@@ -196,12 +207,12 @@ internal sealed class Simulation
         var ttlKeys = Keys("lease", _parameters.TtlKeyCount);
         for (var number = 0; number < Math.Min(_parameters.ClientCount, _options.ClientsMax); number++)
         {
-            _clients.Add(_parameters.ServesV3 && number % 2 == 1
+            _clients.Add(_parameters.ServesV3 && (number % 2 == 1 || Versions is { UsesV2: false })
                 ? new SimulatedV3Client(this, random.Fork(), number)
                 : new SimulatedV2Client(this, random.Fork(), number, keys, ttlKeys));
         }
 
-        for (var number = 0; number < _parameters.WatcherCount; number++)
+        for (var number = 0; number < (Versions is { RenumbersV2: true } ? 0 : _parameters.WatcherCount); number++)
         {
             Watchers.Add(new SimulatedV2Watcher(
                 this, random.Fork(), number, number == 0 ? KeySpaces.Client : KeyPath.Parse($"/1/d{number % 2}")));

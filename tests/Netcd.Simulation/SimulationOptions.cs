@@ -16,6 +16,9 @@ internal sealed record SimulationOptions
     /// <summary>The latest time at which the fault phase ends and all faults are healed.</summary>
     public TimeSpan Until { get; init; } = TimeSpan.MaxValue;
 
+    /// <summary>6 or 7 for a run with a <see cref="VersionScript"/>; 0 for a cluster that stays at 3.4 or 2.3.</summary>
+    public int Minor { get; init; }
+
     /// <summary>The name of the bug to plant, or null for none.</summary>
     public string? Bug { get; init; }
 
@@ -28,6 +31,7 @@ internal sealed record SimulationOptions
         + (Only is null ? "" : $" --only {(Only.IsEmpty ? "none" : string.Join(',', Only))}")
         + (ClientsMax == int.MaxValue ? "" : $" --clients {ClientsMax}")
         + (Until == TimeSpan.MaxValue ? "" : $" --until {(long)Until.TotalMilliseconds}")
+        + (Minor == 0 ? "" : $" --minor {Minor}")
         + (Bug is null ? "" : $" --bug {Bug}")
         + (LeavesBugOut ? " --leave-bug-out" : "");
 }

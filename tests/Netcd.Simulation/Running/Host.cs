@@ -100,8 +100,13 @@ internal sealed class Host
             BackUp();
         }
 
-        Member = null;
         _files = _files.Crash(kind, _random.Next() & int.MaxValue);
+        if (kind == CrashKind.KillProcess)
+        {
+            _simulation.Versions?.CheckFiles(Member, _files);
+        }
+
+        Member = null;
         return true;
     }
 
@@ -266,9 +271,10 @@ internal sealed class Host
     private void Terminate(SimulatedProcess process)
     {
         IsOn = false;
-        Member = null;
         process.Kill();
         _simulation.Network.Close(Number);
         _files = _files.Crash(CrashKind.KillProcess, seed: 0); // The process is gone, which releases its locks.
+        _simulation.Versions?.CheckFiles(Member, _files);
+        Member = null;
     }
 }

@@ -1,12 +1,9 @@
 using Google.Protobuf;
 using Netcd.Api.V3.Messages;
 using Netcd.Api.V3.Responses;
-using Netcd.Mvcc;
-using Netcd.Mvcc.Alarms;
-using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
-using Netcd.Wire;
+using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 

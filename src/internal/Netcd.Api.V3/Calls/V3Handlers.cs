@@ -28,6 +28,7 @@ internal sealed class V3Handlers
         Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
         Cluster = new ClusterCalls(member, headers, raft);
         Maintenance = new MaintenanceCalls(member, headers, raft);
+        Downgrade = new DowngradeCalls(member, headers);
         Backups = new BackupCalls(member, authorizer);
         Users = new AuthCalls(member, headers, raft, authenticator, authorizer, options);
         var queues = new ContenderQueues(member.V3.Store, headers, options);
@@ -56,6 +57,8 @@ internal sealed class V3Handlers
     public ClusterCalls Cluster { get; }
 
     public MaintenanceCalls Maintenance { get; }
+
+    public DowngradeCalls Downgrade { get; }
 
     public BackupCalls Backups { get; }
 

@@ -75,7 +75,7 @@ internal sealed class MethodTable
             Unary<HashRequest>("Maintenance/Hash", Root, maintenance.HashAsync, "maintenance/hash"),
             Unary<HashKVRequest>("Maintenance/HashKV", Root, maintenance.HashKeysAsync, "maintenance/hashkv"),
             Unary<MoveLeaderRequest>("Maintenance/MoveLeader", Root, maintenance.MoveLeaderAsync, "maintenance/transfer-leadership"),
-            Unary<DowngradeRequest>("Maintenance/Downgrade", RootLinearizable, downgrade.DowngradeAsync, "maintenance/downgrade"),
+            Unary<DowngradeRequest>("Maintenance/Downgrade", RootLinearizable, calls.Downgrade.DowngradeAsync, "maintenance/downgrade"),
             Streaming("Maintenance/Snapshot", Root, calls.Backups.SendAsync, "maintenance/snapshot"),
 
             Users(EntryKind.Authenticate, Anyone, auth.AuthenticateAsync, "auth/authenticate") with { HasSecret = true },

@@ -118,9 +118,9 @@ public sealed class Member : IAsyncDisposable
     public AnnouncedVersion Version => _parts.Version;
 
     /// <summary>The version of the data directory's formats; null while this member plays a release that reports none.</summary>
-    /// <remarks>In a downgrade it falls once the snapshot is saved, from which the older release can start.</remarks>
+    /// <remarks>It changes once the etcd of that version can start on the directory.</remarks>
     public Version? StorageVersion =>
-        new[] { Cluster.ParsedVersion, _snapshots.Barrier.SavedVersion }.Max() is var stored && EtcdFeatures.Of(stored).HasStorageVersion
+        _snapshots.Barrier.StorageVersion is var stored && EtcdFeatures.Of(stored).HasStorageVersion
             ? stored
             : Version.Features.HasStorageVersion || Cluster.IsDowngrading ? AnnouncedVersion.Etcd35.Cluster : null;
 

@@ -14,7 +14,7 @@ public static class V2WayBack
     /// <summary>What an operator must do, as a sentence fragment.</summary>
     public const string HowToOpen =
         "delete all v2 keys, directories, users and roles (netcdctl migrate copies them to v3 first), and wait until every member "
-        + "logs that the way back is open again";
+        + "logs that no v2 data is left";
 
     internal static readonly KeyPath Key = KeySpaces.Cluster.Append("netcd_v2_in_use"u8);
 

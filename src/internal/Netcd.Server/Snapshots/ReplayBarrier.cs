@@ -10,7 +10,8 @@ namespace Netcd.Server.Snapshots;
 internal sealed class ReplayBarrier(AppliedState state)
 {
     private ClusterView _view = state.Cluster.View;
-    private volatile Version? _savedVersion = state.Cluster.View.ParsedVersion;
+    private Version? _savedVersion;
+    private volatile Version? _storageVersion;
     private ulong _index;
     private ulong _savedIndex;
     private ulong _lastV2Index;
@@ -32,8 +33,9 @@ internal sealed class ReplayBarrier(AppliedState state)
 
     public bool IsSaved => Index <= _savedIndex;
 
-    /// <summary>The cluster version in the last snapshot. Any thread.</summary>
-    public Version? SavedVersion => _savedVersion;
+    /// <summary>The version of the etcd that can open the directory. Any thread.</summary>
+    /// <remarks>It falls with the snapshot. It rises with the cluster version, unless a v2 entry would still be replayed.</remarks>
+    public Version? StorageVersion => _storageVersion;
 
     /// <param name="index">The entry that was just applied.</param>
     /// <param name="v2">Its v2 command, or null.</param>
@@ -48,7 +50,7 @@ internal sealed class ReplayBarrier(AppliedState state)
         if (!ReferenceEquals(_view, state.Cluster.View))
         {
             _index = NeedsBarrier(_view, state.Cluster.View) ? index : _index;
-            _view = state.Cluster.View;
+            UpdateView();
         }
     }
 
@@ -57,7 +59,8 @@ internal sealed class ReplayBarrier(AppliedState state)
     {
         if (index >= _savedIndex)
         {
-            (_view, _savedIndex, _savedVersion) = (state.Cluster.View, index, version);
+            (_savedIndex, _savedVersion) = (index, version);
+            UpdateView();
         }
     }
 
@@ -65,4 +68,10 @@ internal sealed class ReplayBarrier(AppliedState state)
     private static bool NeedsBarrier(ClusterView before, ClusterView after) =>
         (before.Version != after.Version && (before.Features.HasStorageVersion || after.Features.HasStorageVersion))
         || after.LearnerCount > Math.Max(before.LearnerCount, 1);
+
+    private void UpdateView()
+    {
+        _view = state.Cluster.View;
+        _storageVersion = _lastV2Index <= _savedIndex && _view.ParsedVersion > _savedVersion ? _view.ParsedVersion : _savedVersion;
+    }
 }

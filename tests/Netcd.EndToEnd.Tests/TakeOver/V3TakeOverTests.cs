@@ -22,6 +22,7 @@ public sealed class V3TakeOverTests
     [InlineData("etcd-3.6.4-v3", "3.6.0")]
     [InlineData("etcd-3.6.4-v3-defrag", "3.6.0")]
     [InlineData("etcd-3.6.4-v3-kill9", "3.6.0")]
+    [InlineData("etcd-3.7.1-v3", "3.7.0")]
     public async Task Netcd_responds_as_the_etcd_did_also_after_a_kill_and_from_its_own_checkpoint(string name, string clusterVersion)
     {
         using var fixture = EtcdFixture.Unpack(name);
@@ -32,7 +33,14 @@ public sealed class V3TakeOverTests
             var root = await LogInAsync(options, facts, "root");
             await AssertKeysAsync(root, facts["answers"]!);
             await AssertUsersAsync(root, facts["answers"]!);
-            Assert.Equal($$"""{"etcdserver":"3.5.33","etcdcluster":"{{clusterVersion}}"}""", (await server.GetAsync("/version")).Body);
+            Assert.Equal(
+                clusterVersion switch
+                {
+                    "3.6.0" => """{"etcdserver":"3.6.14","etcdcluster":"3.6.0","storage":"3.6.0"}""",
+                    "3.7.0" => """{"etcdserver":"3.7.1","etcdcluster":"3.7.0","storage":"3.7.0"}""",
+                    _ => $$"""{"etcdserver":"3.5.33","etcdcluster":"{{clusterVersion}}"}""",
+                },
+                (await server.GetAsync("/version")).Body);
             if (start == 0)
             {
                 await AssertLoginsAsync(options, facts);

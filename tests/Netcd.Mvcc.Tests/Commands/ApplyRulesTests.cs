@@ -63,6 +63,8 @@ public sealed class ApplyRulesTests
     [Theory]
     [InlineData("3.6.4", false, true)]
     [InlineData("3.6.4", true, false)]
+    [InlineData("3.7.0", false, false)]
+    [InlineData("3.7", false, false)]
     [InlineData(null, false, false)]
     public void A_put_beside_a_range_at_a_future_revision(string? release, bool isNested, bool isApplied)
     {
@@ -77,6 +79,8 @@ public sealed class ApplyRulesTests
     [Theory]
     [InlineData("3.5.32", true)]
     [InlineData("3.5.33", false)]
+    [InlineData("3.7.0", true)]
+    [InlineData("3.7.1", false)]
     public void A_nested_put_under_the_NOSPACE_alarm(string release, bool isApplied)
     {
         _store.ActivateAlarm(new Alarm(1, AlarmKind.NoSpace));

@@ -56,6 +56,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>The cluster status that every peer reports, as JSON. Empty, the default, as from an etcd; null for a timeout.</summary>
     public byte[]? Status { get; set; } = [];
 
+    /// <summary>Selects the peer URLs that report no status whatever <see cref="Status"/> is, as an etcd. Default: none.</summary>
+    public Func<string, bool> IsEtcd { get; set; } = static _ => false;
+
     /// <summary>How often <see cref="Status"/> was requested.</summary>
     public int StatusRequests => Volatile.Read(ref _statusRequests);
 
@@ -134,7 +137,7 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _statusRequests);
-        return Task.FromResult(ResponderAt(peerUrl) is null ? null : Status); // Only the API layer produces a real status.
+        return Task.FromResult(ResponderAt(peerUrl) is null ? null : IsEtcd(peerUrl) ? [] : Status); // Only the API layer has a real one.
     }
 
     public Task<byte[]?> SendLeaseRequestAsync(

@@ -1,0 +1,246 @@
+using System.Collections.Concurrent;
+using Netcd.Raft;
+using Netcd.Raft.Log;
+using Netcd.Server.Cluster;
+using Netcd.Server.Entries;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Store.V2;
+using Netcd.TestKit;
+using Netcd.TestKit.HandOver;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Cluster;
+
+/// <summary>Clusters of version 3.6 and 3.7. A netcd that answers as an etcd stands in for one, and what it is sent is checked.</summary>
+public sealed class NewerVersionTests : IAsyncLifetime
+{
+    private const int TicksUntilProbed = 105;
+    private static readonly byte[] NetcdStatus = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
+    private static readonly byte[] OlderNetcdStatus = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+
+    private readonly RecordingLog _log = new();
+    private readonly ConcurrentDictionary<string, string> _etcds = new(); // The releases, by peer URL.
+    private RunningCluster _cluster = null!; // Each test bootstraps it.
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task A_netcd_follows_an_upgrade_once_all_etcds_have_it()
+    {
+        await BootstrapAsync("3.6");
+        await ReturnAsync("a", etcd: null);
+        await ReturnAsync("b", "3.7.1");
+        await ReturnAsync("c", "3.6.14");
+        Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version);
+
+        await ReturnAsync("c", "3.7.1");
+        await LeadAsync("a");
+
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(static member => member.Cluster.Version == "3.7.0"), "version 3.7");
+        await VerifyFilesAsync(minor: 7);
+    }
+
+    [Fact]
+    public async Task Raising_a_cluster_of_3_4_leaves_no_v2_put_to_replay()
+    {
+        await BootstrapAsync("3.4");
+
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            Assert.Equal("3.4.0", _cluster[name].Cluster.Version);
+            await _cluster.StopAsync(name);
+            await _cluster.StartAsync(name, static options => options with { RequestedVersion = new Version(3, 7) });
+        }
+
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(static member => member.StorageVersion?.Minor == 7), "storage 3.7");
+        await VerifyFilesAsync(minor: 7);
+    }
+
+    [Fact]
+    public async Task A_v2_write_waits_for_a_member_that_is_down_and_was_not_seen()
+    {
+        await BootstrapAsync("3.7");
+        var down = _cluster["c"].Id;
+        await _cluster.StopAsync("c");
+        await ReturnAsync("a", etcd: null);
+
+        var refused = Assert.IsType<ProposalResult.Failed>(await _cluster.DoAsync(_cluster["a"], RunningMember.Put("/k", "v")));
+        Assert.Contains($"member {down} at http://c:2380 has not responded yet", refused.Cause, StringComparison.Ordinal);
+        Assert.False(_cluster["a"].IsWayBackClosed);
+
+        await _cluster.RestartAsync("c");
+        await _cluster.PutAsync(_cluster["a"], "/k", "v");
+
+        // Once the way back is closed, it stops nothing.
+        await _cluster.StopAsync("c");
+        await ReturnAsync("a", etcd: null);
+        await _cluster.PutAsync(_cluster["a"], "/k", "w");
+    }
+
+    [Fact]
+    public async Task The_first_v2_write_closes_the_way_back_and_deleting_the_data_opens_it()
+    {
+        await BootstrapAsync("3.7");
+        await ReturnAsync("a", etcd: null);
+
+        await _cluster.PutAsync(_cluster["b"], "/k", "v");
+        await _cluster.TickAsync(count: 120);
+        Assert.All(_cluster.Members, static member => Assert.True(member.IsWayBackClosed));
+        Assert.True(_log.Has("the way back to etcd is closed"));
+
+        await _cluster.DoAsync(_cluster["b"], new V2Command { Method = V2Method.Delete, Path = KeyPath.Parse("/1/k") });
+        await _cluster.TickAsync(count: 50);
+        Assert.True(_cluster["a"].IsWayBackClosed);
+        await _cluster.TickUntilAsync(() => _log.Has("the way back to etcd is open again"), "the way back");
+
+        await VerifyFilesAsync(minor: 7);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_first_v2_write_renumbers_the_store_unless_an_older_netcd_would_not_follow(bool hasOlder)
+    {
+        await BootstrapAsync("3.6", hasOlder ? OlderNetcdStatus : NetcdStatus);
+        var before = _cluster["a"].V2Store.CurrentIndex;
+
+        var written = await _cluster.PutAsync(_cluster["a"], "/k", "v");
+
+        Assert.Equal(hasOlder, written.Index == before + 2);
+        Assert.True(written.Index > before);
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(member => member.V2Store.CurrentIndex == written.Index), "equal indexes");
+    }
+
+    [Fact]
+    public async Task An_etcd_gets_nothing_while_there_is_v2_data()
+    {
+        await BootstrapAsync("3.6");
+        await ReturnAsync("a", etcd: null);
+        await LeadAsync("a");
+        await _cluster.StopAsync("c");
+        await _cluster.PutAsync(_cluster["a"], "/k", "v");
+
+        await ReturnAsync("c", "3.6.14", publishes: false);
+        await _cluster.TickAsync(count: 30);
+
+        Assert.Null(RunningCluster.Read(_cluster["c"], "k"));
+        Assert.True(_log.Has("gets no entries and no snapshot: it is etcd 3.6.14"));
+        await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", "v");
+    }
+
+    [Fact]
+    public async Task An_etcd_3_7_gets_a_snapshot_instead_of_a_v2_put()
+    {
+        await BootstrapAsync("3.4");
+        await _cluster.StopAsync("c");
+        await ReturnAsync("b", etcd: null); // Publishes itself by a put.
+        await LeadAsync("a");
+        var sent = new ConcurrentBag<Entry>();
+        _cluster.Network.Transform = message =>
+        {
+            foreach (var entry in message.From == _cluster["a"].Id && message.To != _cluster["b"].Id ? message.Entries : [])
+            {
+                sent.Add(entry);
+            }
+
+            return message;
+        };
+
+        await ReturnAsync("c", "3.7.1", publishes: false);
+        await _cluster.TickUntilAsync(() => _cluster.Network.SnapshotCount > 0, "a snapshot");
+
+        _cluster.Network.Transform = static message => message;
+        Assert.DoesNotContain(sent, static entry => EntryEnvelope.Decode(entry.Data).Kind == EntryKind.V2);
+    }
+
+    [Fact]
+    public async Task Further_learners_enter_with_their_flag_whatever_the_limit_of_the_other_netcds()
+    {
+        await BootstrapAsync("3.7");
+        await ReturnAsync("a", etcd: null, adapt: static options => options with { LearnersMax = 2, AddsStandbyLearners = true });
+        Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("x"));
+        var before = _cluster["a"].Progress.AppliedIndex;
+
+        Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("y"));
+        await _cluster.TickAsync(count: 30);
+
+        Assert.Equal(before + 1, _cluster["a"].Progress.AppliedIndex); // No update sets a flag.
+        Assert.All(_cluster.Members, static member => Assert.Equal(2, member.Cluster.LearnerCount));
+        await VerifyFilesAsync(minor: 7, learnersMax: 2);
+    }
+
+    [Fact]
+    public async Task Beside_an_etcd_a_standby_leaves_no_room_so_a_new_member_votes_at_once()
+    {
+        await BootstrapAsync("3.6");
+        await ReturnAsync(
+            "a", etcd: null, adapt: static options => options with { AddsStandbyLearners = true, StrictReconfigCheck = false });
+        await ReturnAsync("c", "3.6.4");
+        Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("x"));
+
+        var added = await _cluster.TickUntilDoneAsync(
+            _cluster["a"].Changes.AddAsync([RunningCluster.UrlOf("y")], isForced: false, CancellationToken.None).AsTask());
+
+        Assert.False(Assert.IsType<MembershipResult.Done>(added).Member.IsLearner);
+    }
+
+    private async Task BootstrapAsync(string version, byte[]? status = null)
+    {
+        _cluster = await RunningCluster.BootstrapAsync(
+            options => options.ServesV3 ? options : options with { ServesV3 = true, RequestedVersion = Version.Parse(version) },
+            "a", "b", "c");
+        (_cluster.Loggers, _cluster.Network.Status, _cluster.Network.IsEtcd) = (_log, status ?? NetcdStatus, _etcds.ContainsKey);
+        await _cluster.TickAsync(TicksUntilProbed);
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(member => member.Cluster.Version == $"{version}.0"), "the version");
+    }
+
+    /// <summary>Restarts a member without <c>--dialect</c>, as a netcd or as this release of etcd.</summary>
+    private async Task ReturnAsync(string name, string? etcd, bool publishes = true, Func<MemberOptions, MemberOptions>? adapt = null)
+    {
+        var url = RunningCluster.UrlOf(name);
+        if (_cluster.Members.Any(member => member.Cluster.Members[member.Id].Name == name))
+        {
+            await _cluster.StopAsync(name);
+        }
+
+        await _cluster.TickAsync(count: 2);
+        if (etcd is not null)
+        {
+            _etcds[url] = etcd;
+        }
+
+        var member = await _cluster.StartAsync(name, options => (adapt?.Invoke(options) ?? options) with { RequestedVersion = null });
+        if (etcd is not null)
+        {
+            _cluster.Network.SetResponses(url, () => InquiryResponses.MembersOf(member), () => new(etcd, member.Cluster.Version!));
+        }
+
+        await _cluster.TickAsync(count: 2);
+        await _cluster.TickUntilAsync(() => !publishes || member.Published.IsCompletedSuccessfully, $"{name} to publish itself");
+    }
+
+    private async Task LeadAsync(string name)
+    {
+        if (await _cluster.LeaderAsync() is var leader && leader != _cluster[name])
+        {
+            Assert.True(await _cluster.TickUntilDoneAsync(leader.TransferLeadershipAsync(_cluster[name].Id)));
+        }
+    }
+
+    private Task<MembershipResult> AddLearnerAsync(string name) =>
+        _cluster.TickUntilDoneAsync(_cluster["a"].Changes.AddLearnerAsync([RunningCluster.UrlOf(name)], CancellationToken.None).AsTask());
+
+    private async Task VerifyFilesAsync(int minor, int learnersMax = 1)
+    {
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(static member => !member.IsSavingSnapshot), "the snapshots");
+        await _cluster.SettleAsync();
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await _cluster.StopAsync(name);
+            new HandOverChecker(minor) { IgnoresHistory = true, LearnersMax = learnersMax }.Verify(_cluster.DiskOf(name), "/data");
+        }
+    }
+}

@@ -6,8 +6,8 @@ using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Store.V2;
-using Netcd.TestKit;
 using Netcd.TestKit.HandOver;
+using Netcd.TestKit.Logging;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -32,8 +32,8 @@ public sealed class NewerVersionTests : IAsyncLifetime
     {
         await BootstrapAsync("3.6");
         await ReturnAsync("a", etcd: null);
-        await ReturnAsync("b", "3.7.1");
         await ReturnAsync("c", "3.6.14");
+        await ReturnAsync("b", "3.7.1");
         Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version);
 
         await ReturnAsync("c", "3.7.1");
@@ -123,11 +123,12 @@ public sealed class NewerVersionTests : IAsyncLifetime
         await _cluster.StopAsync("c");
         await _cluster.PutAsync(_cluster["a"], "/k", "v");
 
-        await ReturnAsync("c", "3.6.14", publishes: false);
+        await ReturnAsync("c", "3.7.1", publishes: false);
         await _cluster.TickAsync(count: 30);
 
         Assert.Null(RunningCluster.Read(_cluster["c"], "k"));
-        Assert.True(_log.Has("gets no entries and no snapshot: it is etcd 3.6.14"));
+        Assert.True(_log.Has("gets no entries and no snapshot: it is etcd 3.7.1"));
+        Assert.Same(AnnouncedVersion.Etcd36, _cluster["a"].Version); // It is no upgrade to follow.
         await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", "v");
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Server.Logging;
+using Netcd.Store.V2;
 
 namespace Netcd.Server.Cluster;
 
@@ -12,9 +13,11 @@ namespace Netcd.Server.Cluster;
 /// <param name="dialect">The dialect of the data directory.</param>
 /// <param name="requested">The version that <c>--dialect</c> asks for, or null.</param>
 /// <param name="membership">Has the cluster version and the downgrade.</param>
+/// <param name="v2">The v2 store.</param>
 /// <param name="survey">What the peers said at the start.</param>
 /// <param name="logger">Logs for the operator.</param>
-internal sealed class PlayedVersion(Dialect dialect, Version? requested, ClusterMembership membership, PeerSurvey survey, ILogger logger)
+internal sealed class PlayedVersion(
+    Dialect dialect, Version? requested, ClusterMembership membership, V2StoreReader v2, PeerSurvey survey, ILogger logger)
 {
     private volatile Version? _requested = requested;
     private volatile Version? _reported = survey.ClusterVersions.Max();
@@ -22,10 +25,13 @@ internal sealed class PlayedVersion(Dialect dialect, Version? requested, Cluster
 
     public AnnouncedVersion Current => dialect == Dialect.Etcd23
         ? AnnouncedVersion.Etcd2
-        : AnnouncedVersion.Playing(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, _lowestEtcd)));
+        : AnnouncedVersion.Playing(membership.Current.IsDowngrading ? Cluster : Max(Cluster, Max(_requested, Followed)));
 
     /// <summary>The cluster version. A member that is still catching up knows it from its peers.</summary>
     public Version? Cluster => Max(membership.Current.ParsedVersion, _reported);
+
+    /// <summary>An etcd that cannot hold the cluster's v2 data gets no entry, and must not raise the version either.</summary>
+    private Version? Followed => _lowestEtcd is var lowest && EtcdFeatures.Of(lowest).LacksV2 && V2WayBack.HasData(v2) ? null : lowest;
 
     /// <summary>Sets the lowest release among the etcd members; null if there is none.</summary>
     public void FollowEtcds(Version? lowest) => _lowestEtcd = lowest;

@@ -109,6 +109,7 @@ internal sealed class MemberDriver(
 
         if (batch.Tick && !log.IsDiskFull)
         {
+            snapshots.RetryBarrier(time);
             snapshots.CheckpointIfDue(time);
         }
 

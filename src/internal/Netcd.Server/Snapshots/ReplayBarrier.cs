@@ -65,8 +65,10 @@ internal sealed class ReplayBarrier(AppliedState state)
     }
 
     /// <summary>An etcd panics at a version above its own. It decides a further learner by its release and its flags.</summary>
-    private static bool NeedsBarrier(ClusterView before, ClusterView after) =>
+    private bool NeedsBarrier(ClusterView before, ClusterView after) =>
         (before.Version != after.Version && (before.Features.HasStorageVersion || after.Features.HasStorageVersion))
+        // etcd 3.6 can take over at 3.5, and may be upgraded before its first snapshot.
+        || (before is { Version: not null, Features.AdmitsEtcd36: false } && after.Features.AdmitsEtcd36 && _lastV2Index > _savedIndex)
         || after.LearnerCount > Math.Max(before.LearnerCount, 1);
 
     private void UpdateView()

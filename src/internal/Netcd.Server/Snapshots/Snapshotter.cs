@@ -22,6 +22,8 @@ internal sealed class Snapshotter(
     MemberOptions options,
     ILogger logger)
 {
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
     private readonly Checkpointer _checkpointer = new(directory, state, logger);
     private EntryId _lastSnapshot;
     private long _lastBytes; // File size of the last snapshot; 0 if unknown.
@@ -31,6 +33,8 @@ internal sealed class Snapshotter(
     private int _skipped; // Snapshots that were due but skipped since the last one.
     private Task _saving = Task.CompletedTask;
     private volatile SavedFiles? _unmarked; // Set by the writing thread.
+    private long? _unsavedSince; // When a barrier was first found without its snapshot, and nothing being written.
+    private bool _isRetryDue;
 
     /// <summary>An entry that no etcd may replay. A snapshot is taken as soon as it is applied. 0 for none.</summary>
     public ulong RequiredIndex { get; init; }
@@ -109,6 +113,7 @@ internal sealed class Snapshotter(
         var frozen = state.Freeze();
         _checkpointer.Reset();
         RestartCounters(id);
+        (_isRetryDue, _unsavedSince) = (false, null);
         _lastV3Bytes = state.V3Store.ReadSize().Bytes;
         _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
     }
@@ -131,6 +136,13 @@ internal sealed class Snapshotter(
 
     /// <inheritdoc cref="Checkpointer.OnV3Entry"/>
     public void OnV3Entry(ulong index) => _checkpointer.OnV3Entry(index);
+
+    /// <summary>Makes a barrier's snapshot due again some time after it has failed. Call it at each tick.</summary>
+    public void RetryBarrier(TimeProvider time)
+    {
+        _unsavedSince = Barrier.IsSaved || IsSaving ? null : _unsavedSince ?? time.GetTimestamp();
+        _isRetryDue = _unsavedSince is { } since && time.GetElapsedTime(since) >= RetryInterval;
+    }
 
     /// <summary>Starts a checkpoint if one is due and nothing else is being written. Call it at each tick.</summary>
     public void CheckpointIfDue(TimeProvider time)
@@ -157,7 +169,7 @@ internal sealed class Snapshotter(
     public Task Saving => _saving;
 
     private bool IsRequired => (_lastSnapshot.Index < RequiredIndex && RequiredIndex <= node.AppliedIndex)
-        || _lastSnapshot.Index < Barrier.Index;
+        || _lastSnapshot.Index < Barrier.Index || _isRetryDue;
 
     private EntryId Applied => new(node.TermAt(node.AppliedIndex), node.AppliedIndex);
 

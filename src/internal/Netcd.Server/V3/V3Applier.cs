@@ -140,8 +140,10 @@ internal sealed class V3Applier(
                     + "members, you can instead start this one with --rejoin after the leader's next snapshot");
         }
 
-        // A single member always had the waiting client, so it has checked the ranges.
-        return membership.IsAlone ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors : EtcdApplyRules.Of(release);
+        // A single member always had the waiting client, so it has checked the ranges. At 3.7 every member does.
+        return membership.IsAlone || membership.Current.Features.ChecksTxnRanges
+            ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors
+            : EtcdApplyRules.Of(release);
     }
 
     /// <summary>As in etcd, 1.5 election timeouts, so that a lease survives a leader change.</summary>

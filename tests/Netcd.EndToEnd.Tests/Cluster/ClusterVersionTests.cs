@@ -34,19 +34,18 @@ public sealed class ClusterVersionTests
 
     [Fact]
     [Trait("Takes", "Long")]
-    public async Task A_cluster_rises_once_every_netcd_has_the_flag()
+    public async Task A_cluster_rises_when_its_only_etcd_is_upgraded()
     {
         await using var cluster = await ProcessCluster.StartAsync(
-            new ProcessClusterOptions { Programs = [TestServers.Netcd, ServerProgram.Etcd35, TestServers.Netcd] });
-        foreach (var member in (ProcessMember[])[cluster.Members[0], cluster.Members[2]])
-        {
-            await WaitForVersionAsync(member, "3.4.0");
-            await member.StopAsync();
-            member.LaunchAs(TestServers.Netcd with { Arguments = ["--dialect=3.5"] });
-            await member.WaitUntilHealthyAsync();
-        }
+            new ProcessClusterOptions { Programs = [TestServers.Netcd, TestServers.Etcd, TestServers.Netcd] });
+        var etcd = cluster.Members[1];
+        await WaitForVersionAsync(etcd, "3.4.0");
 
-        await WaitForVersionAsync(cluster.Members[1], "3.5.0");
+        await etcd.StopAsync();
+        etcd.LaunchAs(ServerProgram.Etcd35);
+
+        await WaitForVersionAsync(cluster.Members[0], "3.5.0");
+        await WaitForVersionAsync(etcd, "3.5.0");
     }
 
     private static Task<string> WaitForVersionAsync(ProcessMember member, string version) => Poll.UntilAsync(

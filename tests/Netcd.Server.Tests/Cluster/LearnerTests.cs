@@ -285,7 +285,7 @@ public class LearnerTests
 
         var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, cluster["a"], "e"));
 
-        Assert.StartsWith($"member {older} is down, or is an older netcd", refused.Explanation, StringComparison.Ordinal);
+        Assert.StartsWith($"member {older} is down, or is netcd 0.1.0", refused.Explanation, StringComparison.Ordinal);
     }
 
     [Fact]

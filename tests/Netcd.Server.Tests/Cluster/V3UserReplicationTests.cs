@@ -64,7 +64,7 @@ public sealed class V3UserReplicationTests
         foreach (var kind in (EntryKind[])[EntryKind.UserAdd, EntryKind.RoleAdd])
         {
             var rejected = Assert.IsType<ProposalResult.Failed>(await ProposeAsync(cluster, leader, kind, Named("x")));
-            Assert.Contains("is an older netcd that knows no v3 users", rejected.Cause, StringComparison.Ordinal);
+            Assert.Contains("at commit b245ae1, which knows no v3 users", rejected.Cause, StringComparison.Ordinal);
         }
     }
 

@@ -362,8 +362,8 @@ internal static partial class MemberLog
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
-        Message = "{File} holds v3 users or roles of an etcd, which an older netcd has ignored. netcd keeps them, but does not enforce "
-            + "them. To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
+        Message = "{File} holds v3 users or roles of an etcd, which netcd 0.1.0 up to commit b245ae1 has ignored. netcd keeps them, but "
+            + "does not enforce them. To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
     public static partial void HasInactiveUsers(ILogger logger, string file);
 
     [LoggerMessage(EventId = 3220, Level = LogLevel.Warning,

@@ -5,7 +5,7 @@ namespace Netcd.Server.Membership;
 /// <summary>Decides whether the cluster has room for another learner (<c>--max-learners</c>). Thread-safe.</summary>
 internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers, EtcdLearnerCheck etcds)
 {
-    /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and an older netcd does not.</summary>
+    /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and 0.1.0 up to commit b245ae1 does not.</summary>
     private const long ProbeRevision = -1;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -41,7 +41,8 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
         var responses = await peers.FetchAllAsync(ProbeRevision, ProbeTimeout, cancellationToken);
         return view.Members.Values.FirstOrDefault(other => other.Id != membership.Id && other.IsStarted && !responses.ContainsKey(other.Id))
             is { } silent
-            ? TooMany($"member {silent.Id} is down, or is an older netcd, which allows only one learner; start, upgrade or remove it")
+            ? TooMany($"member {silent.Id} is down, or is netcd 0.1.0 up to commit b245ae1, which allows only one learner; "
+                + "start, upgrade or remove it")
             : null;
     }
 

@@ -241,8 +241,8 @@ internal sealed class PeerCapabilities(
     {
         var problem = peer.Support switch
         {
-            Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (an older one, or one with --allow-v3-keys)",
-            Support.KeepsV3 => "is an older netcd that knows no v3 users",
+            Support.NetcdWithoutV3 => "is a netcd that keeps no v3 data (0.1.0 at commit 12f1fac, or one with --allow-v3-keys)",
+            Support.KeepsV3 => "is netcd 0.1.0 at commit b245ae1, which knows no v3 users",
             _ => "has not responded yet",
         };
         return new ProposalResult.Failed(

@@ -7,12 +7,20 @@ set -eu
 cd "$(dirname "$0")/.."
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# The run is bound by the processor, and most of its programs end before it pays to profile and optimize them. The numbers of .NET
+# are hexadecimal. etcd and etcdctl save the search for work on a second core, and most of their collections.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_EnableWriteXorExecute=0 GOMAXPROCS=1 GOGC=400
 results=artifacts/test-results
 rm -rf "$results"
 started=$(date +%s)
 
 step() {
     echo "test: $1 after $(($(date +%s) - started)) s"
+}
+
+# Runs compilers with rare collections, in which no thread spins. Not exported, since a native netcd would obey these too.
+compile() {
+    DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 "$@"
 }
 
 run_tests() { # niceness, options of dotnet test
@@ -27,7 +35,7 @@ status=0
 if [ "${1:-}" = --quick ]; then
     shift
     dotnet restore netcd.slnx --verbosity quiet
-    dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
+    compile dotnet build eng/tests.proj --configuration Release --no-restore --verbosity quiet -p:Quick=true -p:RunAnalyzers=false
     step built
     # Left out: whole servers, and crashes at each place of a file.
     export NETCD_INPUTS_PERCENT=10
@@ -39,7 +47,7 @@ else
     eng/etcd35.sh &
     etcd35=$!
     dotnet restore netcd.slnx -p:FailOnAdvisories=true
-    dotnet build netcd.slnx --configuration Release --no-restore
+    compile dotnet build netcd.slnx --configuration Release --no-restore
     wait "$tools"
     wait "$etcd35" || true # Without it, the tests that need it fail and say so.
     step built
@@ -57,11 +65,11 @@ else
     # The build has checked the format of the projects' files.
     { nice dotnet format whitespace --folder --verify-no-changes --include bench/ samples/ && nice eng/lint.sh; } &
     linting=$!
-    DPKG_DEB_COMPRESSOR_TYPE=none eng/package.sh --without-nuget "$target" || { wait; exit 1; }
+    compile env DPKG_DEB_COMPRESSOR_TYPE=none eng/package.sh --without-nuget "$target" || { wait; exit 1; }
     wait "$root" || true # Without it, the tests that need it fail and say so.
     step packaged
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
-    run_tests 0 -maxcpucount:4 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
+    run_tests 0 -maxcpucount:5 -p:Calculating=false --filter 'Runs!=Release' "$@" || status=$?
     step "tested the servers"
     wait "$calculating" || status=$?
     wait "$linting" || { status=$?; echo "test: formatting or linting failed; see above"; }

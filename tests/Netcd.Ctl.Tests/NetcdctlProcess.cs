@@ -1,4 +1,3 @@
-using System.Reflection;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests;
@@ -8,10 +7,8 @@ namespace Netcd.Ctl.Tests;
 /// </summary>
 internal static class NetcdctlProcess
 {
-    public static string Program { get; } = Environment.GetEnvironmentVariable("NETCDCTL_PROGRAM") is { Length: > 0 } shipped
-        ? Path.GetFullPath(shipped)
-        : Path.GetFullPath(typeof(NetcdctlProcess).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(data => data.Key == "NetcdctlProgram").Value!); // The copy beside the tests lacks what ASP.NET Core gives them.
+    /// <summary>Not the copy beside the tests, which lacks what ASP.NET Core gives them.</summary>
+    public static string Program { get; } = ServerProgram.Netcdctl(typeof(NetcdctlProcess).Assembly);
 
     public static ChildProcess Start(params IEnumerable<string> arguments) =>
         ChildProcess.Start(Program, arguments, new Dictionary<string, string>());

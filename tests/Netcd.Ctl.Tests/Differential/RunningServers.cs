@@ -135,11 +135,16 @@ internal sealed class RunningServers : IDisposable
     /// <summary>Returns null while the members' indexes differ or there is no leader.</summary>
     private async Task<string?> CheckIndexesMatchAsync()
     {
-        var responses = await Task.WhenAll(
-            _servers.Values.Select(server => server.SendAsync(BasicAuth.Request("GET", "/v2/keys/_first", Root))));
+        var responses = await Task.WhenAll(_servers.Values.Select(ReadPaddingKeyAsync));
         var isSame = responses.All(response => response.Status == 200 && response.EtcdIndex == responses[0].EtcdIndex);
         return isSame ? "yes" : null;
     }
+
+    /// <summary>Reads as a guest while that is allowed, because etcd runs bcrypt for each request with a password.</summary>
+    private static async Task<RawResponse> ReadPaddingKeyAsync(ServerProcess server) =>
+        await server.GetAsync("/v2/keys/_first") is { Status: not 401 } response
+            ? response
+            : await server.SendAsync(BasicAuth.Request("GET", "/v2/keys/_first", Root));
 
     private string ExpandPlaceholders(string argument) =>
         _placeholders.Aggregate(argument, (text, word) => text.Replace($"{{{word.Key}}}", word.Value, StringComparison.Ordinal));

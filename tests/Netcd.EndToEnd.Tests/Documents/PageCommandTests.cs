@@ -62,7 +62,7 @@ public sealed class PageCommandTests
             new Dictionary<string, string>
             {
                 ["NETCD"] = TestServers.Netcd.Path,
-                ["NETCDCTL"] = BuiltProgram("NetcdctlProgram"),
+                ["NETCDCTL"] = ServerProgram.Netcdctl(typeof(DocPage).Assembly),
                 ["LOAD_TEST"] = BuiltProgram("LoadTestProgram"),
                 ["BENCHMARKS"] = BuiltProgram("BenchmarksProgram"),
                 ["SIMULATION"] = BuiltProgram("SimulationProgram"),

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Certificates;
@@ -11,8 +10,7 @@ namespace Netcd.EndToEnd.Tests.Lifecycle;
 /// <summary>What installers, scripts and monitoring agents that were written for etcd rely on.</summary>
 public sealed class PublishedProcedureTests : IDisposable
 {
-    private static readonly string Netcdctl = typeof(PublishedProcedureTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .Single(static attribute => attribute.Key == "NetcdctlProgram").Value!;
+    private static readonly string Netcdctl = ServerProgram.Netcdctl(typeof(PublishedProcedureTests).Assembly);
 
     private readonly CertificateFolder _folder = new();
 

@@ -51,7 +51,9 @@ public class DamagedFileTests
         foreach (var file in MemberFiles.All(origin))
         {
             var content = origin.ReadAll(file);
-            foreach (var offset in OffsetsOf(content))
+
+            // Zeroing from anywhere in a run of zeros gives the same file.
+            foreach (var offset in OffsetsOf(content).DistinctBy(offset => damage == Damage.Zero ? NextNonZero(content, offset) : offset))
             {
                 var disk = origin.Crash(CrashKind.KillProcess, seed: 1);
                 disk.WriteAll(file, Damaged(content, offset, damage));
@@ -125,6 +127,9 @@ public class DamagedFileTests
         var boundaries = Enumerable.Range(0, content.Length).Where(offset => offset % PageBytes < BoundaryBytes);
         return boundaries.Concat(Enumerable.Range(lastRecords, end - lastRecords)).Distinct();
     }
+
+    private static int NextNonZero(byte[] content, int offset) =>
+        content.AsSpan(offset).IndexOfAnyExcept((byte)0) is >= 0 and var distance ? offset + distance : content.Length;
 
     private static byte[] Damaged(byte[] content, int offset, Damage damage)
     {

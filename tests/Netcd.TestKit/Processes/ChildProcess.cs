@@ -90,11 +90,24 @@ public sealed class ChildProcess : IDisposable
     {
         if (!_process.HasExited)
         {
-            _process.Kill(entireProcessTree: true);
+            _process.Kill(entireProcessTree: MayHaveChildren());
             _process.WaitForExit();
         }
 
         _process.Dispose();
+    }
+
+    /// <summary>Spares most kills the search for a process tree, in which .NET reads every thread on the machine.</summary>
+    private bool MayHaveChildren()
+    {
+        try
+        {
+            return Directory.EnumerateDirectories($"/proc/{Id}/task").Any(thread => File.ReadAllText($"{thread}/children").Length > 0);
+        }
+        catch (IOException)
+        {
+            return true; // A thread has just ended, or the kernel lists no children.
+        }
     }
 
     private static void Append(StringBuilder text, string? line)

@@ -32,6 +32,11 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
     /// <summary>Returns the netcd under test: the release binary if set, otherwise the one built with <paramref name="tests"/>.</summary>
     public static ServerProgram Netcd(Assembly tests) => new("netcd", Shipped ?? PathIn(tests, "NetcdProgram"), Arguments: []);
 
+    /// <summary>Returns the path of the netcdctl under test: NETCDCTL_PROGRAM, or the one built with <paramref name="tests"/>.</summary>
+    public static string Netcdctl(Assembly tests) => Environment.GetEnvironmentVariable("NETCDCTL_PROGRAM") is { Length: > 0 } path
+        ? System.IO.Path.GetFullPath(path)
+        : PathIn(tests, "NetcdctlProgram");
+
     /// <summary>Returns the path of <c>etcd</c>, <c>etcdctl</c> or <c>etcdutl</c> of version 3.5.</summary>
     /// <exception cref="FileNotFoundException"><c>eng/etcd35.sh</c> has not run.</exception>
     public static string Etcd35Tool(string name)

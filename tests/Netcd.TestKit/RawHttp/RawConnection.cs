@@ -15,7 +15,7 @@ public sealed class RawConnection : IDisposable
     private static readonly TimeSpan ResponseDeadline = TimeSpan.FromSeconds(20);
 
     private readonly Stream _stream;
-    private readonly byte[] _buffer = new byte[16 * 1024];
+    private byte[] _buffer = new byte[512]; // Grows at need, since some tests open ten thousand connections.
     private int _start;
     private int _end;
 
@@ -286,6 +286,11 @@ public sealed class RawConnection : IDisposable
     private async Task<bool> FillAsync()
     {
         using var deadline = new CancellationTokenSource(ResponseDeadline);
+        if (_end == _buffer.Length && _end < PieceBytes)
+        {
+            _buffer = new byte[_end * 4];
+        }
+
         (_start, _end) = (0, 0);
         try
         {

@@ -25,7 +25,7 @@ public readonly record struct EtcdFeatures
 
     public bool HasHealthReason => IsFrom(minor: 5);
 
-    /// <summary>Whether the JSON gateway has the statuses and errors of its second library.</summary>
+    /// <summary>Whether the JSON gateway responds to a failed precondition with 400 instead of 412.</summary>
     public bool HasNewGatewayErrors => IsFrom(minor: 5);
 
     public bool CancelsNegativeWatch => IsFrom(minor: 5);
@@ -46,6 +46,14 @@ public readonly record struct EtcdFeatures
     public bool HasLearnerLimit => IsFrom(minor: 6);
 
     public bool PersistsLeaseCheckpoints => IsFrom(minor: 6);
+
+    public bool HasHashRevision => IsFrom(minor: 6);
+
+    /// <summary>Whether the JSON gateway reads requests by protobuf's JSON mapping, and writes each error as a gRPC status.</summary>
+    public bool HasProtoJsonGateway => IsFrom(minor: 6);
+
+    /// <summary>Whether <c>AuthStatus</c> needs no user.</summary>
+    public bool HasOpenAuthStatus => IsFrom(minor: 7);
 
     /// <summary>Whether an etcd also panics at the v2 puts of the version and of attributes.</summary>
     public bool LacksV2ClusterPuts => IsFrom(minor: 7);

@@ -28,6 +28,9 @@ internal sealed class AuthCalls(
 
     private V3AuthState Auth => member.V3.Store.Auth;
 
+    /// <summary>Whether anybody may ask if authentication is on.</summary>
+    public bool IsStatusOpen => member.Version.Features.HasOpenAuthStatus;
+
     /// <summary>Logs in a v3 user, or a v2 user while only v2 authentication is on.</summary>
     public async ValueTask<V3Response> AuthenticateAsync(V3AuthChange request, V3Call call)
     {

@@ -21,6 +21,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await KvWorkEstimate.ForFullScan(member.V3.Store);
         cancellationToken.ThrowIfCancellationRequested();
+        var version = member.StorageVersion?.ToString() ?? "";
         var remaining = image.Measure();
         var blobs = Channel.CreateBounded<ByteString>(
             new BoundedChannelOptions(QueuedBlobsMax) { SingleReader = true, SingleWriter = true });
@@ -36,11 +37,11 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
             {
                 hash.AppendData(blob.Span);
                 remaining -= blob.Length;
-                await call.SendAndFlushAsync(new SnapshotResponse { RemainingBytes = (ulong)remaining, Blob = blob });
+                await call.SendAndFlushAsync(new SnapshotResponse { RemainingBytes = (ulong)remaining, Blob = blob, Version = version });
                 await Task.Yield(); // Otherwise a client that keeps up with the writer would hold this thread until the end.
             }
 
-            await call.SendAndFlushAsync(new SnapshotResponse { Blob = ByteString.CopyFrom(hash.GetHashAndReset()) });
+            await call.SendAndFlushAsync(new SnapshotResponse { Blob = ByteString.CopyFrom(hash.GetHashAndReset()), Version = version });
         }
         finally
         {

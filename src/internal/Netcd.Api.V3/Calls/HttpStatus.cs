@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Netcd.Raft;
 
 namespace Netcd.Api.V3.Calls;
 
@@ -6,16 +7,16 @@ namespace Netcd.Api.V3.Calls;
 internal static class HttpStatus
 {
     /// <param name="code">The gRPC code.</param>
-    /// <param name="isEtcd35">Whether the cluster version is 3.5 or later.</param>
-    public static int Of(StatusCode code, bool isEtcd35 = false) => code switch
+    /// <param name="features">Those of the version that the member plays.</param>
+    public static int Of(StatusCode code, EtcdFeatures features = default) => code switch
     {
         StatusCode.OK => 200,
         StatusCode.InvalidArgument or StatusCode.OutOfRange => 400,
         StatusCode.Unauthenticated => 401,
         StatusCode.PermissionDenied => 403,
         StatusCode.NotFound => 404,
-        StatusCode.Cancelled => 408,
-        StatusCode.FailedPrecondition => isEtcd35 ? 400 : 412,
+        StatusCode.Cancelled => features.HasProtoJsonGateway ? 499 : 408,
+        StatusCode.FailedPrecondition => features.HasNewGatewayErrors ? 400 : 412,
         StatusCode.ResourceExhausted => 429,
         StatusCode.Unimplemented => 501,
         StatusCode.Unavailable => 503,

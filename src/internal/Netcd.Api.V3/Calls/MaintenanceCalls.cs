@@ -30,6 +30,14 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             RaftAppliedIndex = progress.AppliedIndex,
             IsLearner = member.IsLearner,
         };
+        if (member.StorageVersion is { } storage) // Also in a downgrade to 3.5, which an operator follows here.
+        {
+            var downgrade = member.Cluster.Downgrade;
+            response.StorageVersion = storage.ToString();
+            response.DbSizeQuota = member.V3.Quota.Bytes;
+            response.DowngradeInfo = new() { Enabled = downgrade is { IsEnabled: true }, TargetVersion = downgrade?.TargetVersion ?? "" };
+        }
+
         if (progress.Leader == MemberId.None)
         {
             response.Errors.Add("etcdserver: no leader");
@@ -56,6 +64,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             Header = headers.At(hash.Revision),
             Hash = hash.Hash,
             CompactRevision = hash.Compacted,
+            HashRevision = !member.Version.Features.HasHashRevision ? 0 : request.Revision == 0 ? hash.Revision : request.Revision,
         };
         return response;
     }

@@ -5,16 +5,29 @@ using Microsoft.AspNetCore.WebUtilities;
 using Netcd.Api.V3.Calls;
 using Netcd.GoText;
 using Netcd.Http;
+using Netcd.Http.Responses;
+using Netcd.Raft;
 
 namespace Netcd.Api.V3.Gateway;
 
-/// <summary>Writes errors in the JSON forms of etcd's gateway.</summary>
-internal static class GatewayErrors
+/// <summary>Writes errors in the JSON forms of etcd's gateway, which differ by version.</summary>
+/// <param name="features">Those of the version that the member plays.</param>
+internal readonly struct GatewayErrors(EtcdFeatures features)
 {
+    public int HttpStatusOf(StatusCode code) => HttpStatus.Of(code, features);
+
     /// <summary>Writes the error that ends a response stream.</summary>
-    public static void WriteEnd(IBufferWriter<byte> output, Status status, bool isEtcd35)
+    public void WriteEnd(IBufferWriter<byte> output, Status status)
     {
-        var httpStatus = HttpStatus.Of(status.StatusCode, isEtcd35);
+        if (features.HasProtoJsonGateway)
+        {
+            output.Write("{\"error\":"u8);
+            WriteRefusal(output, status);
+            output.Write("}\n"u8);
+            return;
+        }
+
+        var httpStatus = HttpStatusOf(status.StatusCode);
         var json = new GoJsonWriter(output);
         json.Raw("{\"error\":{\"grpc_code\":"u8);
         json.Number((long)status.StatusCode);
@@ -29,32 +42,71 @@ internal static class GatewayErrors
     }
 
     /// <summary>
-    /// Responds with the error of a failed call. As in etcd, it includes the trailer of the gRPC server behind the gateway.
+    /// Responds with the error of a failed call. Before etcd 3.6, it includes the trailer of the gRPC server behind the gateway.
     /// </summary>
-    public static void PassOnRefusal(HttpExchange exchange, RpcException failure, bool isEtcd35)
+    public void PassOnRefusal(HttpExchange exchange, RpcException failure)
     {
-        exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
-        Refuse(exchange, failure.Status, isEtcd35, RefusalReason.Of(failure));
+        if (!features.HasProtoJsonGateway)
+        {
+            exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
+        }
+
+        Refuse(exchange, failure.Status, RefusalReason.Of(failure));
+    }
+
+    public void RefusePath(HttpExchange exchange)
+    {
+        if (features.HasProtoJsonGateway)
+        {
+            Refuse(exchange, new Status(StatusCode.NotFound, "Not Found"));
+        }
+        else
+        {
+            TextPage.Write(exchange, statusCode: 404, "Not Found"u8);
+        }
+    }
+
+    public void RefuseHttpMethod(HttpExchange exchange)
+    {
+        if (features.HasProtoJsonGateway)
+        {
+            Refuse(exchange, new Status(StatusCode.Unimplemented, "Method Not Allowed"));
+        }
+        else
+        {
+            TextPage.MethodNotAllowed(exchange, allow: default);
+        }
     }
 
     /// <summary>Responds with an error of the gateway itself, such as a malformed request or an expired deadline.</summary>
-    public static void Refuse(HttpExchange exchange, Status status, bool isEtcd35 = false, string? reason = null)
+    public void Refuse(HttpExchange exchange, Status status, string? reason = null)
     {
-        exchange.StatusCode = HttpStatus.Of(status.StatusCode, isEtcd35);
+        exchange.StatusCode = HttpStatusOf(status.StatusCode);
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         WriteRefusal(exchange.Body, status, reason);
     }
 
-    public static void WriteRefusal(IBufferWriter<byte> output, Status status, string? reason = null)
+    public void WriteRefusal(IBufferWriter<byte> output, Status status, string? reason = null)
     {
         var text = Encoding.UTF8.GetBytes(status.Detail);
         var json = new GoJsonWriter(output);
-        json.Raw("{\"error\":"u8);
-        json.Text(text);
-        json.Raw(",\"message\":"u8);
-        json.Text(text);
-        json.Raw(",\"code\":"u8);
-        json.Number((long)status.StatusCode);
+        if (features.HasProtoJsonGateway)
+        {
+            json.Raw("{\"code\":"u8);
+            json.Number((long)status.StatusCode);
+            json.Raw(",\"message\":"u8);
+            json.Text(text);
+        }
+        else
+        {
+            json.Raw("{\"error\":"u8);
+            json.Text(text);
+            json.Raw(",\"message\":"u8);
+            json.Text(text);
+            json.Raw(",\"code\":"u8);
+            json.Number((long)status.StatusCode);
+        }
+
         if (reason is not null)
         {
             json.Raw(",\"reason\":"u8);

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
+using Netcd.Raft;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -15,13 +16,13 @@ internal sealed class GatewayRequests
 
     /// <exception cref="GatewayException">The first JSON value is not a valid request for the method.</exception>
     /// <exception cref="RpcException">There is not enough memory to parse it.</exception>
-    public GatewayRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Reservation memory)
+    public GatewayRequests(V3Method method, ReadOnlySpan<byte> json, int bytesMax, RequestMemory.Reservation memory, EtcdFeatures features)
     {
         var tokens = json.Count((byte)',') + json.Count((byte)':') + (2L * (json.Count((byte)'{') + json.Count((byte)'[')));
         tokens += method.HasRequestStream ? json.Count("null"u8) : 0; // Each is a request, and they need no separator.
         memory.Resize((2L * json.Length) + (TokenBytes * tokens));
-        var type = method.Descriptor.InputType;
-        _messages = new(method.HasRequestStream ? JsonMessageReader.ReadAll(type, json) : [JsonMessageReader.Read(type, json)]);
+        var (type, reader) = (method.Descriptor.InputType, new JsonMessageReader(features.HasProtoJsonGateway));
+        _messages = new(method.HasRequestStream ? reader.ReadAll(type, json) : [reader.Read(type, json)]);
         _bytesMax = bytesMax;
         memory.Resize(json.Length + (TokenBytes * _messages.Count));
     }

@@ -7,7 +7,7 @@ using Netcd.Http;
 namespace Netcd.Api.V3.Gateway;
 
 /// <summary>One call as a JSON POST. In a stream, each response is a line and an HTTP chunk of its own.</summary>
-internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRequests requests, bool isEtcd35) : ICallTransport
+internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRequests requests, GatewayErrors errors) : ICallTransport
 {
     private bool _hasHeaders;
     private bool _isInResponse;
@@ -30,7 +30,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (OperationCanceledException)
         {
-            GatewayErrors.Refuse(exchange, CallDeadline.Exceeded);
+            errors.Refuse(exchange, CallDeadline.Exceeded);
         }
         catch (RpcException failure) when (method.HasResponseStream)
         {
@@ -38,7 +38,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (RpcException failure)
         {
-            GatewayErrors.PassOnRefusal(exchange, failure, isEtcd35);
+            errors.PassOnRefusal(exchange, failure);
         }
     }
 
@@ -84,13 +84,13 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
         if (!_hasHeaders)
         {
-            exchange.StatusCode = HttpStatus.Of(error?.StatusCode ?? StatusCode.OK, isEtcd35);
+            exchange.StatusCode = errors.HttpStatusOf(error?.StatusCode ?? StatusCode.OK);
             exchange.AddHeader("Content-Type"u8, "application/json"u8);
         }
 
         if (error is { } status)
         {
-            GatewayErrors.WriteEnd(exchange.Body, status, isEtcd35);
+            errors.WriteEnd(exchange.Body, status);
         }
 
         return exchange.FlushAsync();

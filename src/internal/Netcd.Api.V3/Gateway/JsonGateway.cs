@@ -3,7 +3,6 @@ using Grpc.Core;
 using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Http;
-using Netcd.Http.Responses;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -30,6 +29,8 @@ internal sealed class JsonGateway : IHttpHandler
         _methods = [.. calls.Methods.All.SelectMany(method => method.JsonPaths.Select(path => (Encoding.ASCII.GetBytes(path), method)))];
     }
 
+    private GatewayErrors Errors => new(_member.Version.Features);
+
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         var path = exchange.Path;
@@ -44,15 +45,15 @@ internal sealed class JsonGateway : IHttpHandler
 
         if (method is null)
         {
-            TextPage.Write(exchange, statusCode: 404, "Not Found"u8);
+            Errors.RefusePath(exchange);
         }
         else if (exchange.Method != RequestMethod.Post)
         {
-            TextPage.MethodNotAllowed(exchange, allow: default);
+            Errors.RefuseHttpMethod(exchange);
         }
         else if (!GatewayMetadata.TryRead(exchange, out var origin, out var problem))
         {
-            GatewayErrors.Refuse(exchange, problem);
+            Errors.Refuse(exchange, problem);
         }
         else
         {
@@ -102,7 +103,7 @@ internal sealed class JsonGateway : IHttpHandler
         if (await TryTakeSlotAsync(exchange))
         {
             using var slot = new CallSlot(_slots);
-            await WebSocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax));
+            await WebSocketCall.RunAsync(exchange, method, _dispatcher, (_bodyBytesMax, _messageBytesMax), _member.Version.Features);
         }
     }
 
@@ -116,7 +117,7 @@ internal sealed class JsonGateway : IHttpHandler
         var body = await exchange.ReadBodyAsync(_bodyBytesMax);
         if (ErrorOf(body) is { } problem)
         {
-            GatewayErrors.Refuse(exchange, problem);
+            Errors.Refuse(exchange, problem);
             return;
         }
 
@@ -131,20 +132,20 @@ internal sealed class JsonGateway : IHttpHandler
         GatewayRequests requests;
         try
         {
-            requests = new GatewayRequests(method, body.Bytes.Span, _messageBytesMax, memory);
+            requests = new GatewayRequests(method, body.Bytes.Span, _messageBytesMax, memory, _member.Version.Features);
         }
         catch (GatewayException malformed)
         {
-            GatewayErrors.Refuse(exchange, GatewayRequests.StatusOf(malformed, method));
+            Errors.Refuse(exchange, GatewayRequests.StatusOf(malformed, method));
             return;
         }
         catch (RpcException rejected)
         {
-            GatewayErrors.Refuse(exchange, rejected.Status);
+            Errors.Refuse(exchange, rejected.Status);
             return;
         }
 
-        await new JsonCall(exchange, method, requests, _member.Cluster.Features.HasNewGatewayErrors).RunAsync(_dispatcher, origin);
+        await new JsonCall(exchange, method, requests, Errors).RunAsync(_dispatcher, origin);
     }
 
     private readonly struct CallSlot(SemaphoreSlim? slots) : IDisposable

@@ -12,18 +12,21 @@ namespace Netcd.Api.V3.Gateway;
 /// Transcodes JSON to an encoded protobuf message, using the message descriptor. Accepts what etcd's gateway accepts and reports errors
 /// in the same words, which are those of Go's JSON decoder.
 /// </summary>
-internal static class JsonMessageReader
+/// <param name="isProtoJson">
+/// Whether to read as etcd 3.6 does, where that refuses an ambiguous request or accepts more. Its other errors keep the older words.
+/// </param>
+internal readonly struct JsonMessageReader(bool isProtoJson)
 {
     /// <summary>Uses the same depth limit as all other JSON parsing in netcd.</summary>
     private static readonly JsonReaderOptions Options = new() { MaxDepth = GoJsonParser.DepthMax };
 
     /// <summary>Reads the first JSON value and ignores the rest. Empty input yields an empty message.</summary>
     /// <exception cref="GatewayException">The value is not a valid message of this type.</exception>
-    public static ReadOnlyMemory<byte> Read(MessageDescriptor type, ReadOnlySpan<byte> json) => Read(type, json, out _);
+    public ReadOnlyMemory<byte> Read(MessageDescriptor type, ReadOnlySpan<byte> json) => Read(type, json, out _);
 
     /// <summary>Reads consecutive JSON values, up to the first invalid one.</summary>
     /// <exception cref="GatewayException">The first value is not a valid message of this type.</exception>
-    public static List<ReadOnlyMemory<byte>> ReadAll(MessageDescriptor type, ReadOnlySpan<byte> json)
+    public List<ReadOnlyMemory<byte>> ReadAll(MessageDescriptor type, ReadOnlySpan<byte> json)
     {
         var messages = new List<ReadOnlyMemory<byte>>();
         while (!json.Trim(" \t\r\n"u8).IsEmpty)
@@ -42,7 +45,7 @@ internal static class JsonMessageReader
         return messages;
     }
 
-    private static ReadOnlyMemory<byte> Read(MessageDescriptor type, ReadOnlySpan<byte> json, out int length)
+    private ReadOnlyMemory<byte> Read(MessageDescriptor type, ReadOnlySpan<byte> json, out int length)
     {
         length = json.Length;
         if (json.Trim(" \t\r\n"u8).IsEmpty)
@@ -97,7 +100,7 @@ internal static class JsonMessageReader
         }
     }
 
-    private static ReadOnlyMemory<byte> EncodeMessage(MessageDescriptor type, JsonElement json)
+    private ReadOnlyMemory<byte> EncodeMessage(MessageDescriptor type, JsonElement json)
     {
         if (json.ValueKind == JsonValueKind.Null)
         {
@@ -111,6 +114,11 @@ internal static class JsonMessageReader
 
         var output = new ArrayBufferWriter<byte>();
         var writer = new ProtoWriter(output);
+        if (isProtoJson)
+        {
+            RequireUnambiguous(type, json);
+        }
+
         var values = ValuesOf(type, json);
         foreach (var field in type.Fields.InDeclarationOrder().OrderBy(IsInOneof)) // etcd reports the first invalid field.
         {
@@ -124,6 +132,29 @@ internal static class JsonMessageReader
     }
 
     private static bool IsInOneof(FieldDescriptor field) => field.RealContainingOneof is not null;
+
+    /// <summary>Refuses a field that is given twice, under either of its names, and a second field of a oneof.</summary>
+    private static void RequireUnambiguous(MessageDescriptor type, JsonElement json)
+    {
+        var fields = type.Fields.InDeclarationOrder();
+        var (isGiven, isOneofSet) = (new bool[fields.Count], new bool[type.Oneofs.Count]);
+        foreach (var property in json.EnumerateObject())
+        {
+            var name = GoJsonString.Decode(JsonMarshal.GetRawUtf8PropertyName(property));
+            if (fields.FirstOrDefault(field => field.JsonName == name || field.Name == name) is not { } known)
+            {
+                continue;
+            }
+
+            isGiven[known.Index] = isGiven[known.Index] ? throw new GatewayException($"proto: duplicate field \"{name}\"") : true;
+            if (known.RealContainingOneof is { } oneof && property.Value.ValueKind != JsonValueKind.Null)
+            {
+                isOneofSet[oneof.Index] = isOneofSet[oneof.Index]
+                    ? throw new GatewayException($"proto: error parsing \"{name}\", oneof {oneof.FullName} is already set")
+                    : true;
+            }
+        }
+    }
 
     /// <summary>
     /// Returns the value of each field, in declaration order. The last occurrence wins, and the JSON name takes precedence over the
@@ -150,7 +181,7 @@ internal static class JsonMessageReader
         return values;
     }
 
-    private static void Write(ProtoWriter writer, FieldDescriptor field, JsonElement json)
+    private void Write(ProtoWriter writer, FieldDescriptor field, JsonElement json)
     {
         if (!field.IsRepeated)
         {
@@ -171,7 +202,7 @@ internal static class JsonMessageReader
         }
     }
 
-    private static void WriteValue(ProtoWriter writer, FieldDescriptor field, JsonElement json)
+    private void WriteValue(ProtoWriter writer, FieldDescriptor field, JsonElement json)
     {
         switch (field.FieldType)
         {
@@ -189,6 +220,11 @@ internal static class JsonMessageReader
                 break;
             case FieldType.Bool:
                 throw JsonValueReader.Mismatch(json, "bool");
+            case FieldType.Enum when isProtoJson && JsonValueReader.IsUnknownName(field.EnumType, json):
+                break;
+            case FieldType.Int64 when isProtoJson && JsonValueReader.WholeNumber(json) is { } whole:
+                writer.Varint(field.FieldNumber, (ulong)whole);
+                break;
             case FieldType.Enum:
                 writer.Varint(field.FieldNumber, (ulong)(long)JsonValueReader.EnumValue(field.EnumType, json));
                 break;

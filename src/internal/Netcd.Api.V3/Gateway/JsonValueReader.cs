@@ -63,6 +63,18 @@ internal static class JsonValueReader
             ?? throw new GatewayException($"unknown value {GoQuote.Quote(name)} for enum {GoNameOf(type)}");
     }
 
+    public static bool IsUnknownName(EnumDescriptor type, JsonElement json) =>
+        json.ValueKind == JsonValueKind.String && type.FindValueByName(Text(json, "string")) is null;
+
+    /// <summary>Reads an integer in any notation, such as <c>5.0</c> or <c>"1e3"</c>. Returns null for all other values.</summary>
+    public static long? WholeNumber(JsonElement json)
+    {
+        const NumberStyles Notations = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        var text = JsonMarshal.GetRawUtf8Value(json);
+        text = json.ValueKind == JsonValueKind.String ? text[1..^1] : text;
+        return long.TryParse(text, Notations, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
     /// <summary>Creates etcd's error for an enum name where an array is expected.</summary>
     public static GatewayException ArrayExpected(EnumDescriptor type, JsonElement json)
     {

@@ -5,6 +5,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Http;
+using Netcd.Raft;
 
 namespace Netcd.Api.V3.Gateway;
 
@@ -14,9 +15,10 @@ namespace Netcd.Api.V3.Gateway;
 /// <param name="bytesMax">The size limits for a client message as JSON, and for a request as protobuf.</param>
 /// <param name="closed">Canceled when the client closes the connection.</param>
 /// <param name="memory">The memory reservation for the current client message.</param>
+/// <param name="features">Those of the version that the member plays.</param>
 internal sealed class WebSocketCall(
-    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory)
-    : ICallTransport
+    WebSocket socket, V3Method method, (int Json, int Protobuf) bytesMax, CancellationTokenSource closed, RequestMemory.Reservation memory,
+    EtcdFeatures features) : ICallTransport
 {
     private const int ReceiveBytes = 4096;
 
@@ -25,7 +27,8 @@ internal sealed class WebSocketCall(
     private bool _isInResponse;
 
     /// <summary>Upgrades the connection and serves the call. Without a method, the client gets "Not Found".</summary>
-    public static async ValueTask RunAsync(HttpExchange exchange, V3Method? method, CallDispatcher dispatcher, (int, int) bytesMax)
+    public static async ValueTask RunAsync(
+        HttpExchange exchange, V3Method? method, CallDispatcher dispatcher, (int, int) bytesMax, EtcdFeatures features)
     {
         var isValid = GatewayMetadata.TryRead(exchange, out var origin, out var problem);
         using var closed = CancellationTokenSource.CreateLinkedTokenSource(exchange.Aborted);
@@ -33,7 +36,7 @@ internal sealed class WebSocketCall(
         await using var stream = await exchange.SwitchProtocolAsync();
         using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions { IsServer = true });
         using var memory = dispatcher.Memory.Reserve();
-        var call = method is null ? null : new WebSocketCall(socket, method, bytesMax, closed, memory);
+        var call = method is null ? null : new WebSocketCall(socket, method, bytesMax, closed, memory, features);
         try
         {
             var lastMessage = new ArrayBufferWriter<byte>();
@@ -43,7 +46,7 @@ internal sealed class WebSocketCall(
             }
             else if ((isValid ? await call.RunAsync(dispatcher, origin, timer) : problem) is { } error)
             {
-                GatewayErrors.WriteRefusal(lastMessage, error);
+                new GatewayErrors(features).WriteRefusal(lastMessage, error);
             }
 
             if (lastMessage.WrittenCount > 0)
@@ -161,7 +164,7 @@ internal sealed class WebSocketCall(
         }
 
         await SocketThread.LeaveAsync();
-        _requests = new GatewayRequests(method, json.WrittenSpan, bytesMax.Protobuf, memory);
+        _requests = new GatewayRequests(method, json.WrittenSpan, bytesMax.Protobuf, memory, features);
     }
 
     private async ValueTask<ValueWebSocketReceiveResult?> TryReceiveFrameAsync(Memory<byte> buffer, CancellationToken cancellationToken)

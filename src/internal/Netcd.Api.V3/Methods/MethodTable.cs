@@ -17,6 +17,7 @@ internal sealed class MethodTable
 {
     private static readonly Func<object?, V3Access> Anyone = Always(new(V3Right.None));
     private static readonly Func<object?, V3Access> AnyoneAtAnyMember = Always(new(V3Right.None) { AllowsLearner = true });
+    private static readonly Func<object?, V3Access> AnyoneLinearizable = Always(new(V3Right.None) { IsLinearizable = true });
     private static readonly Func<object?, V3Access> ByKeys = Always(new(V3Right.Keys));
     private static readonly Func<object?, V3Access> ByKeysAtAnyMember = Always(new(V3Right.Keys) { AllowsLearner = true });
     private static readonly Func<object?, V3Access> User = Always(new(V3Right.User));
@@ -79,7 +80,7 @@ internal sealed class MethodTable
             Streaming("Maintenance/Snapshot", Root, calls.Backups.SendAsync, "maintenance/snapshot"),
 
             Users(EntryKind.Authenticate, Anyone, auth.AuthenticateAsync, "auth/authenticate") with { HasSecret = true },
-            Unary<AuthStatusRequest>("Auth/AuthStatus", V3RootLinearizable, auth.StatusAsync, "auth/status"),
+            Unary<AuthStatusRequest>("Auth/AuthStatus", AuthStatusAccess, auth.StatusAsync, "auth/status"),
             Users(EntryKind.UserAdd, RootLinearizable, auth.AddUserAsync, "auth/user/add") with { HasSecret = true },
             Users(EntryKind.UserChangePassword, RootLinearizable, auth.ChangePasswordAsync, "auth/user/changepw") with { HasSecret = true },
             Users(EntryKind.UserGet, OwnAuthAccess, auth.GetUserAsync, "auth/user/get"),
@@ -110,6 +111,8 @@ internal sealed class MethodTable
             Streaming("Health/Watch", AnyoneAtAnyMember, HealthCalls.WatchAsync) with { IsAudited = false },
         ];
         _byPath = All.ToDictionary(static method => method.Path, StringComparer.Ordinal);
+
+        V3Access AuthStatusAccess(object? request) => (auth.IsStatusOpen ? AnyoneLinearizable : V3RootLinearizable)(request);
 
         V3Method AuthChange(EntryKind kind, string jsonPath) => Users(kind, RootLinearizable, auth.ChangeAsync, jsonPath);
     }

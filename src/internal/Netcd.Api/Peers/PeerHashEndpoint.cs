@@ -7,7 +7,7 @@ using Netcd.Server;
 
 namespace Netcd.Api.Peers;
 
-/// <summary>Serves <c>/members/hashkv</c>, where members compare their v3 keys, as in etcd 3.5.</summary>
+/// <summary>Serves <c>/members/hashkv</c>, where members compare their v3 keys, as in etcd.</summary>
 internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
 {
     private const int BodyBytesMax = 64 * 1024;
@@ -86,7 +86,9 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
 
         clusterId.AddTo(exchange);
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
+        var hashed = !member.Version.Features.HasHashRevision ? 0 : revision == 0 ? hash.Revision : revision;
         exchange.Write(Encoding.ASCII.GetBytes(
-            $"{{\"header\":{{\"revision\":{hash.Revision}}}{Field("hash", hash.Hash)}{Field("compact_revision", hash.Compacted)}}}"));
+            $"{{\"header\":{{\"revision\":{hash.Revision}}}{Field("hash", hash.Hash)}{Field("compact_revision", hash.Compacted)}"
+            + $"{Field("hash_revision", hashed)}}}"));
     }
 }

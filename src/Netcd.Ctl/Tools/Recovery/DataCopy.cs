@@ -52,7 +52,11 @@ internal sealed class DataCopy
         _snapshot = new SnapshotMetadata { Id = start, Voters = [.. initialMembers.Select(founder => founder.Id).Order()] };
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
-        _cluster = RestoredMember.ClusterOf(store, initialMembers);
+        var cluster = RestoredMember.ClusterOf(store, initialMembers);
+
+        // As after etcdutl's restore, db keeps a version of 3.6 or later. Without it, netcd would write entries that stop those etcds.
+        var stored = dialect == Dialect.Etcd34 && v3.StorageVersion is { } version ? $"{AnnouncedVersion.ClusterVersionOf(version)}" : null;
+        _cluster = cluster with { Version = cluster.Version ?? stored, Term = start.Term };
         _v3Buckets = [.. v3.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)]; // A restore must not revive them.
         _v3Entries =
             [.. v3.Entries.Select((entry, position) => entry with { Id = entry.Id with { Index = start.Index + 1 + (ulong)position } })];
@@ -98,7 +102,7 @@ internal sealed class DataCopy
             directory.EtcdReleases.SetEmptyKeysIgnoredFrom(from: 0); // The entries name their own rules.
         }
 
-        directory.MarkSnapshot(_snapshot.Id);
+        directory.MarkSnapshot(_snapshot.Id, _cluster.Features.StoresRaftState ? _snapshot : null);
         directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
         using var progress = new ProgressLine(console, _v3Entries.Length);
         var written = 0;

@@ -39,7 +39,9 @@ internal static class RestoreCommand
             using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
             snapshot?.RequireValidHash();
             contents = source is null
-                ? Write(SavedSnapshot.LogFor(members.Count), new V3Data(snapshot?.BucketsToRestore() ?? [], Entries: []))
+                ? Write(
+                    SavedSnapshot.LogFor(members.Count),
+                    new V3Data(snapshot?.BucketsToRestore() ?? [], Entries: []) { StorageVersion = snapshot?.StorageVersion })
                 : await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), call.Flags.Switch("without-v3"), Write);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))

@@ -28,6 +28,9 @@ internal sealed class SavedSnapshot : IDisposable
     /// <exception cref="DataDirectoryException">The file is not a database, or is corrupt.</exception>
     public BoltFile Database => field ??= new BoltFile(_file);
 
+    /// <inheritdoc cref="V3Data.StorageVersion"/>
+    public Version? StorageVersion => Disk.Backend.StorageVersion.Read(SourceDirectory.Files, _file.Path);
+
     /// <summary>Opens a file. Reading it shows progress on a terminal.</summary>
     /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>
     public static SavedSnapshot Open(string path, Terminal console)

@@ -30,7 +30,7 @@ internal static class SnapshotRestore
                 ? SavedSnapshot.Open(options.File, console)
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
-            var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []);
+            var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
             v3 = options.BumpRevision == 0 ? v3 : v3.Bump(options.BumpRevision)
                 ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
             var contents = V3Contents.Read(v3.Buckets);

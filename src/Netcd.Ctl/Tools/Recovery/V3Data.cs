@@ -22,6 +22,9 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
     /// <summary>The last entry of the old log that the buckets include.</summary>
     public ulong Index { get; private init; }
 
+    /// <summary>The version that the <c>db</c> names; null before 3.6.</summary>
+    public Version? StorageVersion { get; init; }
+
     public bool IsEmpty => Buckets.Count + Entries.Count == 0;
 
     public static bool IsV3(Entry entry) =>
@@ -41,7 +44,8 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
             {
                 var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
                 using var stored = found;
-                return use(member.Content, withoutV3 ? None : Of(member, stored, reader));
+                var version = Disk.Backend.StorageVersion.Read(SourceDirectory.Files, reader.Backend);
+                return use(member.Content, (withoutV3 ? None : Of(member, stored, reader)) with { StorageVersion = version });
             }
             catch (BackendChangedException) when (attempt < AttemptsMax)
             {
@@ -55,7 +59,7 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
     public V3Data? Bump(ulong bump)
     {
         var (buckets, entries) = Entries.Count == 0 && Buckets.Count > 0 ? (Buckets, []) : V3LogReplay.Run(Buckets, Entries);
-        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, entries) : null;
+        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, entries) { StorageVersion = StorageVersion } : null;
     }
 
     private static V3Data Of(StoredMember member, StoredV3Data? stored, DirectoryReader reader)

@@ -18,7 +18,8 @@ public static class StorageVersion
         }
     }
 
-    private static Version? Read(IFileSystem fileSystem, string backend)
+    /// <summary>Returns the major and minor version. Null if the file has none, is missing or is corrupt.</summary>
+    public static Version? Read(IFileSystem fileSystem, string backend)
     {
         if (!fileSystem.FileExists(backend))
         {

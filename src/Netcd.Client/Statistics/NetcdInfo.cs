@@ -17,4 +17,10 @@ public sealed class NetcdInfo
 
     /// <summary>Whether v3 authentication is on. Changing members then needs the credentials of a v3 user with the role root.</summary>
     public bool IsV3AuthEnabled { get; }
+
+    /// <summary>Whether v2 is in use in a cluster of version 3.6 or later, so that no etcd can take a member's place.</summary>
+    public bool IsWayBackClosed { get; internal init; }
+
+    /// <summary>Why the cluster refuses v2 writes, such as an etcd 3.6 among its members; null if it accepts them.</summary>
+    public string? V2Refusal { get; internal init; }
 }

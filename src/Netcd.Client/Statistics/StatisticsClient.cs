@@ -45,6 +45,10 @@ public sealed class StatisticsClient
                 ? new NetcdInfo(
                     JsonRequests.Text(self, "netcdVersion"), JsonRequests.Text(self, "commit"), self.GetProperty("servesV3").GetBoolean(),
                     self.TryGetProperty("v3Auth", out var v3Auth) && v3Auth.GetBoolean())
+                {
+                    IsWayBackClosed = root.TryGetProperty("wayBackClosed", out var isClosed) && isClosed.GetBoolean(),
+                    V2Refusal = root.TryGetProperty("v2Refusal", out var refusal) ? refusal.GetString() : null,
+                }
                 : new NetcdInfo(version: "", commit: "", servesV3: root.TryGetProperty("v3Revision", out _), isV3AuthEnabled: false));
         }
         catch (NetcdException missing) when (missing.StatusCode == HttpStatusCode.NotFound)

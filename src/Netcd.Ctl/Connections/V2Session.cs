@@ -1,5 +1,7 @@
 using Netcd.Client;
+using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
+using Netcd.Raft;
 
 namespace Netcd.Ctl.Connections;
 
@@ -73,6 +75,7 @@ internal sealed class V2Session : IDisposable
         {
             using var client = new NetcdClient(options);
             await client.Members.ListAsync();
+            await YieldIfClusterLacksV2Async(call, options, CancellationToken.None);
         }
         catch (NetcdException problem)
         {
@@ -129,7 +132,9 @@ internal sealed class V2Session : IDisposable
         try
         {
             var members = await Client.Members.ListAsync(TimeoutToken);
-            Uri[] advertised = [.. members.SelectMany(member => member.Endpoints)];
+            await YieldIfClusterLacksV2Async(_call, Options, TimeoutToken);
+            var self = await FindSelfAsync(members);
+            Uri[] advertised = [.. members.OrderBy(member => member.Id != self).SelectMany(member => member.Endpoints)];
             if (advertised.Length == 0)
             {
                 throw new CommandException(
@@ -152,6 +157,49 @@ internal sealed class V2Session : IDisposable
         }
 
         Debug($"got endpoints({string.Join(',', Endpoints)}) after sync");
+    }
+
+    /// <summary>Returns the ID of the member that responded, unless its URL tells. It goes first, since others may serve no v2.</summary>
+    private async Task<string?> FindSelfAsync(IReadOnlyList<ClusterMember> members)
+    {
+        if (members.Count == 1 || members.Any(member => member.Endpoints.Contains(Client.Endpoints[0])))
+        {
+            return null;
+        }
+
+        try
+        {
+            using var client = new NetcdClient(Options with { Endpoints = [Client.Endpoints[0]], Wrap = null });
+            return (await client.Statistics.GetSelfAsync(TimeoutToken)).Id;
+        }
+        catch (NetcdException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>etcdctl 3.6 has only v3, so its users set no variable. An unintended v2 write would close the way back.</summary>
+    /// <exception cref="V2NotServedException">v3 would run the command otherwise, and the cluster is of version 3.6 or later.</exception>
+    private static async Task YieldIfClusterLacksV2Async(Invocation call, NetcdClientOptions options, CancellationToken cancellationToken)
+    {
+        if (call.Notice is not { YieldsToV3: true })
+        {
+            return;
+        }
+
+        try
+        {
+            using var client = new NetcdClient(options with { Wrap = null });
+            if (Version.TryParse((await client.Statistics.GetVersionAsync(cancellationToken)).Cluster, out var cluster)
+                && EtcdFeatures.Of(cluster).LacksV2)
+            {
+                throw new V2NotServedException();
+            }
+        }
+        catch (NetcdException)
+        {
+            // A proxy may pass only /v2.
+        }
     }
 
     /// <summary>Switches to the advertised URLs, unless they serve only gRPC.</summary>

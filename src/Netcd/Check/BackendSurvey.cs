@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Server.Cluster;
 using Netcd.Transport;
 
 namespace Netcd.Check;
@@ -11,6 +12,9 @@ internal sealed record BackendSurvey
 {
     /// <summary>The higher of the cluster version and the storage version; null if the file has neither.</summary>
     public Version? Version { get; init; }
+
+    /// <summary>The target of a downgrade in progress, or null.</summary>
+    public Version? DowngradeTarget { get; init; }
 
     /// <summary>The peer URLs of all members, by ID. etcd 3.4 and 3.5 may keep removed members here.</summary>
     public IReadOnlyDictionary<string, string[]> PeerUrls { get; init; } = new Dictionary<string, string[]>();
@@ -36,12 +40,26 @@ internal sealed record BackendSurvey
             Version = backend.ReadPairs("cluster").Concat(backend.ReadPairs("meta"))
                 .Where(static pair => Encoding.ASCII.GetString(pair.Key) is "clusterVersion" or "storageVersion")
                 .Max(static pair => EtcdVersion.TryParse(Encoding.ASCII.GetString(pair.Value), out var version) ? version : null),
+            DowngradeTarget = backend.ReadPairs(BackendMembership.ClusterBucket)
+                .Where(static pair => BackendMembership.DowngradeKey.SequenceEqual(pair.Key)).Max(static pair => ParseTarget(pair.Value)),
             PeerUrls = backend.ReadPairs("members").DistinctBy(static pair => Encoding.ASCII.GetString(pair.Key))
                 .ToDictionary(static pair => Encoding.ASCII.GetString(pair.Key), static pair => ParsePeerUrls(pair.Value)),
             HasAuth = backend.ReadPairs("auth").Any(static pair => pair.Key.AsSpan().SequenceEqual("authEnabled"u8) && pair.Value is [1]),
             Bytes = bytes,
             Revisions = revisions,
         };
+    }
+
+    private static Version? ParseTarget(byte[] downgrade)
+    {
+        try
+        {
+            return EtcdVersion.TryParse(DowngradeJob.Parse(downgrade).TargetVersion, out var target) ? target : null;
+        }
+        catch (JsonException malformed)
+        {
+            throw new IOException($"the record of the downgrade in the db is corrupt: {malformed.Message}", malformed);
+        }
     }
 
     private static string[] ParsePeerUrls(byte[] member)

@@ -110,11 +110,19 @@ internal static class CheckCommand
         var members = await new MemberSurvey(directory.Identity, new PeerTls(tls, time, settings.PeerDomain(hostsAreKnown: true)), time)
             .RunAsync(StoredMembers(settings, directory));
         var stored = directory.Backend is { } backend ? backend.Version : AnnouncedVersion.Etcd2.Cluster;
-        var versions = new VersionCheck(members, stored);
+        var versions = new VersionCheck(members, stored)
+        {
+            DowngradeTarget = directory.Backend?.DowngradeTarget,
+            ServesV2 = settings.ServesV2,
+            UsesV2 = directory.UsesV2,
+        };
         report.Add("Members", versions.Members());
         if (settings.V3 is { Options: var v3 } && directory is { Backend.HasAuth: true } or { HasV2Auth: true })
         {
-            var rights = new RightsCheck(v3.OpenCalls, members.FirstOrDefault(static member => member.IsSelf)?.ServerVersion);
+            var rights = new RightsCheck(v3.OpenCalls, members.FirstOrDefault(static member => member.IsSelf)?.ServerVersion)
+            {
+                Oldest = EtcdFeatures.Of(stored).HasStorageVersion ? stored : null,
+            };
             report.Add("Users", directory.Backend is { HasAuth: true } ? rights.WithV3Auth(settings) : rights.WithV2Auth());
         }
 

@@ -2,10 +2,12 @@ using Netcd.Configuration;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.V2;
 using Netcd.Server.V2.Auth;
+using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
 
 namespace Netcd.Check;
@@ -23,6 +25,9 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
     /// <summary>Whether v2 authentication is on. Only read for a directory of etcd 3.</summary>
     public bool HasV2Auth { get; init; }
 
+    /// <summary>Whether v2 has keys or users, or had them a moment ago. Only read for a directory of etcd 3.</summary>
+    public bool UsesV2 { get; init; }
+
     /// <summary>Reads the directory without locking or changing it.</summary>
     /// <exception cref="IOException">A file is corrupt or cannot be read.</exception>
     public static DirectorySurvey Read(NetcdSettings settings, IFileSystem files)
@@ -30,23 +35,25 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
         var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = settings.DataDir, WalPath = settings.WalDir });
         var log = reader.Read().Content;
         var snapshotBytes = log.OpenSnapshotData?.Invoke().Sum(static chunk => (long)chunk.Length) ?? 0;
+        var v2 = files.FileExists(reader.Backend) ? Replay(log) : null;
         return new DirectorySurvey(
             log.Metadata, files.FileExists(reader.Backend) ? BackendSurvey.Read(files, reader.Backend) : null, snapshotBytes,
             log.Entries.Sum(static entry => (long)entry.Data.Length))
         {
-            HasV2Auth = files.FileExists(reader.Backend) && IsV2AuthEnabled(log),
+            HasV2Auth = v2 is not null && V2AuthRecords.IsEnabledIn(v2),
+            UsesV2 = v2 is not null && V2WayBack.IsClosed(v2),
         };
     }
 
-    private static bool IsV2AuthEnabled(RecoveredState log)
+    private static V2Store? Replay(RecoveredState log)
     {
         try
         {
-            return V2AuthRecords.IsEnabledIn(V2LogReplay.Run(log, nowNs: 0));
+            return V2LogReplay.Run(log, nowNs: 0);
         }
         catch (Exception failure) when (failure is V2StoreFormatException or MemberStartException or EntryNotApplicableException)
         {
-            return false; // This replay includes uncommitted entries, so its failure does not show that a start would fail.
+            return null; // This replay includes uncommitted entries, so its failure does not show that a start would fail.
         }
     }
 }

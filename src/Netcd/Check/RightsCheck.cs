@@ -37,11 +37,14 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
         (new(25, 8, 0), "a permission with an empty key or range can no longer be granted (leave it out: it allows nothing)"),
     ];
 
+    /// <summary>The oldest release that can have written the directory, if that is known. It stands in for an unknown one.</summary>
+    public Version? Oldest { get; init; }
+
     public IEnumerable<CheckFinding> WithV3Auth(NetcdSettings settings)
     {
         yield return CheckFinding.Ok(
             "v3 authentication is on, and users, roles and passwords stay"
-            + (release is null ? ". The release of etcd is unknown, so the list below is that of the oldest" : ""));
+            + (release is null ? ". The release of etcd is unknown, so the list below is that of the oldest possible" : ""));
         foreach (var finding in OfRelease())
         {
             yield return finding;
@@ -92,12 +95,12 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
         }
     }
 
-    private bool IsBefore(FirstPatches since) => release switch
+    private bool IsBefore(FirstPatches since) => (release ?? Oldest) switch
     {
         null or { Major: < 3 } or { Major: 3, Minor: < 4 } => true,
-        { Major: 3, Minor: 4 } => release.Build < since.Of34,
-        { Major: 3, Minor: 5 } => release.Build < since.Of35,
-        { Major: 3, Minor: 6 } => release.Build < since.Of36,
+        { Major: 3, Minor: 4, Build: var patch } => patch < since.Of34,
+        { Major: 3, Minor: 5, Build: var patch } => patch < since.Of35,
+        { Major: 3, Minor: 6, Build: var patch } => patch < since.Of36,
         _ => false,
     };
 

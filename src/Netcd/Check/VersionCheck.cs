@@ -1,3 +1,7 @@
+using Netcd.Configuration;
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+
 namespace Netcd.Check;
 
 /// <summary>Applies the version rules to the members, and describes the way back.</summary>
@@ -5,22 +9,33 @@ namespace Netcd.Check;
 /// <param name="stored">The version of the data directory; null if it has none.</param>
 internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Version? stored)
 {
+    private const string Back = "stop netcd and start";
+
     private static readonly Version Etcd30 = new(3, 0, 0);
     private static readonly Version Etcd35 = new(3, 5, 0);
-    private static readonly Version Etcd36 = new(3, 6, 0);
-    private static readonly Version Etcd37 = new(3, 7, 0);
+    private static readonly Version Newest = AnnouncedVersion.Etcd3.MaxCluster;
 
     /// <summary>What the running members say wins: a restored directory still has the version of its origin.</summary>
     private readonly Version? _cluster = members.Max(static member => member.ClusterVersion) ?? stored;
 
-    private bool IsTooNew => _cluster >= Etcd37 || stored >= Etcd37;
+    /// <inheritdoc cref="BackendSurvey.DowngradeTarget"/>
+    public Version? DowngradeTarget { get; init; }
+
+    /// <summary>Whether the flags leave the v2 API on.</summary>
+    public bool ServesV2 { get; init; } = true;
+
+    /// <inheritdoc cref="DirectorySurvey.UsesV2"/>
+    public bool UsesV2 { get; init; }
+
+    private bool IsTooNew => _cluster > Newest || stored > Newest;
+
+    private bool LacksV2 => EtcdFeatures.Of(_cluster).LacksV2;
 
     public IEnumerable<CheckFinding> Members()
     {
         if (IsTooNew)
         {
-            yield return CheckFinding.Stop(
-                "the data is of etcd 3.7 or later, which netcd cannot open (downgrade the cluster to 3.5 first)");
+            yield return CheckFinding.Stop($"the data is newer than etcd {Newest.ToString(2)}, and netcd cannot open it (upgrade netcd)");
         }
 
         if (!members.Any(static member => member.IsSelf))
@@ -30,52 +45,95 @@ internal sealed class VersionCheck(IReadOnlyList<SurveyedMember> members, Versio
                 : CheckFinding.Unknown("the directory does not list its members, and none responds (check while they run)");
         }
 
-        foreach (var member in members)
+        foreach (var finding in members.Select(Describe).Concat([CheckVersionChange(), CheckQuorum()]).OfType<CheckFinding>())
         {
-            yield return Describe(member);
-        }
-
-        if (CheckQuorum() is { } quorum)
-        {
-            yield return quorum;
+            yield return finding;
         }
     }
 
     /// <param name="dialect">The value of --dialect; null if unset.</param>
     public IEnumerable<CheckFinding> WayBack(string? dialect)
     {
-        const string Back = "stop netcd and start";
-        yield return _cluster switch
+        if (IsTooNew || _cluster is null)
         {
-            _ when IsTooNew => CheckFinding.Ok("netcd refuses this directory and leaves it unchanged"),
-            null => CheckFinding.Ok($"the cluster has no version yet: {Back} the same etcd on the same directory"),
-            _ when _cluster < Etcd30 && dialect is ("3.4" or "3.5") => CheckFinding.Warning(
-                $"--dialect {dialect} converts the directory, and etcd 2.3 then no longer starts (remove the flag to keep the way back)"),
-            _ when _cluster < Etcd30 => CheckFinding.Ok(
-                $"the cluster stays at {_cluster.ToString(2)}: {Back} etcd 2.3 on the same directory"),
-            _ when _cluster < Etcd35 && dialect == "3.5" => CheckFinding.Warning(
-                $"--dialect 3.5 raises the cluster to 3.5, and etcd 3.4 then no longer starts: {Back} etcd 3.5 on the same directory "
-                + "(remove the flag to keep the way back to 3.4)"),
-            _ when _cluster < Etcd35 => CheckFinding.Ok($"{Back} etcd 3.4 or 3.5 on the same directory"),
-            _ when _cluster < Etcd36 => CheckFinding.Ok($"the cluster stays at 3.5: {Back} etcd 3.5 on the same directory"),
-            _ => CheckFinding.Warning(
-                "the cluster stays at 3.6: stop all members and start etcd 3.6 on the same directories. The first v2 write closes that "
-                + "way (give --v2-deprecation=write-only, and take a snapshot first)"),
-        };
+            yield return CheckFinding.Ok(IsTooNew
+                ? "netcd refuses this directory and leaves it unchanged"
+                : $"the cluster has no version yet: {Back} the same etcd on the same directory");
+            yield break;
+        }
+
+        var requested = Version.TryParse($"{dialect}.0", out var version) && version > _cluster ? version : null;
+        if (LacksV2 && UsesV2)
+        {
+            yield return CheckFinding.Warning(
+                "the first v2 write closed the way back: etcd 3.6 does not start on this directory, and etcd 3.7 crashes or drops the v2 "
+                + $"data. To open it again, {V2WayBack.HowToOpen}");
+            yield break;
+        }
+
+        yield return requested is null ? WayBackWithoutRaise(_cluster) : WayBackAfterRaise(_cluster, requested);
+        if (EtcdFeatures.Of(requested ?? _cluster).LacksV2 && (ServesV2 || UsesV2))
+        {
+            yield return CheckFinding.Warning(UsesV2
+                ? $"the v2 data closes that way at once. To open it again, {V2WayBack.HowToOpen}"
+                : "v2 writes are refused until every member is a netcd. The first v2 write closes that way, until all v2 data is deleted "
+                    + $"(give {EtcdFlags.EnableV2}=false to rule it out)");
+        }
+    }
+
+    private static Version? MinorOf(SurveyedMember member) =>
+        member.ServerVersion is { } release ? AnnouncedVersion.ClusterVersionOf(release) : null;
+
+    private CheckFinding WayBackWithoutRaise(Version cluster) => CheckFinding.Ok(cluster switch
+    {
+        _ when cluster < Etcd30 => $"the cluster stays at {cluster.ToString(2)}: {Back} etcd 2.3 on the same directory",
+        _ when cluster < Etcd35 => $"{Back} etcd 3.4 or 3.5 on the same directory",
+        _ when DowngradeTarget is { } target =>
+            $"{Back} etcd {target.ToString(2)} on the same directory, once 'endpoint status' shows that storage version",
+        _ => $"the cluster stays at {cluster.ToString(2)}: {Back} etcd {cluster.ToString(2)} on the same directory",
+    });
+
+    private CheckFinding WayBackAfterRaise(Version cluster, Version requested)
+    {
+        var (from, to) = (cluster.ToString(2), requested.ToString(2));
+        return CheckFinding.Warning(
+            cluster < Etcd30
+                ? $"--dialect {to} converts the directory, and etcd 2.3 then no longer starts (remove the flag to keep the way back)"
+            : DowngradeTarget is not null
+                ? $"--dialect {to} undoes the downgrade once it has ended and all members have restarted (remove the flag)"
+            : $"--dialect {to} raises the cluster to {to}, and etcd {from} then no longer starts: {Back} etcd {to} on the same directory "
+                + $"(remove the flag to keep the way back to {from})");
     }
 
     private CheckFinding Describe(SurveyedMember member) => member switch
     {
         { IsRunning: false, IsSelf: true } => CheckFinding.Ok($"{member} does not respond, so it seems stopped ({member.Failure})"),
         { IsRunning: false } => CheckFinding.Unknown(
-            $"{member} does not respond, so its version is unknown ({member.Failure}). "
-            + (_cluster >= Etcd36 ? "Go on only if it is stopped" : "Go on only if it is stopped or older than 3.6")),
-        _ when member.ServerVersion >= Etcd37 => CheckFinding.Stop($"{member} runs {member.ServerVersion}, which netcd does not support"),
-        { IsSelf: false } when member.ServerVersion >= Etcd36 => CheckFinding.Stop(
-            $"{member} runs {member.ServerVersion}, and netcd does not start beside 3.6 (stop all members and start netcd on each, or "
-            + "run 'etcdctl downgrade enable 3.5' and replace each member by etcd 3.5 first)"),
+            $"{member} does not respond, so its version is unknown ({member.Failure}). Go on only if it is stopped or runs "
+            + $"{Newest.ToString(2)} at most"),
+        _ when MinorOf(member) > Newest => CheckFinding.Stop($"{member} runs {member.ServerVersion}, which netcd does not support"),
+
+        // No etcd runs in a cluster above its own version.
+        _ when LacksV2 && DowngradeTarget is null && MinorOf(member) < _cluster => CheckFinding.Warning(
+            $"{member} reports version {member.ServerVersion}, so it is netcd 0.1.0, whose entries can stop an etcd (upgrade it first)"),
         _ => CheckFinding.Ok($"{member} reports version {member.ServerVersion}"),
     };
+
+    /// <summary>Reports a downgrade, or an upgrade that the swap would complete.</summary>
+    private CheckFinding? CheckVersionChange()
+    {
+        if (DowngradeTarget is { } target)
+        {
+            return CheckFinding.Ok($"a downgrade to {target.ToString(2)} is in progress, and netcd counts as a downgraded member");
+        }
+
+        var others = members.Where(static member => !member.IsSelf).Select(MinorOf).ToArray();
+        return _cluster >= Etcd30 && others.All(other => other > _cluster) && others.Min() is { } next && next <= Newest
+            ? CheckFinding.Warning(
+                $"all other members report {next.ToString(2)} or later. If they are etcds, netcd follows them and the cluster rises to "
+                + $"{next.ToString(2)}, so etcd {_cluster.ToString(2)} no longer starts")
+            : null;
+    }
 
     private CheckFinding? CheckQuorum()
     {

@@ -16,10 +16,14 @@ public sealed class SwapRuleTests
     [InlineData("3.5 3.5 -", "3.5", 1, "only 2 of 3 voters respond")]
     [InlineData("3.5 3.5 3.5 3.5 -", "3.5", 3, "its version is unknown")]
     [InlineData("- 3.5 3.5", "3.5", 0, "it seems stopped")]
-    [InlineData("3.5 3.6 3.5", "3.5", 1, "netcd does not start beside 3.6")]
+    [InlineData("3.5 3.6 3.5", "3.5", 0, "start etcd 3.5 on the same directory")]
+    [InlineData("3.6 3.7 3.7", "3.6", 0, "netcd follows them and the cluster rises to 3.7")]
+    [InlineData("3.7 3.7 3.7", "3.7", 0, "start etcd 3.7 on the same directory")]
+    [InlineData("3.6 3.5 3.6", "3.6", 0, "so it is netcd 0.1.0")]
+    [InlineData("3.7 3.8 3.7", "3.7", 1, "runs 3.8.0, which netcd does not support")]
     [InlineData("3.6", "3.6", 0, "The first v2 write closes that way")]
-    [InlineData("- - -", "3.6", 3, "Go on only if it is stopped\n")]
-    [InlineData("-", "3.7", 1, "the data is of etcd 3.7 or later")]
+    [InlineData("- - -", "3.6", 3, "Go on only if it is stopped or runs 3.7 at most")]
+    [InlineData("-", "3.8", 1, "the data is newer than etcd 3.7")]
     [InlineData("2.3 2.3 2.3", "2.3", 0, "start etcd 2.3 on the same directory")]
     public void The_versions_and_the_quorum_decide(string servers, string cluster, int exitCode, string text)
     {
@@ -30,6 +34,37 @@ public sealed class SwapRuleTests
 
         Assert.Contains(text, report.ToString(), StringComparison.Ordinal);
         Assert.Equal(exitCode, report.ExitCode);
+        Assert.DoesNotContain("downgrade", report.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("3.6", null, false, false, "Ok", "start etcd 3.6")]
+    [InlineData("3.6", null, true, false, "Warning", "v2 writes are refused until every member is a netcd")]
+    [InlineData("3.7", null, false, true, "Warning", "closed the way back: etcd 3.6 does not start on this directory")]
+    [InlineData("3.5", null, true, true, "Ok", "start etcd 3.5")]
+    [InlineData("3.5", "3.6", true, true, "Warning", "the v2 data closes that way at once. To open it again, delete")]
+    [InlineData("3.6", "3.7", false, false, "Warning", "--dialect 3.7 raises the cluster to 3.7, and etcd 3.6 then no longer starts")]
+    [InlineData("3.7", "3.6", false, false, "Ok", "start etcd 3.7")]
+    public void From_version_36_on_the_way_back_depends_on_v2(
+        string cluster, string? dialect, bool servesV2, bool usesV2, string level, string text)
+    {
+        var check = new VersionCheck([Member(cluster, 0)], Version.Parse($"{cluster}.0")) { ServesV2 = servesV2, UsesV2 = usesV2 };
+
+        var last = check.WayBack(dialect).Last();
+
+        Assert.Equal(level, last.Level.ToString());
+        Assert.Contains(text, last.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_downgrade_in_progress_is_no_upgrade_to_follow()
+    {
+        var target = new Version(3, 5, 0);
+        var check = new VersionCheck([.. "3.6 3.6 3.6".Split(' ').Select(Member)], target) { DowngradeTarget = target };
+
+        Assert.All(check.Members().Concat(check.WayBack(dialect: null)), found => Assert.Equal(CheckLevel.Ok, found.Level));
+        Assert.StartsWith("a downgrade to 3.5 is in progress", check.Members().Last().Text, StringComparison.Ordinal);
+        Assert.Contains("undoes the downgrade", check.WayBack("3.6").First().Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.Client.Members;
+using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.V2.Keys;
@@ -99,6 +100,7 @@ internal static class DoctorCommand
                 "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
+        findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
         findings.AddRange(await V3Diagnosis.CheckAsync(
             options,
             [.. members.Zip(examined).Where(pair => pair.Second.Response is { ServesV3: true })

@@ -16,7 +16,7 @@ public sealed record DowngradeJob(bool IsEnabled, string TargetVersion)
 
     /// <summary>Reads the value that etcd stores in <c>db</c>.</summary>
     /// <exception cref="JsonException">The text is not JSON.</exception>
-    internal static DowngradeJob Parse(byte[] json)
+    public static DowngradeJob Parse(byte[] json)
     {
         using var document = JsonDocument.Parse(json);
         return document.RootElement is { ValueKind: JsonValueKind.Object } root

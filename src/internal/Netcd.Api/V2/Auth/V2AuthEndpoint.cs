@@ -364,7 +364,8 @@ internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, V3AuthG
                 break;
             case V2AuthResult<T>.Failed failed:
                 ApiLog.AuthChangeFailed(logger, change, failed.Cause);
-                JsonErrorResponse.Write(exchange, statusCode: 500, "Internal Server Error");
+                var isRefused = failed.Cause.StartsWith("etcdserver: not capable", StringComparison.Ordinal); // etcd has no such refusal.
+                JsonErrorResponse.Write(exchange, statusCode: 500, isRefused ? failed.Cause : "Internal Server Error");
                 break;
         }
     }

@@ -72,6 +72,9 @@ export function explain(failure) {
   if (failure.message === '404 page not found') {
     return t('failV2Off');
   }
+  if (failure.detail.startsWith('etcdserver: not capable')) {
+    return failure.detail; // It has the code of a timeout, but nothing was proposed.
+  }
   const known = { 100: 'failNotFound', 101: 'failChanged', 102: 'failIsDirectory', 104: 'failNotDirectory', 105: 'failExists', 108: 'failNotEmpty', 300: 'failNoQuorum' }[failure.code];
   return known ? t(known, { key: failure.detail }) : [failure.message, failure.detail].filter(Boolean).join(': ');
 }

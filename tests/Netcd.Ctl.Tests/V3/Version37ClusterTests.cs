@@ -1,0 +1,145 @@
+using Netcd.Ctl.Tests.Differential;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.Ctl.Tests.V3;
+
+/// <summary>Tests what clients and tools see of a netcd at cluster version 3.7. The responses are those of etcd 3.7.1.</summary>
+[Trait("Takes", "Long")]
+public sealed class Version37ClusterTests : IDisposable
+{
+    private static readonly ServerProgram Program = ServerProgram.Netcd(typeof(Version37ClusterTests).Assembly);
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task The_gateway_responds_as_that_version_does()
+    {
+        using var server = await StartAsync("data", "--dialect=3.7", "--bcrypt-cost=4");
+        (string Request, string Body, int Status, string Text)[] steps =
+        [
+            ("POST kv/put", """{"key":"YQ==","value":"Yg=="}""", 200, "\"revision\":\"2\""),
+            ("PUT kv/range", "", 501, """{"code":12,"message":"Method Not Allowed"}"""),
+            ("POST nope", "{}", 404, """{"code":5,"message":"Not Found"}"""),
+            ("POST kv/range", "{}", 400, """{"code":3,"message":"etcdserver: key is not provided"}"""),
+            ("POST kv/range", """{"key":"YQ==","sort_order":"NOPE","limit":1.0,"x":1,"x":2}""", 200, "\"count\":\"1\""),
+            ("POST kv/range", """{"key":"YQ==","revision":"1e1"}""", 400, "future revision"),
+            ("POST kv/range", """{"key":"YQ==","limit":1.5}""", 400, "\"code\":3"),
+            ("POST kv/range", """{"range_end":null,"rangeEnd":"Yg=="}""", 400, "duplicate field \\\"rangeEnd"),
+            ("POST kv/txn", """{"compare":[{"key":"YQ==","version":1,"mod_revision":2}]}""", 400, "target_union is already set"),
+            ("POST kv/txn", """{"compare":[{"key":"YQ==","version":null,"mod_revision":2}]}""", 200, "header"),
+            ("POST maintenance/status", "", 200, "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"9000000\",\"downgradeInfo\":{}}"),
+            ("POST maintenance/hashkv", "{}", 200, "\"hash\":3628877040,\"compact_revision\":\"-1\",\"hash_revision\":\"2\"}"),
+            ("POST maintenance/hashkv", """{"revision":1}""", 200, "\"hash_revision\":\"1\"}"),
+            ("POST auth/user/add", """{"name":"root","password":"p"}""", 200, "header"),
+            ("POST auth/user/grant", """{"user":"root","role":"root"}""", 200, "header"),
+            ("POST auth/enable", "{}", 200, "header"),
+            ("POST auth/status", "{}", 200, "\"enabled\":true"),
+            ("POST maintenance/snapshot", "{}", 400, """{"error":{"code":3,"message":"etcdserver: user name is empty"}}""" + "\n"),
+        ];
+
+        foreach (var (request, body, status, text) in steps)
+        {
+            var response = await server.SendAsync(RawRequest.Create(request.Split(' ')[0], $"/v3/{request.Split(' ')[1]}", [], body));
+            Assert.Contains(text, response.Body, StringComparison.Ordinal);
+            Assert.Equal((request, body, status), (request, body, response.Status));
+        }
+
+        using var http = new HttpClient();
+        using var ask = new HttpRequestMessage(HttpMethod.Get, $"{server.Options.PeerUrl}/members/hashkv");
+        ask.Content = new StringContent("""{"revision":1}""");
+        using var hash = await http.SendAsync(ask);
+        Assert.Equal(
+            """{"header":{"revision":2},"hash":1084519789,"compact_revision":-1,"hash_revision":1}""",
+            await hash.Content.ReadAsStringAsync());
+    }
+
+    [Fact]
+    public async Task A_restored_snapshot_keeps_the_version_and_a_downgrade_shows_in_the_status()
+    {
+        var file = _directory.Child("saved.db");
+        using (var first = await StartAsync("first", "--dialect=3.7"))
+        {
+            await RunAsync(first, "put a b");
+            Assert.Equal($"Snapshot saved at {file}\nServer version 3.7.0\n", await RunAsync(first, $"snapshot save {file}"));
+            Assert.EndsWith(", 3.7.0\n", await RunAsync(first, $"snapshot status {file}"), StringComparison.Ordinal);
+        }
+
+        var options = OptionsOf("restored");
+        await Netcdctl.RunAsync(
+            "etcdutl",
+            [
+                "snapshot", "restore", file, "--data-dir", options.DataDir, "--name", options.Name,
+                $"--initial-cluster={options.Name}={options.PeerUrl}", $"--initial-advertise-peer-urls={options.PeerUrl}",
+            ],
+            input: "");
+        using var server = await ServerProcess.StartAsync(Program, options);
+
+        Assert.Matches(
+            @", 3\.7\.1, 3\.7\.0, \d+ kB, \d+ kB, 0%, 9\.0 MB, true, false, \d+, \d+, \d+, , , false\n$",
+            await RunAsync(server, "endpoint status"));
+        Assert.EndsWith(", 3628877040, 2\n", await RunAsync(server, "endpoint hashkv"), StringComparison.Ordinal);
+        Assert.Equal("Downgrade validate success, cluster version 3.7\n", await RunAsync(server, "downgrade validate 3.6"));
+        Assert.Equal("Downgrade cancel success, cluster version 3.7\n", await RunAsync(server, "downgrade cancel"));
+        Assert.Equal("Downgrade enable success, cluster version 3.7\n", await RunAsync(server, "downgrade enable 3.6"));
+        await Poll.UntilAsync(
+            "the storage version has fallen",
+            async () => (await RunAsync(server, "endpoint status -w fields")).Contains("\"3.6.0\"\n\"DBSize\"", StringComparison.Ordinal)
+                ? "yes"
+                : null,
+            () => server.Log);
+    }
+
+    [Fact]
+    public async Task The_tools_work_while_v2_writes_are_refused_and_say_when_the_first_has_closed_the_way_back()
+    {
+        const string Closed = "first v2 write closed the way back";
+        using var server = await StartAsync("data", "--dialect=3.7");
+        Assert.DoesNotContain(Closed, await RunAsync(server, "doctor") + await CheckAsync(), StringComparison.Ordinal);
+
+        await RunAsync(server, "put k v3");
+        Assert.Equal(new(0, "k\nv3\n", ""), await Netcdctl.RunAsync("etcdctl", ["--endpoints", server.Options.ClientUrl, "get", "k"], ""));
+
+        var unseen = (await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}"))[7..23].Trim();
+        Assert.Matches($"v2 writes are refused.*not capable: member {unseen}", await RunAsync(server, "doctor"));
+        Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
+        foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r"]])
+        {
+            var refused = await Netcdctl.RunAsync("netcdctl", ["--endpoints", server.Options.ClientUrl, .. write], input: "");
+            Assert.Contains($"not capable: member {unseen}", refused.Errors, StringComparison.Ordinal);
+        }
+
+        await RunAsync(server, $"member remove {unseen}");
+        await RunAsync(server, "set /a b");
+
+        Assert.All(
+            [await RunAsync(server, "doctor"), await CheckAsync()],
+            report => Assert.Matches($"(?s)warning .*{Closed}.*To open it again, delete all v2 keys", report));
+
+        async Task<string> CheckAsync() =>
+            (await ChildProcess.RunAsync(Program.Path, ["check", .. server.Options.Arguments()], new Dictionary<string, string>())).Output;
+    }
+
+    private static async Task<string> RunAsync(ServerProcess server, string line)
+    {
+        var result = await Netcdctl.RunAsync(
+            "netcdctl", ["--endpoints", server.Options.ClientUrl, .. CallFile.SplitWords(line)], input: "");
+        Assert.True(result.ExitCode == 0, $"{line}: {result}");
+        return result.Output;
+    }
+
+    private ServerOptions OptionsOf(string name, params string[] flags) =>
+        new() { DataDir = _directory.Child(name), Extra = ["--quota-backend-bytes=9000000", .. flags] };
+
+    private async Task<ServerProcess> StartAsync(string name, params string[] flags)
+    {
+        var server = await ServerProcess.StartAsync(Program, OptionsOf(name, flags));
+        await Poll.UntilAsync(
+            "the version is decided",
+            async () => (await server.GetAsync("/version")).Body.Contains("\"storage\":\"3.7.0\"", StringComparison.Ordinal) ? "yes" : null,
+            () => server.Log);
+        return server;
+    }
+}

@@ -13,7 +13,7 @@ using Netcd.Wire;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>Clusters of version 3.6 and 3.7. A netcd that answers as an etcd stands in for one, and what it is sent is checked.</summary>
-public sealed class NewerVersionTests : IAsyncLifetime
+public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
 {
     private const int TicksUntilProbed = 105;
     private static readonly byte[] NetcdStatus = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
@@ -26,6 +26,8 @@ public sealed class NewerVersionTests : IAsyncLifetime
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task A_netcd_follows_an_upgrade_once_all_etcds_have_it()
@@ -170,6 +172,7 @@ public sealed class NewerVersionTests : IAsyncLifetime
 
         Assert.Equal(before + 1, _cluster["a"].Progress.AppliedIndex); // No update sets a flag.
         Assert.All(_cluster.Members, static member => Assert.Equal(2, member.Cluster.LearnerCount));
+        await V3ReplicationTests.PutAsync(_cluster, _cluster["a"], "k", "v"); // The first, although they have never responded.
         await VerifyFilesAsync(minor: 7, learnersMax: 2);
     }
 

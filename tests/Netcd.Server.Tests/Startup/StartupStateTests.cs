@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.Server.Startup;
-using Netcd.Server.Tests.Faults;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;

@@ -129,7 +129,7 @@ public static class BackendCheckpoint
             {
                 hasPlainMarker = true;
             }
-            else if (!key.SequenceEqual(CurrentFlag.Key) && !cluster.IsStaleMetaKey(key))
+            else if (!key.SequenceEqual(CurrentFlag.Key) && !BackendMembership.IsStaleMetaKey(key))
             {
                 visit(key, value);
             }

@@ -46,10 +46,10 @@ public sealed record BackendMembership(
     ];
 
     /// <summary>Whether a key that an etcd left in the bucket <c>meta</c> would be wrong in a new file.</summary>
-    internal bool IsStaleMetaKey(ReadOnlySpan<byte> metaKey) =>
+    internal static bool IsStaleMetaKey(ReadOnlySpan<byte> metaKey) =>
         metaKey.SequenceEqual(TermKey) || metaKey.SequenceEqual(ConfStateKey) || metaKey.SequenceEqual(StorageVersionKey);
 
-    /// <summary>Writes the keys that etcd 3.5 and 3.6 added to the bucket <c>meta</c>. Late releases of 3.4 refuse a file with them.</summary>
+    /// <summary>Writes the keys that etcd 3.5 and 3.6 added to <c>meta</c>. Late releases of 3.4 refuse a file with them.</summary>
     internal void WriteMeta(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         if (Features.HasStorageVersion)

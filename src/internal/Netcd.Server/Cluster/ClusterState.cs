@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Netcd.Raft;
 using Netcd.Raft.Membership;
 using Netcd.Store.V2;
 

@@ -257,9 +257,10 @@ internal sealed class PeerCapabilities(
         ? !revisions.Auth.IsUsed
         : !HasKeys && !(kind == EntryKind.Authenticate && revisions.Auth.IsUsed));
 
-    private static bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
+    /// <summary>No netcd without v3 data runs at version 3.6 unless it is told to, so a silent member blocks no key there.</summary>
+    private bool Accepts(Support support, EntryKind kind) => V3CommandCodec.IsAuthChange(kind)
         ? support is Support.KeepsV3AndUsers or Support.Etcd
-        : KeepsV3(support);
+        : KeepsV3(support) || (support == Support.Unknown && membership.Current.Features.LacksV2);
 
     private bool HasReconnected(Peer peer) => transport.ActiveSince(peer.Record.Id) is { } since && since != peer.ProbedConnection;
 

@@ -45,7 +45,7 @@ public sealed class ConcurrentReadTests
         do
         {
             var found = (V3Result.Found)store.Range(new RangeRequest(Text.Range("k", "o")));
-            var values = found.Keys.Select(key => (Key: Text.Of(key.Key), Value: Text.Of(key.Fields.Value))).ToList();
+            var values = found.Keys.Select(key => (Key: Text.Of(key.Key), Value: Text.Of(key.ReadFields().Value))).ToList();
             Assert.Equal(values.Select(key => key.Key).Order(StringComparer.Ordinal), values.Select(key => key.Key));
 
             // Revision r comes from round r - 2, which wrote the keys that end in that round's last digit.

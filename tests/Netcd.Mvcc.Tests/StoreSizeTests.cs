@@ -29,7 +29,8 @@ public sealed class StoreSizeTests
 
         _store.Apply(Text.Delete("0", "9"));
 
-        Assert.InRange(_store.ReadSize().MemoryBytes, before * 8 / 10, before + (256 * 1024)); // One block may be new.
+        var withoutReserve = _store.ReadSize().MemoryBytes * 4 / 7;
+        Assert.InRange(withoutReserve, before * 8 / 10, before + (128 * 1024)); // One block may be new.
     }
 
     [Fact]
@@ -53,7 +54,7 @@ public sealed class StoreSizeTests
     [InlineData(135_000, 135_000)]
     [InlineData(70_000, 200_000)]
     [InlineData(10, 300_000)]
-    public void Blocks_have_little_unused_room_and_keep_every_version(int evenBytes, int oddBytes)
+    public void Values_of_any_size_keep_every_version_and_are_no_part_of_the_index(int evenBytes, int oddBytes)
     {
         var puts = 20_000_000 / (evenBytes + oddBytes);
         for (var i = 0; i < puts; i++)
@@ -61,7 +62,7 @@ public sealed class StoreSizeTests
             _store.Apply(Text.Put($"k{i % 3}", ValueOf(i)));
         }
 
-        Assert.InRange(_store.BlockBytes, 9_000_000, _store.ReadSize().Bytes * 11 / 10);
+        Assert.InRange(_store.ReadSize().MemoryBytes, 1, (200L * puts) + 300_000);
         _store.Compact(puts / 2);
         while (_store.ContinueCompaction())
         {
@@ -70,27 +71,34 @@ public sealed class StoreSizeTests
         for (var i = puts / 2; i < puts; i++)
         {
             var found = (V3Result.Found)_store.Range(new RangeRequest(Text.Range($"k{i % 3}")) { Revision = i + 2 });
-            Assert.Equal(ValueOf(i), Text.Of(found.Keys[0].Fields.Value));
+            Assert.Equal(ValueOf(i), Text.Of(found.Keys[0].ReadFields().Value));
         }
 
         string ValueOf(int i) => new((char)('a' + (i % 26)), i % 2 == 0 ? evenBytes : oddBytes);
     }
 
     [Fact]
-    public void Blocks_count_as_released_after_a_compaction_and_after_a_restore()
+    public void A_compaction_frees_exactly_the_revisions_that_it_discards()
     {
-        PutLongKeys();
-        PutLongKeys();
-        var filled = _store.BlockBytes;
-        Assert.Equal(0, _store.ReleasedBytes);
+        var random = new Random(1);
+        for (var round = 0; round < 30; round++)
+        {
+            for (var i = random.Next(2000); i >= 0; i--)
+            {
+                var key = $"k{random.Next(300)}";
+                _store.Apply(random.Next(5) == 0 ? Text.Delete(key) : Text.Put(key, new string('v', random.Next(500))));
+            }
 
-        CompactAll();
-        var (released, kept) = (_store.ReleasedBytes, _store.BlockBytes);
-        Assert.InRange(released, filled - kept, filled);
-        Assert.InRange(kept, filled * 4 / 10, filled * 6 / 10);
+            _store.Compact(random.NextInt64(Math.Max(_store.CompactedRevision, 1), _store.CurrentRevision + 1));
+            while (_store.ContinueCompaction() && round % 3 > 0)
+            {
+            }
 
-        _store.Restore(new MvccStore());
-        Assert.Equal((released + kept, 0), (_store.ReleasedBytes, _store.BlockBytes));
+            var (bytes, compacted) = (MvccSize.EmptyBytes, _store.CompactedRevision);
+            _store.Freeze().Read(MvccBuckets.Keys, (key, value) =>
+                bytes += RevisionKey.Read(key, out var isTombstone).Main == compacted && isTombstone ? 0 : 33 + value.Length);
+            Assert.Equal((bytes, bytes), (_store.ReadSize().Bytes, Reload().ReadSize().Bytes));
+        }
     }
 
     private void PutLongKeys()

@@ -24,7 +24,7 @@ internal static class Text
     /// <summary>Formats a record such as <c>a=1 (2 3 v2 lease 7)</c>: create revision 2, mod revision 3, version 2.</summary>
     public static string Of(KeyRecord record)
     {
-        var fields = record.Fields;
+        var fields = record.ReadFields();
         return record.IsTombstone
             ? $"{Of(fields.Key)} deleted"
             : Row(Of(fields.Key), Of(fields.Value), fields.CreateRevision, fields.ModRevision, fields.Version, fields.Lease);

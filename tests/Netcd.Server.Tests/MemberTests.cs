@@ -122,30 +122,6 @@ public class MemberTests
     }
 
     [Fact]
-    public async Task A_large_v3_store_is_snapshotted_less_often_and_the_log_covers_the_rest()
-    {
-        const int Puts = 1000; // A snapshot is due every 100 puts.
-        var disk = new MemoryFileSystem();
-        await using var running = await RunningMember.StartAsync(
-            disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, LogBytesMax = 12_000 });
-        byte[] put = [0x0a, 1, (byte)'k', 0x12, 100, .. new byte[100]];
-        for (var i = 0; i < Puts; i++)
-        {
-            await running.Member.Proposals.ProposeRequestAsync(EntryKind.Put, put, bytesMax: 1000, CancellationToken.None);
-            do
-            {
-                await running.Member.DrainInboxAsync();
-            }
-            while (running.Member.IsSavingSnapshot);
-        }
-
-        await using var restarted = await RunningMember.StartAsync(disk.Crash(CrashKind.LoseUnsynced, seed: 1), running.Options);
-
-        Assert.Equal(3, running.Log.Count("start to snapshot")); // The 1st, the 3rd and the 7th or 8th.
-        Assert.Equal(1 + Puts, restarted.Member.V3.Store.CurrentRevision);
-    }
-
-    [Fact]
     public async Task Keys_expire_on_time_and_not_earlier()
     {
         await using var running = await RunningMember.StartAsync();

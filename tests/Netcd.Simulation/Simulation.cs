@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Raft.Roles;
 using Netcd.Server;
+using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
@@ -160,6 +161,7 @@ internal sealed class Simulation
             SnapshotCount = _parameters.SnapshotCount,
             SnapshotCatchUpEntries = _parameters.EntriesKept,
             LogBytesMax = _parameters.LogBytesMax,
+            Memory = new MemoryBudget(1024 * MemoryBudget.MiB) { ValueCacheBytes = 0 }, // So that values are read from db.
             SegmentBytes = _parameters.SegmentBytes,
             Seed = _hostRandom.Next(),
         });

@@ -46,7 +46,7 @@ internal static class CheckCommand
             var directory = DirectorySurvey.Read(settings, files);
             report.Add(DirectoryTitle, [.. Describe(settings, directory, V2Deprecation.FindForbiddenData(settings, files))]);
             report.Add("Memory and disk", [
-                .. ResourceCheck.Memory(directory, MemoryBudget.OfThisProcess, settings.Member.ServesV3 ? settings.Member.QuotaBytes : -1),
+                ResourceCheck.Memory(directory, MemoryBudget.OfThisProcess),
                 ResourceCheck.Disk(directory, SystemFiles.Current.FreeBytes(settings.DataDir))]);
             return directory;
         }

@@ -1,53 +1,47 @@
 using Netcd.Server.Memory;
-using Netcd.Server.V3.Quota;
 
 namespace Netcd.Check;
 
 /// <summary>Compares the memory and disk space that the data will need with what there is.</summary>
 internal static class ResourceCheck
 {
-    /// <summary>The memory of a revision besides its bytes in the file, as in docs/sizing.md.</summary>
-    private const long RevisionOverheadBytes = 200;
+    /// <summary>The index of a revision with a key of up to 50 bytes. Values stay on disk.</summary>
+    private const long RevisionIndexBytes = 160;
+
+    /// <summary>The same with its reserve for deletions and snapshots. With the heap's other shares, it is the rule of docs/sizing.md.</summary>
+    private const long RevisionBytes = 280;
+
+    /// <summary>Two WAL segments.</summary>
+    private const long FreeBytesMin = 128 * MemoryBudget.MiB;
 
     /// <param name="directory">The data.</param>
     /// <param name="memory">The heap limit.</param>
-    /// <param name="quotaBytes">The configured quota: 0 for the default, negative for none.</param>
-    public static IEnumerable<CheckFinding> Memory(DirectorySurvey directory, MemoryBudget memory, long quotaBytes)
+    public static CheckFinding Memory(DirectorySurvey directory, MemoryBudget memory)
     {
-        var heldBytes = directory.DataBytes + (RevisionOverheadBytes * (directory.Backend?.Revisions ?? 0));
-
-        // The budget is three times the data: the store may use two shares, and the log is read once.
-        var weight = Math.Max(directory.DataBytes, heldBytes / 2) + (directory.LogBytes / 3);
-        var data = $"{MemoryBudget.ToMiB(directory.DataBytes)} MiB of data and {MemoryBudget.ToMiB(directory.LogBytes)} MiB of log";
-        if (weight <= memory.QuotaBytesMax)
+        var revisions = directory.Backend?.Revisions ?? 0;
+        var need = MemoryBudget.NeedOf(RevisionBytes * revisions, directory.SnapshotBytes) + directory.LogBytes;
+        var data = $"{MemoryBudget.ToMiB(directory.DataBytes)} MiB of data in {revisions} v3 revisions, and "
+            + $"{MemoryBudget.ToMiB(directory.LogBytes)} MiB of log";
+        if (need <= memory.LimitBytes)
         {
-            yield return CheckFinding.Ok(
-                $"{data} need about {MemoryBudget.ToMiB(MemoryBudget.NeedOf(weight))} MiB of memory, and this process may use "
+            return CheckFinding.Ok(
+                $"{data} need about {MemoryBudget.ToMiB(need)} MiB of memory with keys of up to 50 bytes, and this process may use "
                 + $"{MemoryBudget.ToMiB(memory.LimitBytes)} MiB");
         }
-        else
-        {
-            var fits = heldBytes + directory.LogBytes < memory.StoreBytesMax;
-            yield return new(
-                fits ? CheckLevel.Warning : CheckLevel.Stop,
-                $"{data} {(fits ? "leave too little room" : "do not fit")} in memory: {memory.DescribeNeed(weight)}; or compact first");
-        }
 
-        if (quotaBytes == 0 && memory.QuotaBytesMax < StorageQuota.DefaultBytes)
-        {
-            yield return CheckFinding.Warning(
-                $"the default quota of 2 GiB would be lowered to fit in memory: {memory.DescribeNeed(StorageQuota.DefaultBytes)}");
-        }
-        else if (quotaBytes > memory.QuotaBytesMax)
-        {
-            yield return CheckFinding.Warning(
-                $"the quota of {MemoryBudget.ToMiB(quotaBytes)} MiB does not fit in memory: {memory.DescribeNeed(quotaBytes)}");
-        }
+        var fits = (RevisionIndexBytes * revisions) + directory.SnapshotBytes + directory.LogBytes < memory.StoreBytesMax;
+        return new(
+            fits ? CheckLevel.Warning : CheckLevel.Stop,
+            $"{data} {(fits ? "leave too little room" : "do not fit")} in memory: {memory.Describe(need)}; or compact first");
     }
 
-    /// <summary>netcd writes each checkpoint as a new file beside the old one.</summary>
-    public static CheckFinding Disk(DirectorySurvey directory, long freeBytes) => new(
-        freeBytes < directory.DataBytes ? CheckLevel.Stop : freeBytes < 2 * directory.DataBytes ? CheckLevel.Warning : CheckLevel.Ok,
-        $"snapshots need up to {MemoryBudget.ToMiB(2 * directory.DataBytes)} MiB of free disk space, and there are "
-        + $"{MemoryBudget.ToMiB(freeBytes)} MiB");
+    /// <summary>A take-over needs no second copy. A snapshot that a leader sends later does, as in etcd.</summary>
+    public static CheckFinding Disk(DirectorySurvey directory, long freeBytes)
+    {
+        var least = FreeBytesMin + directory.SnapshotBytes;
+        return new(
+            freeBytes < least ? CheckLevel.Stop : freeBytes < least + directory.DataBytes ? CheckLevel.Warning : CheckLevel.Ok,
+            $"the log and a snapshot from a leader need up to {MemoryBudget.ToMiB(least + directory.DataBytes)} MiB of free disk space, "
+            + $"and there are {MemoryBudget.ToMiB(freeBytes)} MiB");
+    }
 }

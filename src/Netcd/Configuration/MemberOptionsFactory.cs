@@ -58,7 +58,6 @@ internal static class MemberOptionsFactory
         RequestedVersion = Version.TryParse(flags.Get(EtcdFlags.Dialect), out var requested) ? requested : null,
         AllowV3Keys = flags.Get(EtcdFlags.AllowV3Keys),
         ServesV3 = V3Flags.IsEnabled(flags),
-        TrimsHeap = true,
         QuotaBytes = V3Flags.IsEnabled(flags) ? flags.Get(V3Flags.Quota) : 0,
         CompactionRule = V3Flags.IsEnabled(flags) ? V3Flags.CompactionRuleOf(flags) : CompactionRule.KeepAll,
         CorruptionChecks = ConsistencyFlags.ReadChecks(flags),

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
@@ -35,6 +36,8 @@ public sealed class DataDirectory : IDisposable
     private (EntryId Snapshot, WalContents Contents)? _read; // From Read until BeginWriting.
     private ulong _backendIndex;
     private Wal? _wal;
+    private BackendStore? _store;
+    private BackendStore? _replacedStore;
     private int _incomingCount;
     private bool _leavesV3DataUntouched;
 
@@ -90,6 +93,12 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;
+
+    /// <summary>
+    /// The open file with the v3 data, if <see cref="KeepsV3Data"/>. Final once <see cref="Wal"/> is available. <see cref="InstallSnapshot"/>
+    /// replaces it, and leaves the old one open for its readers: see <see cref="TakeReplacedBackend"/>.
+    /// </summary>
+    public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { });
 
     /// <summary>The write-ahead log. Available only after <see cref="Create"/> or <see cref="Recover"/>.</summary>
     public Wal Wal => _wal ?? throw new InvalidOperationException("The directory was neither created nor recovered.");
@@ -266,8 +275,21 @@ public sealed class DataDirectory : IDisposable
         }
 
         _segments.Release(id.Index);
+        if (backend?.HandOver(_backend.FilePath) is { } received && received != _store)
+        {
+            _replacedStore?.Dispose();
+            (_replacedStore, _store) = (_store, received);
+        }
+
         DiskLog.AdoptedSnapshot(_logger, id);
     }
+
+    /// <summary>Returns the <see cref="Backend"/> that the last snapshot has replaced, for the caller to close.</summary>
+    public IDisposable TakeReplacedBackend() =>
+        Interlocked.Exchange(ref _replacedStore, null) ?? throw new InvalidOperationException("No backend was replaced.");
+
+    /// <summary>Returns the length of the backend; 0 if there is none.</summary>
+    public long MeasureBackend() => _backend.Measure();
 
     /// <summary>Reads the v3 data from the backend. Call it after <see cref="Read"/>.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
@@ -288,13 +310,14 @@ public sealed class DataDirectory : IDisposable
                 visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
             }
 
-            BackendCheckpoint.Read(_fileSystem, _backend.FilePath, buckets, visit);
+            _store = OpenBackend(buckets, visit);
         }
 
         return _backendIndex;
     }
 
     /// <summary>Step two of taking a snapshot, on any thread: streams the data to the snapshot file. Durable on return.</summary>
+    /// <remarks>If <see cref="Backend"/> is in use, commit the snapshot's state to it first.</remarks>
     /// <param name="metadata">The snapshot's term, index and members.</param>
     /// <param name="cluster">The membership as of the snapshot.</param>
     /// <param name="writeData">Writes the v2 store's JSON.</param>
@@ -302,7 +325,7 @@ public sealed class DataDirectory : IDisposable
     public long SaveSnapshot(SnapshotMetadata metadata, BackendMembership cluster, Action<IBufferWriter<byte>> writeData) =>
         SaveSnapshot(metadata, cluster, revisions: null, writeData);
 
-    /// <summary>Saves a snapshot and rewrites the backend with the v3 keys.</summary>
+    /// <summary>Saves a snapshot and replaces the backend, which must not be open: for a directory that is being restored.</summary>
     /// <param name="metadata">The snapshot's term, index and members.</param>
     /// <param name="cluster">The membership as of the snapshot.</param>
     /// <param name="revisions">The v3 buckets; null to leave the backend's unchanged.</param>
@@ -311,7 +334,11 @@ public sealed class DataDirectory : IDisposable
     public long SaveSnapshot(
         SnapshotMetadata metadata, BackendMembership cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
     {
-        if (revisions is not null && KeepsV3Data)
+        if (_store is { } open)
+        {
+            Invariant.Holds(revisions is null && open.Index >= metadata.Id.Index);
+        }
+        else if (revisions is not null && KeepsV3Data)
         {
             _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions); // Write this first: no snapshot may be ahead of the backend.
             MarkIfHasV3Data();
@@ -328,21 +355,14 @@ public sealed class DataDirectory : IDisposable
         return bytes;
     }
 
-    /// <summary>Rewrites the backend without taking a snapshot. Thread-safe. Durable on return.</summary>
-    /// <param name="index">The index of the last entry that the data includes. It must be durably committed in the log.</param>
-    /// <param name="cluster">The membership at that index.</param>
-    /// <param name="revisions">The v3 buckets.</param>
-    public void SaveV3Data(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
+    /// <summary>Records that the backend has v3 data, so that its loss would be noticed. Call it after a commit. Thread-safe.</summary>
+    public void MarkIfHasV3Data()
     {
-        _backend.WriteCheckpoint(index, cluster, revisions);
-        MarkIfHasV3Data();
+        if (KeepsV3Data && !_hadV3Data.IsSet && _backend.HasV3Data())
+        {
+            _hadV3Data.Set(value: true);
+        }
     }
-
-    /// <summary>Reads the index of the last entry that the backend includes. Thread-safe.</summary>
-    public ulong ReadBackendIndex() => _backend.ReadConsistentIndex();
-
-    /// <summary>Records in the backend that it has every applied v3 write. Call it only after applying has stopped. Thread-safe.</summary>
-    public void MarkBackendCurrent() => _backend.SetCurrent(isCurrent: true);
 
     /// <summary>Returns whether a peer was last known to store v3 data. Thread-safe.</summary>
     public bool IsV3Peer(MemberId peer) => V3PeerMark(peer).IsSet;
@@ -380,6 +400,8 @@ public sealed class DataDirectory : IDisposable
     public void Dispose()
     {
         _purger.Stop(); // Another thread may still be saving a snapshot, and would purge afterwards.
+        _store?.Dispose();
+        _replacedStore?.Dispose();
         _wal?.Dispose();
         _segments.Dispose();
         _directoryLock.Dispose();
@@ -471,6 +493,12 @@ public sealed class DataDirectory : IDisposable
 
     private void PrepareBackend(ulong snapshotIndex, WalContents contents)
     {
+        if (_store is { HasKeys: false })
+        {
+            _store.Dispose(); // The next steps may replace a file without keys.
+            _store = null;
+        }
+
         _backend.EnsureConsistentIndex();
         if (_inspection.IsUnstartedRestore(snapshotIndex, contents) && _backend.IsLaggingCopy())
         {
@@ -484,23 +512,23 @@ public sealed class DataDirectory : IDisposable
 
         _backend.RaiseConsistentIndex(snapshotIndex);
         MarkIfHasV3Data();
-        if (!KeepsV3Data)
-        {
-            return;
-        }
-
-        _backend.SetCurrent(isCurrent: false); // Before the first new write is applied.
-        if (_backend.IsModified() && (_backend.HasV3Keys(hasLog: false) || (IsFromEtcd && _backend.HasUsersOfEtcd())))
+        if (KeepsV3Data && _backend.IsModified() && (_backend.HasV3Keys(hasLog: false) || (IsFromEtcd && _backend.HasUsersOfEtcd())))
         {
             _takenOver.Set(value: true);
         }
     }
 
-    private void MarkIfHasV3Data()
+    private BackendStore OpenBackend(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
-        if (KeepsV3Data && !_hadV3Data.IsSet && _backend.HasV3Data())
+        var file = _fileSystem.Open(_backend.FilePath, FileOpenMode.Edit);
+        try
         {
-            _hadV3Data.Set(value: true);
+            return new BackendStore(file, buckets, visit);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
         }
     }
 }

@@ -5,11 +5,11 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk;
 
-/// <summary>Measures the files that startup loads into memory: the <c>db</c>, the newest snapshot and the log after it.</summary>
+/// <summary>Measures the files that startup reads.</summary>
 public static class RecoverySize
 {
-    /// <summary>Returns their length in bytes, or 0 if they cannot be read.</summary>
-    public static long Measure(IFileSystem fileSystem, DataDirectoryOptions options)
+    /// <summary>Returns the length of the newest snapshot with the log after it, and that of <c>db</c>; 0 if they cannot be read.</summary>
+    public static (long LoadedBytes, long BackendBytes) Measure(IFileSystem fileSystem, DataDirectoryOptions options)
     {
         var layout = new DirectoryLayout(fileSystem, options);
         try
@@ -18,13 +18,12 @@ public static class RecoverySize
             var index = snapshot is null ? 0 : SnapshotName.Parse(snapshot).GetValueOrDefault().Index;
             var segments = fileSystem.List(layout.Wal).Select(SegmentName.Parse).OfType<SegmentName>().ToList();
             var first = segments.FindLastIndex(segment => segment.Index <= index);
-            return LengthOf(layout.Snapshots, BackendFile.Name)
-                + (snapshot is null ? 0 : LengthOf(layout.Snapshots, snapshot))
-                + segments.Skip(first).Sum(segment => LengthOf(layout.Wal, segment.ToString()));
+            var logBytes = segments.Skip(first).Sum(segment => LengthOf(layout.Wal, segment.ToString()));
+            return ((snapshot is null ? 0 : LengthOf(layout.Snapshots, snapshot)) + logBytes, LengthOf(layout.Snapshots, BackendFile.Name));
         }
         catch (IOException)
         {
-            return 0;
+            return default;
         }
 
         long LengthOf(string directory, string name)

@@ -3,17 +3,20 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Values;
 using Netcd.Mvcc.Watching;
 
 namespace Netcd.Mvcc;
 
 /// <summary>Read access to the v3 keys at all revisions since the last compaction.</summary>
 /// <remarks>
-/// Thread-safe. Each read sees one consistent revision. Reads and writes never block each other, and results are immutable.
+/// Thread-safe. Each read sees one consistent revision. Reads and writes never block each other, and results are immutable. Take
+/// a <see cref="HoldValues">hold</see> before a read whose values are needed afterwards.
 /// </remarks>
 public class MvccReader
 {
     private MvccState _data;
+    private ValueHolders _holders = new();
 
     private protected MvccReader(MvccState data) => _data = data;
 
@@ -46,6 +49,36 @@ public class MvccReader
 
     /// <summary>Returns the store's size, in constant time.</summary>
     public MvccSize ReadSize() => Data.Size;
+
+    /// <inheritdoc cref="ValueHold"/>
+    public ValueHold HoldValues()
+    {
+        while (true)
+        {
+            var holders = Volatile.Read(ref _holders);
+            var hold = holders.Add();
+            if (Volatile.Read(ref _holders) == holders)
+            {
+                return hold;
+            }
+
+            hold.Dispose(); // The period ended in between, so retry.
+        }
+    }
+
+    /// <inheritdoc cref="ValuePrefetch"/>
+    /// <returns>False if it would have to wait for the disk, and may not.</returns>
+    public bool TryPrefetch(MvccRequest request, bool mayBlock)
+    {
+        var data = Data;
+        if (data.Log.Values.Recent.EvictedRevision == 0 || !ValuePrefetch.IsNeeded(request))
+        {
+            return true;
+        }
+
+        using var reading = data.Reads.Enter();
+        return new ValuePrefetch(MvccView.Of(data), mayBlock).TryRun(request);
+    }
 
     /// <summary>Estimates the number of keys that a range read scans. Much faster than a long read.</summary>
     public long CountScannedAtMost(RangeRequest request) => MvccView.Of(Data).CountScannedAtMost(request);
@@ -110,6 +143,7 @@ public class MvccReader
     /// <returns>Null if the revision is compacted or in the future.</returns>
     public MvccHash? Hash(long revision, out V3Error error)
     {
+        using var hold = HoldValues();
         var data = Data;
         using var reading = data.Reads.Enter();
         var view = MvccView.Of(data);
@@ -122,4 +156,6 @@ public class MvccReader
         var at = revision == 0 ? view.Current : revision;
         return new MvccHash(MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at)), view.Compacted, view.Current);
     }
+
+    private protected ValueHolders ReplaceHolders() => Interlocked.Exchange(ref _holders, new ValueHolders());
 }

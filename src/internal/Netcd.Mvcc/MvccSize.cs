@@ -1,12 +1,13 @@
 namespace Netcd.Mvcc;
 
 /// <summary>The size of the v3 store.</summary>
-/// <param name="Bytes">
-/// Uncompacted revisions and leases: what counts against the quota. It is etcd's <c>dbSize</c> and also its <c>dbSizeInUse</c>,
-/// because defragmenting would free nothing. Never 0.
+/// <param name="Bytes">Uncompacted revisions and leases: what counts against the quota. Never 0.</param>
+/// <param name="MemoryBytes">
+/// An estimate of the memory that the store needs besides its cache of values. It includes a reserve for deleting every key, or for
+/// loading the index of a leader's snapshot beside its own.
 /// </param>
-/// <param name="MemoryBytes">An estimate of the memory that the store holds, plus what deleting every key would add.</param>
-public readonly record struct MvccSize(long Bytes, long MemoryBytes)
+/// <param name="UnsavedBytes">The records that are not in the file yet.</param>
+public readonly record struct MvccSize(long Bytes, long MemoryBytes, long UnsavedBytes)
 {
     /// <summary>The size of etcd's empty database.</summary>
     public const long EmptyBytes = 20_480;

@@ -10,9 +10,13 @@ namespace Netcd.Mvcc;
 /// <summary>The whole state of a store. Restoring a snapshot replaces it atomically.</summary>
 internal sealed class MvccState
 {
-    /// <summary>Per live key: its index slot, its tombstone without the key, and the lists that a delete builds.</summary>
-    private const long LiveKeyOverheadBytes = 112;
+    /// <summary>A tombstone without its key, in its block and in the file's index.</summary>
+    private const long TombstoneBytes = 72;
 
+    /// <summary>A key's slot, in a leaf that is two thirds full.</summary>
+    private const long SlotBytes = 12;
+
+    private long _liveKeys;
     private long _liveKeyBytes;
     private long _current = 1;
     private long _compacted = -1;
@@ -62,18 +66,34 @@ internal sealed class MvccState
         set => Volatile.Write(ref _compacted, value);
     }
 
-    public MvccSize Size => new(
-        MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),
-        Log.AllocatedBytes + Volatile.Read(ref _liveKeyBytes) + Leases.MemoryBytes);
+    /// <summary>The <see cref="RecordLog.AppendedBytes"/> that are in the file. Any thread.</summary>
+    public long SavedBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
-    /// <summary>The total number of changes compacted so far. Driver thread only.</summary>
-    public long CompactedChanges { get; set; }
+    public MvccSize Size
+    {
+        get
+        {
+            var (keys, values, saved) = (Volatile.Read(ref _liveKeys), Log.Values, SavedBytes);
+            var index = Log.AllocatedBytes + (keys * SlotBytes) + (values.File?.MemoryBytes ?? 0) + Leases.MemoryBytes;
+            var reserve = Math.Max((keys * TombstoneBytes) + Volatile.Read(ref _liveKeyBytes), index / 4 * 3);
+            return new MvccSize(
+                MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),
+                index + reserve + Math.Max(values.Recent.MemoryBytes - values.Recent.CacheBytes, 0),
+                Log.AppendedBytes - saved);
+        }
+    }
 
     /// <summary>Compacts all records that are not visible at <paramref name="revision"/> or later.</summary>
-    public void Compact(long revision)
+    /// <returns>Their number.</returns>
+    public long Compact(long revision)
     {
         CompactedRevision = revision;
         Sweep.Begin(revision);
+        return Log.MarkCompacted(revision);
     }
 
     /// <summary>Appends a record. Readers see it once <see cref="CurrentRevision"/> reaches its revision.</summary>
@@ -86,12 +106,8 @@ internal sealed class MvccState
         if (wasLive == isTombstone)
         {
             Log.AddLiveKeyChange(address);
-            Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + ((isTombstone ? -1 : 1) * (LiveKeyOverheadBytes + fields.Key.Length)));
-        }
-
-        if (isTombstone && revision.Main <= CompactedRevision)
-        {
-            Log.CountAsCompacted(address); // A tombstone that is loaded from a database.
+            Volatile.Write(ref _liveKeys, _liveKeys + (isTombstone ? -1 : 1));
+            Volatile.Write(ref _liveKeyBytes, _liveKeyBytes + (isTombstone ? -fields.Key.Length : fields.Key.Length));
         }
 
         if (position.IsFound)

@@ -2,12 +2,14 @@ using System.Collections.Immutable;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Compaction;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Keys;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc;
 
@@ -22,7 +24,6 @@ public sealed class MvccStore : MvccReader
     private const int CompactionHashesMax = 10; // As in etcd.
 
     private int _pendingChanges; // Made by the request being applied.
-    private long _replacedBytes; // The blocks of the states that snapshots have replaced.
 
     public MvccStore()
         : this(new MvccState())
@@ -44,19 +45,37 @@ public sealed class MvccStore : MvccReader
         private set => Volatile.Write(ref field, value);
     } = [];
 
-    /// <summary>The memory of the blocks that hold the records.</summary>
-    public long BlockBytes => Data.Log.AllocatedBytes;
-
-    /// <summary>The memory of all blocks that the store has let go so far. Readers and snapshots may still hold some of them.</summary>
-    public long ReleasedBytes => _replacedBytes + Data.Log.RemovedBytes;
-
     /// <summary>The view of the request being applied, including its own uncommitted changes.</summary>
     private MvccView WriteView => new(Data, _pendingChanges == 0 ? CurrentRevision : CurrentRevision + 1, CompactedRevision);
 
     /// <summary>Takes a snapshot that can be saved while the store keeps changing.</summary>
-    public MvccSnapshot Freeze() => new(
-        Data.Log.Blocks, CurrentRevision, CompactedRevision, Leases.Copy(PersistsLeaseCheckpoints()), Alarms.List(AlarmKind.None), Auth,
-        Tokens);
+    public MvccSnapshot Freeze() => new(Data, Leases.Copy(PersistsLeaseCheckpoints()));
+
+    /// <summary>Reads values from a file from now on, which has all records so far. Without one, all values stay in memory.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="cacheBytes">The memory for the newest values.</param>
+    public void Attach(IValueFile file, long cacheBytes)
+    {
+        var values = Data.Log.Values;
+        (values.File, values.Recent.CacheBytes) = (file, cacheBytes);
+        (values.Recent.SavedRevision, Data.SavedBytes) = (CurrentRevision, Data.Log.AppendedBytes);
+    }
+
+    /// <summary>Returns a function that any thread calls once the file has all records so far.</summary>
+    public Action PrepareToMarkSaved()
+    {
+        var (data, revision, bytes) = (Data, CurrentRevision, Data.Log.AppendedBytes);
+        return () => (data.Log.Values.Recent.SavedRevision, data.SavedBytes) = (revision, bytes);
+    }
+
+    /// <summary>Frees the memory of saved values that the cache has no room for.</summary>
+    public void TrimValues() => Data.Log.Values.Recent.Trim();
+
+    /// <summary>Captures what the last compaction has left, so that the rest can be removed from the file.</summary>
+    public CompactedHistory FreezeCompaction() => new(Data.Log.Blocks, CompactedRevision, CloseHolds());
+
+    /// <summary>Returns the holds since the last call. Later holds do not cover what is unreadable now.</summary>
+    public ValueHolders CloseHolds() => ReplaceHolders();
 
     /// <summary>
     /// Takes over the state of <paramref name="loaded"/>, which must not be used afterwards. Reads in progress finish on the old state.
@@ -66,7 +85,6 @@ public sealed class MvccStore : MvccReader
         lock (Feeds.Gate)
         {
             var next = CurrentRevision + 1;
-            _replacedBytes = ReleasedBytes + BlockBytes;
             Data = loaded.Data;
             CompactionHashes = [];
             Feeds.MarkMissedFrom(next);
@@ -161,18 +179,14 @@ public sealed class MvccStore : MvccReader
             return new V3Result.Rejected(rejection);
         }
 
-        var before = Data.CompactedChanges;
-        Data.CompactedChanges = Data.Log.CountStaleAt(revision);
-        Data.Log.MarkCompacted(revision);
-        Data.Compact(revision);
-        return new V3Result.Compacted(CurrentRevision, Data.CompactedChanges - before);
+        return new V3Result.Compacted(CurrentRevision, Data.Compact(revision));
     }
 
     /// <summary>Freezes the records of a compaction for hashing. Call it right after <see cref="Compact"/>.</summary>
     /// <param name="previous">The compacted revision before it.</param>
     public CompactionHash RecordCompactionHash(long previous)
     {
-        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous);
+        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous, HoldValues());
         CompactionHashes = [.. CompactionHashes.TakeLast(CompactionHashesMax - 1), hash];
         return hash;
     }
@@ -180,8 +194,8 @@ public sealed class MvccStore : MvccReader
     /// <summary>Whether compacted records remain to be freed.</summary>
     public bool IsCompacting => Data.Sweep.HasWork;
 
-    /// <summary>Frees some compacted memory, in less than a millisecond. Does not affect any response.</summary>
-    /// <returns>Whether to call again at once. False when it is done or must wait for readers to finish.</returns>
+    /// <summary>Frees some compacted memory, in about a millisecond. Does not affect any response.</summary>
+    /// <returns>Whether to call again at once. False when it is done or must wait for readers or for the file.</returns>
     public bool ContinueCompaction() => Data.Sweep.Step();
 
     /// <summary>Activates an alarm, unless it is active already.</summary>
@@ -257,7 +271,7 @@ public sealed class MvccStore : MvccReader
         var position = Data.Index.Find(key);
         var newest = position.IsFound ? Data.Log.At(Data.Index[position]) : default;
         KeyRecord? previous = position.IsFound && !newest.IsTombstone ? newest : null;
-        var old = previous is { } record ? record.Fields : default;
+        var old = previous is { } record ? (request.IgnoreValue ? record.ReadFields() : record.Header) : default;
         var main = CurrentRevision + 1;
         var fields = new KeyValueFields
         {
@@ -290,7 +304,7 @@ public sealed class MvccStore : MvccReader
 
             count++;
             deleted?.Add(newest);
-            var fields = newest.Fields;
+            var fields = newest.Header;
             Write(walk.Position, isTombstone: true, new KeyValueFields { Key = fields.Key });
             if (fields.Lease != 0)
             {

@@ -24,7 +24,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
     /// </summary>
     public KeyRecord? Before(KeyRecord change)
     {
-        var isCreation = !change.IsTombstone && change.Fields.CreateRevision == change.Main;
+        var isCreation = !change.IsTombstone && change.Header.CreateRevision == change.Main;
         return !isCreation && change.Main > Compacted && TryFindAt(change, change.Main - 1, out var previous) ? previous : null;
     }
 
@@ -72,7 +72,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
 
         void Add(KeyRecord record)
         {
-            if (found.Count < wanted && (!request.IsFiltered || RangeOrder.MatchesFilters(request, record.Fields)))
+            if (found.Count < wanted && (!request.IsFiltered || RangeOrder.MatchesFilters(request, record.Header)))
             {
                 found.Add(record);
             }
@@ -144,7 +144,7 @@ internal readonly record struct MvccView(MvccState Data, long Current, long Comp
             if (TryFindAt(newest, Current, out var record))
             {
                 hasKeys = true;
-                if (!compare.Evaluate(record.Fields))
+                if (!compare.Evaluate(compare.Target == CompareTarget.Value ? record.ReadFields() : record.Header))
                 {
                     return false;
                 }

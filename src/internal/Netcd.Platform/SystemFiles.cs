@@ -47,6 +47,9 @@ public abstract class SystemFiles
     /// <summary>Returns whether users in general may read an existing file.</summary>
     public abstract bool IsReadableByOthers(string path);
 
+    /// <summary>Fills a buffer from the page cache. Returns false if that would block or fail, or if the system cannot tell.</summary>
+    public virtual bool TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer) => false;
+
     /// <summary>Returns once the file's data and length would survive a power loss.</summary>
     public abstract void Sync(SafeFileHandle file);
 

@@ -28,7 +28,8 @@ internal sealed class DriverComponents
 
         var transfers = new SnapshotTransfers(node, state, peers, shared.Receiver, shared.PeerCapabilities, shared.Clock, logger);
         var log = new RaftLogRetention(node, transfers, options, logger);
-        Snapshots = new Snapshotter(directory, state, node, log, shared.Inbox, options, logger)
+        var backend = directory.KeepsV3Data ? new BackendCommitter(directory, state, options, shared.Time, logger) : null;
+        Snapshots = new Snapshotter(directory, state, node, log, backend, shared.Inbox, options, logger)
         {
             RequiredIndex = start.LastAmbiguousIndex,
         };
@@ -52,7 +53,6 @@ internal sealed class DriverComponents
             CreateLeaderDuties(shared, changes, promotion, v3),
             Snapshots,
             new SnapshotInstaller(directory, state, membership, _roster, _membershipLog, logger),
-            new MemoryUpkeep(state.V3Store, log, Snapshots, options),
             new MessageSender(peers, shared.ClockSync, transfers, filter),
             shared.Inbox,
             pending,

@@ -35,12 +35,12 @@ public sealed class Member : IAsyncDisposable
     private readonly ClusterStatusReader _status;
     private readonly DriverLoop _loop;
     private readonly Lazy<PasswordAuthenticator> _passwords;
-    private readonly Func<long> _measureData;
+    private readonly Func<string> _describeShortage;
     private readonly Lazy<Task> _handover;
 
-    private Member(SharedComponents parts, StartupState start, Func<long> measureData)
+    private Member(SharedComponents parts, StartupState start, Func<string> describeShortage)
     {
-        (_parts, _measureData) = (parts, measureData);
+        (_parts, _describeShortage) = (parts, describeShortage);
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
         V2AuthRecords = new V2AuthRecords(V2Store);
         _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock));
@@ -68,7 +68,7 @@ public sealed class Member : IAsyncDisposable
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
-        V3.Quota.Start(logsLoweredDefault: V3.IsServed);
+        V3.Quota.Start();
         parts.Played.OnClusterChanged();
         parts.Membership.Changed += parts.Played.OnClusterChanged;
         if (Version.HasV3Api)
@@ -184,9 +184,11 @@ public sealed class Member : IAsyncDisposable
         try
         {
             // Without a heap limit the kernel kills the process, and this is the last line of its log.
-            if (directory.IsInitialized && MeasureData() is var dataBytes && dataBytes > options.Memory.LimitBytes / 4 * 3)
+            if (directory.IsInitialized && RecoverySize.Measure(files, directoryOptions).LoadedBytes is var dataBytes
+                && dataBytes > options.Memory.LimitBytes / 4 * 3)
             {
-                MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), options.Memory.DescribeNeed(dataBytes));
+                var need = options.Memory.Describe(MemoryBudget.NeedOf(storeBytes: 0, dataBytes));
+                MemberLog.DataExceedsMemory(logger, MemoryBudget.ToMiB(dataBytes), need);
             }
 
             var isRestart = directory.IsInitialized;
@@ -197,7 +199,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
-            var member = new Member(parts, start, MeasureData);
+            var member = new Member(parts, start, DescribeShortage);
             if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
             {
                 await InitialCorruptionCheck.RunAsync(
@@ -218,13 +220,17 @@ public sealed class Member : IAsyncDisposable
             directory.Dispose();
             if (failure is OutOfMemoryException)
             {
-                throw new MemberStartException(options.Memory.DescribeShortage(MeasureData()));
+                throw new MemberStartException(DescribeShortage());
             }
 
             throw;
         }
 
-        long MeasureData() => RecoverySize.Measure(files, directoryOptions);
+        string DescribeShortage()
+        {
+            var (loadedBytes, backendBytes) = RecoverySize.Measure(files, directoryOptions);
+            return options.Memory.DescribeShortage(loadedBytes, backendBytes);
+        }
 
         IPeerTransport Connect(TransportOptions transport, IPeerReceiver receiver) =>
             peers = connect(transport, receiver);
@@ -382,7 +388,7 @@ public sealed class Member : IAsyncDisposable
 
     private void OnFailed(Exception failure)
     {
-        var reason = failure is OutOfMemoryException ? _parts.Options.Memory.DescribeShortage(_measureData()) : failure.Message;
+        var reason = failure is OutOfMemoryException ? _describeShortage() : failure.Message;
         MemberLog.Failed(_parts.Logger, reason);
         Release();
         _parts.Lifetime.Complete(failure);

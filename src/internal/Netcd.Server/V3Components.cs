@@ -1,3 +1,4 @@
+using Netcd.Disk;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Raft;
@@ -19,6 +20,13 @@ namespace Netcd.Server;
 /// <summary>A member's v3 components: keys, leases, users and counters. Thread-safe.</summary>
 public sealed class V3Components
 {
+    private static readonly TimeSpan ShrinkPollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Less than etcdctl waits for a response.</summary>
+    private static readonly TimeSpan ShrinkWaitMax = TimeSpan.FromSeconds(3);
+
+    private readonly DataDirectory _directory;
+    private readonly TimeProvider _time;
     private readonly RaftNode _node;
     private readonly AppliedState _state;
     private readonly DriverInbox _inbox;
@@ -30,6 +38,7 @@ public sealed class V3Components
     {
         (_node, _state, _inbox, _life) = (shared.Node, shared.State, shared.Inbox, shared.Lifetime);
         var (options, id, clock) = (shared.Options, shared.Id, shared.Clock);
+        (_directory, _time) = (shared.Directory, shared.Time);
         IsServed = options.ServesV3 && shared.Directory.KeepsV3Data;
         IsKept = shared.Directory.KeepsV3Data;
         Store = shared.State.V3Store;
@@ -127,7 +136,26 @@ public sealed class V3Components
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
     public RevisionSignal CreateWatchSignal() => new(_taskOptions);
 
-    /// <summary>Returns a point-in-time image of the <c>db</c> file, for a backup of the v3 keys.</summary>
+    /// <summary>Returns the size of <c>db</c> and of its used pages, both with the writes that it is about to get.</summary>
+    public (long Bytes, long UsedBytes) ReadFileSize()
+    {
+        var file = _directory.Backend;
+        var usedBytes = file.UsedBytes + Store.ReadSize().UnsavedBytes;
+        return (Math.Max(file.Bytes, usedBytes), usedBytes);
+    }
+
+    /// <summary>Waits until <c>db</c> has shrunk after the last compaction, but only briefly: it does so anyway.</summary>
+    public async Task WaitForShrinkAsync(CancellationToken cancellationToken)
+    {
+        var (compacted, startedAt) = (Store.CompactedRevision, _time.GetTimestamp());
+        while (_directory.Backend is var file && (file.CompactedRevision < compacted || file.IsOversized)
+            && _time.GetElapsedTime(startedAt) < ShrinkWaitMax)
+        {
+            await Task.Delay(ShrinkPollInterval, _time, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns a point-in-time image of the <c>db</c> file, for a backup. Hold the values of the store first.</summary>
     public async Task<BackendImage> FreezeBackendAsync()
     {
         BackendImage? image = null;

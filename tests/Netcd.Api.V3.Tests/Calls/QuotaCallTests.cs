@@ -14,8 +14,8 @@ public sealed class QuotaCallTests : IAsyncLifetime
     private const string NoSpace = "etcdserver: mvcc: database space exceeded";
     private const long MiB = MemoryBudget.MiB;
 
-    /// <summary>A default quota of 2 MiB, and 4 MiB of memory for the store.</summary>
-    private static readonly MemoryBudget Small = new(38 * MiB);
+    /// <summary>4 MiB of memory for the store.</summary>
+    private static readonly MemoryBudget Small = new(37 * MiB);
 
     private RunningCluster _cluster = null!; // Founded by each test.
     private Member _leader = null!;
@@ -103,11 +103,10 @@ public sealed class QuotaCallTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(0, 200, 56 * MiB)]
-    [InlineData(0, 7000, 2048 * MiB)]
+    [InlineData(0, 200, 2048 * MiB)]
     [InlineData(1000 * MiB, 200, 1000 * MiB)]
     [InlineData(-1, 200, -1)]
-    public async Task Only_the_default_quota_is_lowered(long configured, long memoryMiB, long expected)
+    public async Task The_quota_does_not_depend_on_the_memory(long configured, long memoryMiB, long expected)
     {
         await FoundAsync(options => options with { QuotaBytes = configured, Memory = new(memoryMiB * MiB) }, "a");
 
@@ -115,34 +114,15 @@ public sealed class QuotaCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_member_keeps_serving_what_it_holds_and_restarts_under_the_alarm_add_no_room()
-    {
-        await FoundAsync(static options => options, "a");
-        for (var i = 0; i < 25; i++)
-        {
-            await ResultAsync(TxnAsync(Put($"k{i}", 100_000)));
-        }
-
-        await RestartAsync();
-        Assert.Equal(6, await FillAsync(i => TxnAsync(Put($"l{i}", 100_000))));
-        await RestartAsync();
-
-        Assert.Equal(_leader.V3.Store.ReadSize().Bytes, _leader.V3.Quota.Bytes);
-
-        async Task RestartAsync()
-        {
-            await _cluster.StopAsync("a");
-            await _cluster.StartAsync("a", static options => options with { Memory = Small });
-            _leader = await _cluster.LeaderAsync();
-        }
-    }
-
-    [Fact]
-    public async Task Memory_limits_a_store_without_a_quota()
+    public async Task Memory_limits_the_keys_but_not_the_values()
     {
         await FoundAsync(static options => options with { QuotaBytes = -1, Memory = Small }, "a");
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.Equal("OK", await ResultAsync(TxnAsync(Put($"k{i}", 1_000_000))));
+        }
 
-        Assert.InRange(await FillAsync(i => TxnAsync(Put($"k{i}", 50_000))), 70, 83);
+        Assert.InRange(await FillAsync(i => TxnAsync(Put($"{i}".PadRight(50_000), bytes: 1))), 20, 42);
     }
 
     [Fact]
@@ -155,7 +135,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
 
         await FillAsync(async i =>
         {
-            await TxnAsync(Put($"k{i}", 200_000));
+            await TxnAsync(Put($"{i}".PadRight(100_000), bytes: 1));
             await Task.Delay(TimeSpan.FromMilliseconds(100), _cluster.Clock);
         });
 

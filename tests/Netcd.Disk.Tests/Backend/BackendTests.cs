@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Log;
@@ -76,27 +77,6 @@ public class BackendTests
     }
 
     [Fact]
-    public void The_current_flag_changes_in_place_at_every_alignment_and_keeps_the_checksums_valid()
-    {
-        for (var padding = 1; padding <= sizeof(ulong); padding++)
-        {
-            var (disk, backend) = NewBackend();
-            backend.EnsureConsistentIndex();
-            var meta = new BackendBucket("meta", [("a"u8.ToArray(), new byte[padding])]);
-            backend.WriteCheckpoint(index: 2, BackendMembership.Empty, [BucketSource.Of(meta)]);
-            var lagging = disk.ReadAll(backend.FilePath);
-
-            backend.SetCurrent(isCurrent: true);
-
-            BackendCheckpoint.Read(disk, backend.FilePath, buckets: [], (_, _, _) => { }); // Throws if a checksum differs.
-            var changed = disk.ReadAll(backend.FilePath).Index().Where(at => at.Item != lagging[at.Index]);
-            Assert.Single(changed.Select(at => at.Index / sizeof(ulong)).Distinct());
-            backend.SetCurrent(isCurrent: false);
-            Assert.Equal(lagging, disk.ReadAll(backend.FilePath));
-        }
-    }
-
-    [Fact]
     public void The_consistent_index_of_an_etcd_3_4_backend_is_read_and_raised()
     {
         using var fixture = EtcdFixture.Unpack("etcd-3.4.23-v2");
@@ -133,7 +113,7 @@ public class BackendTests
         Assert.Equal(PairsOf(written, "members"), PairsOf(now, "members"));
         Assert.Equal(PairsOf(written, "cluster"), PairsOf(now, "cluster"));
         Assert.Equal(("2a", "removed"), Assert.Single(PairsOf(now, "members_removed")));
-        Assert.Equal(["consistent_index", "netcd_current"], PairsOf(now, "meta").Select(pair => pair.Item1));
+        Assert.Equal(["consistent_index"], PairsOf(now, "meta").Select(pair => pair.Item1));
         Assert.Equal(9ul, backend.ReadConsistentIndex());
     }
 
@@ -142,7 +122,7 @@ public class BackendTests
     {
         var (disk, backend) = NewBackend();
         disk.WriteAll(backend.FilePath, Unpack(V3KeysFixture));
-        disk.FailAt(operation: 3, DiskError.Full, keepFailing: false); // After the opening and the write.
+        disk.FailAt(operation: 5, DiskError.Full, keepFailing: false); // After three openings and the write.
         var failure = Assert.Throws<DiskFailedException>(() => backend.RaiseConsistentIndex(index: 1_000_000));
         Assert.Equal("sync", failure.Operation);
 
@@ -162,7 +142,6 @@ public class BackendTests
         {
             directory.Recover();
             using var keys = Receive(directory, Unpack(V3KeysFixture), out var index);
-            keys.ConvertToCheckpoint(BackendMembership.Empty);
             using var snapshot = directory.ReceiveSnapshot();
             snapshot.Data.Write("{}"u8);
             snapshot.Finish(new SnapshotMetadata { Id = new EntryId(Term: 2, index), Voters = [TestDirectory.Metadata.Member] });
@@ -186,7 +165,11 @@ public class BackendTests
             directory.Recover();
             var sent = BackendBuilder.Build([new("authUsers", [("root"u8.ToArray(), [1])])], consistentIndex: 50);
             using var users = Receive(directory, sent, out var index);
-            users.ConvertToCheckpoint(BackendMembership.Empty);
+            BucketSource[] marked =
+            [
+                new("authUsers", static take => take("root"u8, [1])), new("meta", static take => take(UsersMarker.Key, [])),
+            ];
+            users.Store.Commit(new BackendCommit(index, BackendMembership.Empty, marked));
             using var snapshot = directory.ReceiveSnapshot();
             snapshot.Data.Write("{}"u8);
             snapshot.Finish(new SnapshotMetadata { Id = new EntryId(Term: 2, index), Voters = [TestDirectory.Metadata.Member] });

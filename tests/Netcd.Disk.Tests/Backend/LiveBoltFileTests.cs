@@ -39,7 +39,7 @@ public sealed class LiveBoltFileTests
         var metaReads = 0;
         using var file = new ChangingFile(_ => metaReads % 2 == 0 ? Before : After)
         {
-            OnRead = offset => metaReads += offset == BoltLayout.PageHeaderBytes ? 1 : 0,
+            OnRead = offset => metaReads += offset == 0 ? 1 : 0,
         };
 
         Assert.Throws<TimeoutException>(() => new LiveBoltFile(file).Measure("key"));

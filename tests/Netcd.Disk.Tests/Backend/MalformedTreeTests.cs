@@ -9,9 +9,11 @@ namespace Netcd.Disk.Tests.Backend;
 /// <summary>bbolt files without page checksums, as etcd writes them, whose damage would overflow the stack or the heap.</summary>
 public sealed class MalformedTreeTests
 {
+    private const int MetaChecksummedBytes = 56;
     private const int PageBytes = 4096;
 
-    private readonly byte[] _file = BackendBuilder.Build([new BackendBucket("key", [([1], new byte[3000]), ([2], new byte[3000])])], 1);
+    private readonly byte[] _file =
+        BackendBuilder.Build([new BackendBucket("lease", [([1], new byte[4000]), ([2], new byte[4000])])], 1);
 
     [Theory]
     [InlineData(0)]
@@ -23,8 +25,8 @@ public sealed class MalformedTreeTests
         {
             var meta = _file.AsSpan((page * PageBytes) + BoltLayout.PageHeaderBytes);
             BinaryPrimitives.WriteInt32LittleEndian(meta[8..], pageBytes);
-            var sum = BoltLayout.Checksum(meta[..BoltLayout.MetaChecksummedBytes]);
-            BinaryPrimitives.WriteUInt64LittleEndian(meta[BoltLayout.MetaChecksummedBytes..], sum);
+            var sum = BoltLayout.Checksum(meta[..MetaChecksummedBytes]);
+            BinaryPrimitives.WriteUInt64LittleEndian(meta[MetaChecksummedBytes..], sum);
         }
 
         Assert.Contains("meta pages", Assert.Throws<DataDirectoryException>(() => Open(_file)).Message, StringComparison.Ordinal);
@@ -33,12 +35,12 @@ public sealed class MalformedTreeTests
     [Fact]
     public void A_cycle_is_refused_at_a_depth_that_does_not_grow_with_the_file()
     {
-        var top = (int)Open(_file).FindBucket("key")!.Value;
+        var top = (int)Open(_file).FindBucket("lease")!.Value;
         Assert.Equal(BoltLayout.BranchFlag, _file[top + 8]);
         BinaryPrimitives.WriteInt64LittleEndian(_file.AsSpan(ElementAt(top, 1) + 8), top / PageBytes);
         var pairs = 0;
 
-        Assert.Throws<DataDirectoryException>(() => Open([.. _file, .. new byte[1000 * PageBytes]]).ReadPairs("key", (_, _) => pairs++));
+        Assert.Throws<DataDirectoryException>(() => Open([.. _file, .. new byte[1000 * PageBytes]]).ReadPairs("lease", (_, _) => pairs++));
 
         Assert.InRange(pairs, 1, BoltReader.DepthMax);
     }
@@ -46,14 +48,14 @@ public sealed class MalformedTreeTests
     [Fact]
     public void Overlapping_keys_are_refused()
     {
-        var top = (int)Open(_file).FindBucket("key")!.Value;
+        var top = (int)Open(_file).FindBucket("lease")!.Value;
         byte[] file = [.. _file, .. new byte[20 * PageBytes]];
         foreach (var element in (int[])[0, 1])
         {
             BinaryPrimitives.WriteInt32LittleEndian(file.AsSpan(ElementAt(top, element) + 4), 65_000);
         }
 
-        var refusal = Assert.Throws<DataDirectoryException>(() => Open(file).HasKeys("key"));
+        var refusal = Assert.Throws<DataDirectoryException>(() => Open(file).HasKeys("lease"));
 
         Assert.Contains("overlap", refusal.Message, StringComparison.Ordinal);
     }
@@ -69,9 +71,8 @@ public sealed class MalformedTreeTests
         file[reader.FindBucket("key")!.Value + 8] = 0xff;
         using var incoming = new IncomingBackend(new MemoryFileSystem(), "/db");
         incoming.Data.Write(file);
-        incoming.Finish(buckets: [], static (_, _, _) => { });
 
-        Assert.Throws<DataDirectoryException>(() => incoming.ConvertToCheckpoint(BackendMembership.Empty));
+        Assert.Throws<DataDirectoryException>(() => incoming.Finish(buckets: [], static (_, _, _) => { }));
     }
 
     private static int ElementAt(int page, int index) => page + BoltLayout.PageHeaderBytes + (index * BoltLayout.ElementBytes);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;
@@ -8,7 +9,7 @@ namespace Netcd.Disk.Tests.Crashes;
 
 /// <summary>A short run of a member's disk operations: saves, segment cuts, snapshots and purges. Records what was acknowledged.</summary>
 /// <param name="dialect">The directory's dialect.</param>
-/// <param name="servesV3">Whether each snapshot has v3 keys: one value that is derived from its index.</param>
+/// <param name="servesV3">Whether each snapshot has v3 keys: one more value, which is derived from its index.</param>
 internal sealed class DiskWorkload(Dialect dialect, bool servesV3)
 {
     private const int Steps = 24;
@@ -74,11 +75,16 @@ internal sealed class DiskWorkload(Dialect dialect, bool servesV3)
     {
         var id = _acknowledged[^1].Id;
         directory.MarkSnapshot(id);
+        if (servesV3)
+        {
+            var key = new RevisionId((long)id.Index, Sub: 0).WriteTo(new byte[RevisionId.KeyBytesMax], isTombstone: false).ToArray();
+            var keys = new BucketSource(KeyBucket, static _ => { }) { ReadAfter = (_, take) => take(key, RevisionsData(id.Index)) };
+            directory.Backend.Commit(new BackendCommit(id.Index, BackendMembership.Empty, [keys, new("meta", static _ => { })]));
+            directory.MarkIfHasV3Data();
+        }
+
         directory.SaveSnapshot(
             new SnapshotMetadata { Id = id, Voters = [TestDirectory.Metadata.Member] }, BackendMembership.Empty,
-            servesV3
-                ? [new BucketSource(KeyBucket, take => take("\0"u8, RevisionsData(id.Index))), new BucketSource("meta", static _ => { })]
-                : null,
             output => output.Write(SnapshotData(id)));
         directory.ReleaseWal(id.Index);
         directory.Purge();

@@ -88,10 +88,10 @@ public sealed class NewerFormatTests
 
     private static void SetMetaField(Span<byte> page, int offset, int value)
     {
+        const int ChecksummedBytes = 56;
         var meta = page[BoltLayout.PageHeaderBytes..];
         BinaryPrimitives.WriteInt32LittleEndian(meta[offset..], value);
-        BinaryPrimitives.WriteUInt64LittleEndian(
-            meta[BoltLayout.MetaChecksummedBytes..], BoltLayout.Checksum(meta[..BoltLayout.MetaChecksummedBytes]));
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[ChecksummedBytes..], BoltLayout.Checksum(meta[..ChecksummedBytes]));
     }
 
     private void AssertRefusedWith(Type refusal)

@@ -80,7 +80,7 @@ public sealed class BoundedApplyTests
         for (var revision = first + 50_000; revision <= _store.CurrentRevision; revision++)
         {
             var found = (V3Result.Found)_store.Range(new RangeRequest(Text.Range("busy")) { Revision = revision });
-            Assert.Equal(revision % 7 == 0 ? null : $"{revision}", found.Keys is [var key] ? Text.Of(key.Fields.Value) : null);
+            Assert.Equal(revision % 7 == 0 ? null : $"{revision}", found.Keys is [var key] ? Text.Of(key.ReadFields().Value) : null);
         }
     }
 

@@ -186,7 +186,7 @@ public sealed class V3ReplicationTests
             return null;
         }
 
-        var fields = new ProtoReader(found.Keys[0].Stored);
+        var fields = new ProtoReader(found.Keys[0].ReadStored());
         while (fields.Next() && fields.Field != 5)
         {
             fields.Skip();

@@ -78,30 +78,24 @@ public sealed class SwapRuleTests
         Assert.Contains(new VersionCheck([Member("3.5", 1)], new Version(3, 5, 0)).Members(), found => found.Level == CheckLevel.Stop);
 
     [Theory]
-    [InlineData(100, 1000, "Ok", "need about 332 MiB")]
-    [InlineData(400, 1000, "Warning", "leave too little room in memory: that needs about 1232 MiB")]
-    [InlineData(700, 1000, "Stop", "do not fit in memory")]
-    [InlineData(100, 4_000_000, "Stop", "do not fit in memory")]
-    public void The_data_is_compared_with_the_heap_limit(long dataMiB, long revisions, string level, string text)
+    [InlineData(8000, 1000, "Ok", "need about 33 MiB")]
+    [InlineData(8000, 2_000_000, "Ok", "need about 700 MiB")]
+    [InlineData(100, 4_000_000, "Warning", "leave too little room in memory: that needs about 1368 MiB")]
+    [InlineData(100, 6_000_000, "Stop", "do not fit in memory")]
+    public void The_revisions_are_compared_with_the_heap_limit(long dataMiB, long revisions, string level, string text)
     {
-        var found = Assert.Single(ResourceCheck.Memory(DirectoryOf(dataMiB, revisions), new MemoryBudget(1024 * MiB), quotaBytes: -1));
+        var found = ResourceCheck.Memory(DirectoryOf(dataMiB, revisions), new MemoryBudget(1024 * MiB));
 
         Assert.Equal(level, found.Level.ToString());
         Assert.Contains(text, found.Text, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(0, "the default quota of 2 GiB would be lowered")]
-    [InlineData(8192, "the quota of 8192 MiB does not fit")]
-    public void A_quota_beyond_the_memory_is_a_warning(long quotaMiB, string text) => Assert.StartsWith(
-        text, ResourceCheck.Memory(DirectoryOf(1, 1), new MemoryBudget(1024 * MiB), quotaMiB * MiB).Last().Text, StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData(99, "Stop")]
-    [InlineData(150, "Warning")]
-    [InlineData(200, "Ok")]
-    public void A_checkpoint_needs_free_disk_space(long freeMiB, string level) =>
-        Assert.Equal(level, ResourceCheck.Disk(DirectoryOf(100, 1), freeMiB * MiB).Level.ToString());
+    [InlineData(127, "Stop")]
+    [InlineData(128, "Warning")]
+    [InlineData(1128, "Ok")]
+    public void A_take_over_needs_no_room_for_a_second_copy(long freeMiB, string level) =>
+        Assert.Equal(level, ResourceCheck.Disk(DirectoryOf(1000, 1), freeMiB * MiB).Level.ToString());
 
     private static DirectorySurvey DirectoryOf(long dataMiB, long revisions) => new(
         new WalMetadata(default, default), new BackendSurvey { Bytes = dataMiB * MiB, Revisions = revisions },

@@ -113,11 +113,6 @@ internal sealed class DataCopy
         }
 
         directory.Wal.Save(_state, []);
-        if (directory.KeepsV3Data && _v3Entries.Length == 0)
-        {
-            directory.MarkBackendCurrent();
-        }
-
         directory.CloseCleanly();
     }
 

@@ -31,7 +31,7 @@ internal static class OfflineDefrag
             using var file = files.Open(path, FileOpenMode.Observe);
             var database = new BoltFile(file);
             var before = file.Length;
-            var after = database.IsUnmodified ? before : database.WriteDefragmented(files, path, etcdLock.Index ?? 0);
+            var after = database.IsFromNetcd ? before : database.WriteDefragmented(files, path, etcdLock.Index ?? 0);
             console.Errors.WriteLine($"finished defragmenting directory: {path} had {before} bytes, and has {after}");
         }
         catch (IOException problem)

@@ -99,12 +99,12 @@ internal sealed class SavedSnapshot : IDisposable
     {
         meta.Read((key, value) =>
         {
-            if (MvccLoader.Owns(meta.Name, key) || (Database.IsUnmodified && key.StartsWith("netcd_"u8)))
+            if (MvccLoader.Owns(meta.Name, key) || (Database.IsFromNetcd && key.StartsWith("netcd_"u8)))
             {
                 visit(key, value);
             }
         });
-        if (hasUsers && !Database.IsUnmodified)
+        if (hasUsers && !Database.IsFromNetcd)
         {
             visit(UsersMarker.Key, []);
         }

@@ -72,7 +72,7 @@ internal static class SnapshotRestore
             throw V3Exit.Fail($"expected sha256 [{string.Join(' ', stored)}], got [{string.Join(' ', computed)}]");
         }
 
-        if (snapshot.Database is { IsUnmodified: true, IsCurrent: false })
+        if (snapshot.Database is { IsFromNetcd: true, IsCurrent: false })
         {
             console.Errors.WriteLine(
                 $"Warning: {options.File} may lack the last v3 writes, which are in the log beside it. To keep them, run "

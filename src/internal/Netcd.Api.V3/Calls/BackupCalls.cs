@@ -16,6 +16,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
     public async Task SendAsync(V3Call call)
     {
         var cancellationToken = call.CancellationToken;
+        using var values = member.V3.Store.HoldValues();
         var image = await member.V3.FreezeBackendAsync();
         await authorizer.RecheckAsync(call); // The image may be newer than the users that admitted the call.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -50,7 +51,7 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
         }
     }
 
-    /// <summary>Writes the image. Does not throw on cancellation: the exception goes to the reader of the channel.</summary>
+    /// <summary>Writes the image. A cancellation or a failed read goes to the reader of the channel.</summary>
     private static void Write(Server.Snapshots.BackendImage image, BlobWriter output, ChannelWriter<ByteString> blobs)
     {
         Exception? failure = null;
@@ -59,9 +60,9 @@ internal sealed class BackupCalls(Member member, CallAuthorizer authorizer)
             image.Write(output);
             output.Flush();
         }
-        catch (OperationCanceledException canceled)
+        catch (Exception ended) when (ended is OperationCanceledException or IOException)
         {
-            failure = canceled;
+            failure = ended;
         }
 
         blobs.TryComplete(failure);

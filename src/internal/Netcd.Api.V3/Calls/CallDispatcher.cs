@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Netcd.Api.V3.Auth;
 using Netcd.Raft;
+using Netcd.Server.State;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
@@ -34,6 +35,12 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         {
             code = failure.StatusCode;
             throw;
+        }
+        catch (ValueUnavailableException unavailable)
+        {
+            var failure = RpcErrors.Of(unavailable);
+            code = failure.StatusCode;
+            throw failure;
         }
         catch (Exception canceled) when (canceled is OperationCanceledException or IOException)
         {

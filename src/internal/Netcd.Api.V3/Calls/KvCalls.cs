@@ -3,6 +3,7 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Scheduling;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
 
@@ -24,6 +25,7 @@ internal sealed class KvCalls(
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, isCurrent: false, call);
         using var space = await quota.ReserveAsync(request, call.CancellationToken);
+        await PrefetchAsync(request);
         return await raft.ProposeKeysAsync(request, completeInline: true, call);
     }
 
@@ -66,6 +68,7 @@ internal sealed class KvCalls(
 
             await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
             using var space = await quota.ReserveAsync(request, call.CancellationToken);
+            await PrefetchAsync(request);
             if (request.ReadsAtRevision)
             {
                 await CheckRevisionsAsync(request, call);
@@ -104,6 +107,7 @@ internal sealed class KvCalls(
         var store = member.V3.Store;
         var auth = store.Auth;
         await AuthorizeAsync(request, isCurrent: true, call);
+        await PrefetchAsync(request);
         await KvWorkEstimate.ForRead(store, request);
         call.CancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
@@ -121,6 +125,18 @@ internal sealed class KvCalls(
         var result = RaftRequests.Unwrap<V3Result>(read);
         member.V3.MvccCounters.Count(result);
         return result;
+    }
+
+    /// <summary>Reads the values that decide a request on a thread of its own, so that neither the driver nor the pool waits for them.</summary>
+    private ValueTask PrefetchAsync(MvccRequest request)
+    {
+        return member.V3.Store.TryPrefetch(request, mayBlock: false) ? default : ReadFromDiskAsync();
+
+        async ValueTask ReadFromDiskAsync()
+        {
+            await LongWork.ForDisk;
+            member.V3.Store.TryPrefetch(request, mayBlock: true);
+        }
     }
 
     /// <summary>Checks the permissions, and only then the scan limit, which reveals how many keys there are.</summary>

@@ -17,13 +17,13 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     public ValueTask<IMessage> StatusAsync(StatusRequest request, V3Call call)
     {
         var progress = member.Progress;
-        var size = member.V3.Store.ReadSize();
+        var size = member.V3.ReadFileSize();
         var response = new StatusResponse
         {
             Header = headers.AtCurrentRevision(),
             Version = member.Version.ForClients.ToString(),
             DbSize = size.Bytes,
-            DbSizeInUse = size.Bytes,
+            DbSizeInUse = size.UsedBytes,
             Leader = progress.Leader.Value,
             RaftIndex = progress.CommitIndex,
             RaftTerm = progress.Term,
@@ -73,6 +73,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     public async ValueTask<IMessage> HashAsync(HashRequest request, V3Call call)
     {
         var startedAt = member.Clock.GetTimestamp();
+        using var values = member.V3.Store.HoldValues();
         var image = await member.V3.FreezeBackendAsync();
         await KvWorkEstimate.ForFullScan(member.V3.Store);
         call.CancellationToken.ThrowIfCancellationRequested();
@@ -133,7 +134,10 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             : throw RpcErrors.LeaderTransferTimedOut();
     }
 
-    /// <summary>Does nothing: the space of deleted and compacted keys is reclaimed automatically.</summary>
-    public static ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call) =>
-        new(new DefragmentResponse());
+    /// <summary>Starts nothing, since the file shrinks by itself. It waits briefly, so that the caller sees the result.</summary>
+    public async ValueTask<IMessage> DefragmentAsync(DefragmentRequest request, V3Call call)
+    {
+        await member.V3.WaitForShrinkAsync(call.CancellationToken);
+        return new DefragmentResponse();
+    }
 }

@@ -9,7 +9,7 @@ namespace Netcd.Api.V3.Calls;
 /// Each part is a read of its own at the revision of the first, so a slow client holds one part and no more. A compaction of that
 /// revision, or the loss of the permission, ends the stream with its error.
 /// </remarks>
-internal sealed class RangeStreamCalls(KvCalls keys, ResponseHeaders headers, V3Options options)
+internal sealed class RangeStreamCalls(MvccReader store, KvCalls keys, ResponseHeaders headers, V3Options options)
 {
     private const int FirstReadKeys = 1000;
     private const int ReadKeysMax = 10_000; // A read of that many takes about a millisecond.
@@ -18,6 +18,7 @@ internal sealed class RangeStreamCalls(KvCalls keys, ResponseHeaders headers, V3
     {
         var request = (RangeRequest)call.Request!; // The dispatcher has decoded it.
         KvRequestValidator.CheckStream(request);
+        using var values = store.HoldValues();
         var left = request.Limit > 0 ? request.Limit : long.MaxValue;
         var found = (V3Result.Found)await keys.RangeAsync(request with { Limit = Math.Min(left, FirstReadKeys) }, call);
         var (revision, count) = (found.Revision, found.Count);

@@ -3,12 +3,17 @@ using Grpc.Core;
 using Netcd.Mvcc;
 using Netcd.Server.Cluster;
 using Netcd.Server.Proposals;
+using Netcd.Server.State;
 
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>The errors of the v3 API, with etcd's status codes and messages. Clients match on both.</summary>
 internal static class RpcErrors
 {
+    /// <summary>After a compaction clients try again, and get a newer result or learn that their revision is compacted.</summary>
+    public static RpcException Of(ValueUnavailableException failure) =>
+        new(new Status(failure.IsCompacted ? StatusCode.Unavailable : StatusCode.DataLoss, $"netcd: {failure.Message}"));
+
     public static RpcException Of(V3Error error) => error switch
     {
         V3Error.KeyNotFound => KeyNotFound(),

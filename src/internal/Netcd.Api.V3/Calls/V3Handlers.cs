@@ -23,7 +23,7 @@ internal sealed class V3Handlers
         var authorizer = new CallAuthorizer(member, authenticator);
         var (headers, raft, quota) = (new ResponseHeaders(member), new RaftRequests(member, authorizer, options), new V3Quota(member));
         Keys = new KvCalls(member, headers, raft, authorizer, quota, options);
-        RangeStreams = new RangeStreamCalls(Keys, headers, options);
+        RangeStreams = new RangeStreamCalls(member.V3.Store, Keys, headers, options);
         Watches = new WatchCalls(member, headers, authorizer, options);
         Leases = new LeaseCalls(member, headers, raft, authorizer, quota);
         Cluster = new ClusterCalls(member, headers, raft);
@@ -35,7 +35,7 @@ internal sealed class V3Handlers
         var contenders = new ContenderKeys(member, Keys, Leases, authorizer, queues);
         Locks = new LockCalls(headers, contenders);
         Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);
-        Methods = new MethodTable(this, headers, member.V3.CallCounters, options);
+        Methods = new MethodTable(this, member.V3.Store, headers, member.V3.CallCounters, options);
         Dispatcher = new CallDispatcher(
             member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
     }

@@ -53,7 +53,7 @@ internal sealed class V3Quota(Member member)
                 break;
             }
 
-            // Backpressure: a compaction is making room, or the writes in flight hold the rest and may end up writing nothing.
+            // Backpressure: db lags, a compaction is making room, or the writes in flight hold the rest and may write nothing.
             if (member.Clock.GetElapsedTime(startedAt) >= member.RequestTimeout)
             {
                 throw RpcErrors.Of(ProposalResult.TooManyRequests);
@@ -86,6 +86,6 @@ internal sealed class V3Quota(Member member)
 
     private long ValueLengthOf(ReadOnlyMemory<byte> key) =>
         member.V3.Store.Range(new RangeRequest(KeyRange.Of(key))) is V3Result.Found { Keys: [var record] }
-            ? record.Fields.Value.Length
+            ? record.StoredBytes - record.Key.Length
             : 0;
 }

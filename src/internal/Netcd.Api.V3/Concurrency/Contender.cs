@@ -14,7 +14,7 @@ internal readonly record struct Contender(ByteString Key, long CreateRevision)
             ? order
             : left.Key.Span.SequenceCompareTo(right.Key.Span));
 
-    public static Contender Of(KeyRecord record) => new(ByteString.CopyFrom(record.Key), record.Fields.CreateRevision);
+    public static Contender Of(KeyRecord record) => new(ByteString.CopyFrom(record.Key), record.Header.CreateRevision);
 
     /// <summary>The range of all keys that start with <c>name/</c>.</summary>
     public static KeyRange RangeOf(ByteString name) => new((byte[])[.. name.Span, (byte)'/'], (byte[])[.. name.Span, (byte)'0']);

@@ -54,7 +54,7 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
         var create = IfCreatedAt(new Contender(key, CreateRevision: 0), Put(key, value ?? ByteString.Empty, lease));
         create.Failure.Add(Get(key));
         var created = await RunToCompletionAsync(create, call);
-        var existing = created.Succeeded ? null : KeyValue.Parser.ParseFrom(((V3Result.Found)created.Results[0]).Keys[0].Stored);
+        var existing = created.Succeeded ? null : KeyValue.Parser.ParseFrom(((V3Result.Found)created.Results[0]).Keys[0].ReadStored());
         var waiter = new QueueWaiter(new Contender(key, existing?.CreateRevision ?? created.Revision));
         try
         {

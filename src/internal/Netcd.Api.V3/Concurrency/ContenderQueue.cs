@@ -47,7 +47,11 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             for (var changed = _signal.Next; !_isClosed; changed = _signal.Next)
             {
                 var posted = _posted.Count; // Count first: the keys of these waiters are then in the feed or the store.
-                await CatchUpAsync(feed.Take());
+                using (var batch = feed.Take())
+                {
+                    await CatchUpAsync(batch);
+                }
+
                 for (; posted > 0 && _posted.TryDequeue(out var post); posted--)
                 {
                     Register(post.Subscriber, post.IsAdded);
@@ -194,6 +198,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             return;
         }
 
+        using var values = store.HoldValues();
         var read = store.Range(new RangeRequest(KeyRange.Of(_ordered.Min.Key.Memory)) { Revision = _revision });
         if (read is not V3Result.Found { Keys: [var leader] })
         {
@@ -201,7 +206,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             return;
         }
 
-        var value = Messages.KeyValue.Parser.ParseFrom(leader.Stored);
+        var value = Messages.KeyValue.Parser.ParseFrom(leader.ReadStored());
         var response = new Messages.LeaderResponse { Header = headers.At(_revision), Kv = value };
         foreach (var observer in observers)
         {

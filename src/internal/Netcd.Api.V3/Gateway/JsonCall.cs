@@ -24,6 +24,10 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         {
             exchange.Abort(); // Lets the client detect that the response is truncated.
         }
+        catch (RpcException) when (_isInResponse)
+        {
+            exchange.Abort();
+        }
         catch (OperationCanceledException) when (_hasHeaders)
         {
             await EndStreamAsync(CallDeadline.Exceeded);
@@ -46,15 +50,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
 
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
-        if (!_hasHeaders)
-        {
-            _hasHeaders = true;
-            exchange.AddHeader("Content-Type"u8, "application/json"u8);
-            exchange.AddHeader("Grpc-Metadata-Content-Type"u8, "application/grpc"u8);
-        }
-
-        _isInResponse = true;
-        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, FlushChunkAsync);
+        await JsonResponseWriter.WriteAsync(method, response, exchange.Body, BeginResponse, FlushChunkAsync);
         _isInResponse = false;
         if (method.HasResponseStream)
         {
@@ -65,6 +61,18 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
     }
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private void BeginResponse()
+    {
+        if (!_hasHeaders)
+        {
+            _hasHeaders = true;
+            exchange.AddHeader("Content-Type"u8, "application/json"u8);
+            exchange.AddHeader("Grpc-Metadata-Content-Type"u8, "application/grpc"u8);
+        }
+
+        _isInResponse = true;
+    }
 
     private async ValueTask FlushChunkAsync()
     {

@@ -23,16 +23,28 @@ internal sealed class JsonResponseWriter
 
     private JsonResponseWriter(MessageDescriptor type, long length) => _current = new OpenMessage(type, length);
 
-    /// <summary>Writes a response, and calls <paramref name="flushAsync"/> between the pieces of a large one.</summary>
-    public static async ValueTask WriteAsync(V3Method method, V3Response response, IBufferWriter<byte> output, Func<ValueTask> flushAsync)
+    /// <summary>Writes a response.</summary>
+    /// <param name="method">Its method.</param>
+    /// <param name="response">The response.</param>
+    /// <param name="output">The destination.</param>
+    /// <param name="begin">Called before the first byte. Until then, a value that cannot be read leaves nothing behind.</param>
+    /// <param name="flushAsync">Called between the pieces of a large response.</param>
+    public static async ValueTask WriteAsync(
+        V3Method method, V3Response response, IBufferWriter<byte> output, Action begin, Func<ValueTask> flushAsync)
     {
         var writer = new JsonResponseWriter(method.Descriptor.OutputType, response.Length);
         var (buffered, bufferedMax) = (0L, method.HasResponseStream ? StreamMessageBytes : PieceBytes);
-        output.Write(method.HasResponseStream ? "{\"result\":{"u8 : "{"u8);
-        while (!response.IsComplete)
+        for (var isFirst = true; isFirst || !response.IsComplete; isFirst = false)
         {
             var buffer = ArrayPool<byte>.Shared.Rent(response.NextChunkBytes);
-            for (var chunk = buffer.AsMemory(0, response.WriteChunk(buffer)); !chunk.IsEmpty;)
+            var chunk = buffer.AsMemory(0, await response.WriteChunkAsync(buffer));
+            if (isFirst)
+            {
+                begin();
+                output.Write(method.HasResponseStream ? "{\"result\":{"u8 : "{"u8);
+            }
+
+            while (!chunk.IsEmpty)
             {
                 if (buffered >= bufferedMax)
                 {

@@ -8,6 +8,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Server.Counters;
 using Netcd.Wire;
+using MvccReader = Netcd.Mvcc.MvccReader;
 using MvccRequestCodec = Netcd.Mvcc.Requests.MvccRequestCodec;
 
 namespace Netcd.Api.V3.Methods;
@@ -34,13 +35,14 @@ internal sealed class MethodTable
         [RpcReflection.Descriptor, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor, HealthReflection.Descriptor];
 
     private readonly Dictionary<string, V3Method> _byPath;
+    private readonly MvccReader _store;
     private readonly ResponseHeaders _headers;
     private readonly V3CallCounters _metrics;
     private readonly string[] _openCalls;
 
-    public MethodTable(V3Handlers calls, ResponseHeaders headers, V3CallCounters metrics, V3Options options)
+    public MethodTable(V3Handlers calls, MvccReader store, ResponseHeaders headers, V3CallCounters metrics, V3Options options)
     {
-        (_headers, _metrics, _openCalls) = (headers, metrics, [.. options.OpenCalls.Intersect(V3Options.OpenableCalls)]);
+        (_store, _headers, _metrics, _openCalls) = (store, headers, metrics, [.. options.OpenCalls.Intersect(V3Options.OpenableCalls)]);
         var (keys, leases, cluster, maintenance) = (calls.Keys, calls.Leases, calls.Cluster, calls.Maintenance);
         var (auth, locks, elections) = (calls.Users, calls.Locks, calls.Elections);
         All =
@@ -72,7 +74,7 @@ internal sealed class MethodTable
 
             Unary<StatusRequest>("Maintenance/Status", UserAtAnyMember, maintenance.StatusAsync, "maintenance/status"),
             Unary<AlarmRequest>("Maintenance/Alarm", AlarmAccess, maintenance.AlarmAsync, "maintenance/alarm"),
-            Unary<DefragmentRequest>("Maintenance/Defragment", Root, MaintenanceCalls.DefragmentAsync, "maintenance/defragment"),
+            Unary<DefragmentRequest>("Maintenance/Defragment", Root, maintenance.DefragmentAsync, "maintenance/defragment"),
             Unary<HashRequest>("Maintenance/Hash", Root, maintenance.HashAsync, "maintenance/hash"),
             Unary<HashKVRequest>("Maintenance/HashKV", Root, maintenance.HashKeysAsync, "maintenance/hashkv"),
             Unary<MoveLeaderRequest>("Maintenance/MoveLeader", Root, maintenance.MoveLeaderAsync, "maintenance/transfer-leadership"),
@@ -157,8 +159,11 @@ internal sealed class MethodTable
     {
         return Describe(name, [jsonPath], access, RespondAsync) with { Decode = decode };
 
-        async ValueTask RespondAsync(object? request, V3Call call) =>
+        async ValueTask RespondAsync(object? request, V3Call call)
+        {
+            using var values = _store.HoldValues();
             await call.SendAsync(new KeyResponse(_headers, await handleAsync((TRequest)request!, call)));
+        }
     }
 
     /// <summary>Describes an Auth method. It uses the applier's decoder, for which names and passwords are bytes, as for etcd.</summary>

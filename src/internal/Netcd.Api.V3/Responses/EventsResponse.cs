@@ -39,30 +39,37 @@ internal sealed class EventsResponse : V3Response
     public static int SizeOf(in MvccChange change, bool withPrevious) =>
         (change.Record.IsTombstone ? EventTypeBytes : 0)
         + FieldWriter.SizeOf(KeyValueSizeOf(change))
-        + (withPrevious && change.Previous is { } previous ? FieldWriter.SizeOf(previous.Stored.Length) : 0);
+        + (withPrevious && change.Previous is { } previous ? FieldWriter.SizeOf(previous.StoredBytes) : 0);
 
-    protected override void WriteItem(ref FieldWriter writer)
+    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
     {
         if (_head is not null)
         {
             writer.Raw(_head);
             _head = null;
-            return;
+            return true;
         }
 
-        var change = _changes[_next++];
+        var change = _changes[_next];
         var isDelete = change.Record.IsTombstone;
         writer.BeginMessage(field: 11, SizeOf(change, _withPrevious));
         writer.Varint(field: 1, isDelete ? 1u : 0u);
         writer.BeginMessage(field: 2, KeyValueSizeOf(change));
-        writer.Raw(change.Record.Stored);
-        writer.Varint(field: 3, isDelete ? (ulong)change.Record.Revision.Main : 0); // A tombstone stores no mod_revision.
-        if (_withPrevious && change.Previous is { } previous)
+        if (!change.Record.TryCopyTo(writer.Reserve(change.Record.StoredBytes), mayBlock))
         {
-            writer.Bytes(field: 3, previous.Stored);
+            return false;
         }
+
+        writer.Varint(field: 3, isDelete ? (ulong)change.Record.Revision.Main : 0); // A tombstone stores no mod_revision.
+        if (_withPrevious && change.Previous is { } previous && !writer.TryWriteRecord(field: 3, previous, mayBlock))
+        {
+            return false;
+        }
+
+        _next++;
+        return true;
     }
 
     private static int KeyValueSizeOf(in MvccChange change) =>
-        change.Record.Stored.Length + (change.Record.IsTombstone ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);
+        change.Record.StoredBytes + (change.Record.IsTombstone ? FieldWriter.SizeOfVarint((ulong)change.Record.Revision.Main) : 0);
 }

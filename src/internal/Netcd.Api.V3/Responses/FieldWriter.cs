@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Records;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Responses;
@@ -40,6 +41,14 @@ internal ref struct FieldWriter(Span<byte> buffer)
     {
         WriteRawVarint(((ulong)field << 3) | 2);
         WriteRawVarint((ulong)length);
+    }
+
+    /// <summary>Writes a stored <c>KeyValue</c>. Returns false if it would have to wait for the disk.</summary>
+    public bool TryWriteRecord(int field, KeyRecord record, bool mayBlock)
+    {
+        var length = record.StoredBytes;
+        BeginMessage(field, length);
+        return record.TryCopyTo(Reserve(length), mayBlock);
     }
 
     /// <summary>Copies encoded fields.</summary>

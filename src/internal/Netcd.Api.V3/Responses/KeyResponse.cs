@@ -50,37 +50,46 @@ internal sealed class KeyResponse : V3Response
         return count;
     }
 
-    protected override void WriteItem(ref FieldWriter writer)
+    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
     {
         if (_run is not { } run || run.FramingBytesAfter != _framingBytes)
         {
             var length = NextItemBytes;
             writer.Raw(_framing.AsSpan(_framing.Length - _framingBytes, length));
             _framingBytes -= length;
-            return;
+            return true;
         }
 
-        var key = run.Keys[_nextKey++];
-        var (start, omitted) = run.KeysOnly ? FindValueField(key) : default;
-        var stored = key.Stored;
-        writer.BeginMessage(run.Field, stored.Length - omitted);
-        writer.Raw(stored[..start]);
-        writer.Raw(stored[(start + omitted)..]);
-        if (_nextKey == run.Keys.Count)
+        var key = run.Keys[_nextKey];
+        if (run.KeysOnly)
+        {
+            var (start, omitted) = FindValueField(key);
+            writer.BeginMessage(run.Field, key.Inline.Length - omitted);
+            writer.Raw(key.Inline[..start]);
+            writer.Raw(key.Inline[(start + omitted)..]);
+        }
+        else if (!writer.TryWriteRecord(run.Field, key, mayBlock))
+        {
+            return false;
+        }
+
+        if (++_nextKey == run.Keys.Count)
         {
             (_run, _nextKey) = (run.Next, 0);
         }
+
+        return true;
     }
 
     private static int SizeOf(KeyRecord key, bool keysOnly) =>
-        FieldWriter.SizeOf(key.Stored.Length - (keysOnly ? FindValueField(key).Length : 0));
+        FieldWriter.SizeOf(keysOnly ? key.Inline.Length - FindValueField(key).Length : key.StoredBytes);
 
-    /// <summary>Locates the value, with its tag and length, in the stored <c>KeyValue</c>.</summary>
+    /// <summary>Locates the value, with its tag and length, in the inline bytes. They may lack it.</summary>
     private static (int Start, int Length) FindValueField(KeyRecord key)
     {
-        var value = key.Fields.Value;
+        var value = KeyValueFields.Read(key.Inline).Value;
         var length = FieldWriter.SizeOf(value.Length);
-        return key.Stored.Overlaps(value, out var offset) ? (offset + value.Length - length, length) : default;
+        return key.Inline.Overlaps(value, out var offset) ? (offset + value.Length - length, length) : default;
     }
 
     /// <summary>Prepends all fields but the header, and returns the header's revision.</summary>

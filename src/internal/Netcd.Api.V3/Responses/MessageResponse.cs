@@ -11,5 +11,9 @@ internal sealed class MessageResponse : V3Response
 
     protected override int NextItemBytes => (int)Length;
 
-    protected override void WriteItem(ref FieldWriter writer) => _message.WriteTo(writer.Reserve(NextItemBytes));
+    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    {
+        _message.WriteTo(writer.Reserve(NextItemBytes));
+        return true;
+    }
 }

@@ -18,5 +18,9 @@ internal sealed class NamesResponse : V3Response
 
     protected override int NextItemBytes => FieldWriter.SizeOf(_fields[_next].Length);
 
-    protected override void WriteItem(ref FieldWriter writer) => writer.Bytes(field: _next == 0 ? 1 : 2, _fields[_next++]);
+    protected override bool TryWriteItem(ref FieldWriter writer, bool mayBlock)
+    {
+        writer.Bytes(field: _next == 0 ? 1 : 2, _fields[_next++]);
+        return true;
+    }
 }

@@ -1,3 +1,5 @@
+using Netcd.Server.Scheduling;
+
 namespace Netcd.Api.V3.Responses;
 
 /// <summary>A protobuf response that is encoded once, chunk by chunk, so that a large one is never fully buffered.</summary>
@@ -13,25 +15,41 @@ internal abstract class V3Response
 
     public bool IsComplete => _written == Length;
 
-    /// <summary>The buffer size that <see cref="WriteChunk"/> needs.</summary>
+    /// <summary>The buffer size that <see cref="WriteChunkAsync"/> needs.</summary>
     public int NextChunkBytes => Length - _written <= ChunkBytes ? (int)(Length - _written) : Math.Max(ChunkBytes, NextItemBytes);
 
-    /// <summary>The size of what <see cref="WriteItem"/> writes next.</summary>
+    /// <summary>The size of what <see cref="TryWriteItem"/> writes next.</summary>
     protected abstract int NextItemBytes { get; }
 
-    /// <summary>Encodes as many items as fit, and returns their size.</summary>
-    public int WriteChunk(Span<byte> buffer)
-    {
-        var writer = new FieldWriter(buffer);
-        while (_written + writer.Length < Length && NextItemBytes <= buffer.Length - writer.Length)
-        {
-            WriteItem(ref writer);
-        }
-
-        _written += writer.Length;
-        return writer.Length;
-    }
+    /// <summary>Encodes as many items as fit, and returns their size. Moves to a thread of its own if a value is only on disk.</summary>
+    public ValueTask<int> WriteChunkAsync(Memory<byte> buffer) =>
+        TryWriteItems(buffer.Span, mayBlock: false, out var length) ? new(length) : WriteFromDiskAsync(buffer, length);
 
     /// <summary>Encodes the next part that cannot be split, such as one key.</summary>
-    protected abstract void WriteItem(ref FieldWriter writer);
+    /// <returns>False if it would have to wait for the disk. The caller then discards what it wrote.</returns>
+    protected abstract bool TryWriteItem(ref FieldWriter writer, bool mayBlock);
+
+    private async ValueTask<int> WriteFromDiskAsync(Memory<byte> buffer, int start)
+    {
+        await LongWork.ForDisk;
+        TryWriteItems(buffer.Span[start..], mayBlock: true, out var length);
+        return start + length;
+    }
+
+    private bool TryWriteItems(Span<byte> buffer, bool mayBlock, out int length)
+    {
+        var writer = new FieldWriter(buffer);
+        var isDone = true;
+        for (length = 0; _written + length < Length && NextItemBytes <= buffer.Length - length; length = writer.Length)
+        {
+            if (!TryWriteItem(ref writer, mayBlock))
+            {
+                isDone = false;
+                break;
+            }
+        }
+
+        _written += length;
+        return isDone;
+    }
 }

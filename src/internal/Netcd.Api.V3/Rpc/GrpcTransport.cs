@@ -68,11 +68,22 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         }
 
         IBufferWriter<byte> output = _buffer is null ? context.Response.BodyWriter : _buffer;
-        WriteChunk(output, response, PrefixBytes);
-        while (!response.IsComplete)
+        for (var prefixBytes = PrefixBytes; ; prefixBytes = 0)
         {
+            var chunk = output.GetMemory(prefixBytes + response.NextChunkBytes);
+            if (prefixBytes > 0)
+            {
+                chunk.Span[0] = 0;
+                BinaryPrimitives.WriteUInt32BigEndian(chunk.Span[1..], (uint)response.Length);
+            }
+
+            output.Advance(prefixBytes + await response.WriteChunkAsync(chunk[prefixBytes..]));
+            if (response.IsComplete)
+            {
+                return;
+            }
+
             await FlushAsync(cancellationToken);
-            WriteChunk(output, response, prefixBytes: 0);
         }
     }
 
@@ -90,18 +101,6 @@ internal sealed class GrpcTransport(HttpContext context, V3Method method, int re
         {
             throw new OperationCanceledException("The client is gone.");
         }
-    }
-
-    private static void WriteChunk(IBufferWriter<byte> output, V3Response response, int prefixBytes)
-    {
-        var chunk = output.GetSpan(prefixBytes + response.NextChunkBytes);
-        if (prefixBytes > 0)
-        {
-            chunk[0] = 0;
-            BinaryPrimitives.WriteUInt32BigEndian(chunk[1..], (uint)response.Length);
-        }
-
-        output.Advance(prefixBytes + response.WriteChunk(chunk[prefixBytes..]));
     }
 
     /// <summary>Returns a length of 0 while the prefix is incomplete.</summary>

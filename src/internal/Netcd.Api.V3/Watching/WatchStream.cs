@@ -58,7 +58,10 @@ internal sealed class WatchStream(
             cancellationToken.ThrowIfCancellationRequested();
             var batch = watches.TakeChanges();
             var (startedAt, sentBefore) = (clock.GetTimestamp(), sender.SentEvents);
-            await SendChangesAsync(batch);
+            using (batch)
+            {
+                await SendChangesAsync(batch);
+            }
 
             // If the queue overflowed in every pass, the watches would never all be synced at once, which a progress response requires.
             await CatchUpAsync(fullPass: _isProgressRequested && batch.FirstMissed is not null, cancellationToken);
@@ -195,6 +198,7 @@ internal sealed class WatchStream(
     private async Task SendHistoryAsync(V3Watch watch, CancellationToken cancellationToken)
     {
         sender.Flush(); // The read may have to wait for the watches of other streams.
+        using var values = revisions.HoldValues();
         if (await historyReader.ReadAsync(watch, cancellationToken) is not { } history)
         {
             await CancelCompactedAsync(watch);

@@ -7,7 +7,7 @@ namespace Netcd.Disk.Backend;
 /// <summary>Writes a complete bbolt file that etcd 3.4 accepts, sequentially and without free pages.</summary>
 internal static class BackendBuilder
 {
-    /// <summary>The transaction ID in the newer of the two meta pages. An etcd that writes to the file increments it.</summary>
+    /// <summary>The transaction ID in the newer of the two meta pages. Each commit to the file increments it.</summary>
     public const ulong LastTransactionId = 1;
 
     private const int FreelistPage = 2;
@@ -32,6 +32,14 @@ internal static class BackendBuilder
         var root = WriteBuckets(all, counted);
         WriteHeaderPages(output, root, counted.Count);
         WriteBuckets(all, new BoltPageWriter(output));
+    }
+
+    /// <summary>Returns the size of the pages that <see cref="Write"/> writes.</summary>
+    public static long Measure(IReadOnlyList<BucketSource> buckets)
+    {
+        var counted = new BoltPageWriter(output: null);
+        WriteBuckets(WithRequiredBuckets(buckets, consistentIndex: 0), counted);
+        return (long)counted.Count * BoltLayout.PageBytes;
     }
 
     /// <summary>Returns all buckets in order, including the required ones, with the consistent index in the meta bucket.</summary>
@@ -62,14 +70,27 @@ internal static class BackendBuilder
                 : buckets.FirstOrDefault(bucket => bucket.Name == name) ?? BucketSource.Of(new BackendBucket(name, [])))];
     }
 
-    /// <returns>The root page, which holds all buckets.</returns>
-    private static ulong WriteBuckets(List<BucketSource> buckets, BoltPageWriter pages)
+    /// <summary>Writes buckets, and the tree that holds them.</summary>
+    /// <param name="buckets">All buckets in order.</param>
+    /// <param name="pages">The destination.</param>
+    /// <param name="addKeys">In a commit, adds the subtrees of the keys. Without it the file is new, and only the keys need checksums.</param>
+    /// <returns>The root page.</returns>
+    public static ulong WriteBuckets(List<BucketSource> buckets, IBoltPages pages, Action<BoltTreeBuilder>? addKeys = null)
     {
-        var root = new BoltTreeBuilder(pages);
+        var root = new BoltTreeBuilder(pages, hasChecksums: addKeys is not null);
         foreach (var bucket in buckets)
         {
-            var tree = new BoltTreeBuilder(pages);
-            bucket.Read((key, value) => tree.Add(flags: 0, key, value));
+            var isKeys = bucket.Name == BoltLayout.KeyBucket;
+            var tree = new BoltTreeBuilder(pages, hasChecksums: isKeys || addKeys is not null);
+            if (isKeys && addKeys is not null)
+            {
+                addKeys(tree);
+            }
+            else
+            {
+                (pages.IsMeasuring ? bucket.Measure ?? bucket.Read : bucket.Read)((key, value) => tree.Add(flags: 0, key, value));
+            }
+
             root.Add(BoltLayout.BucketFlag, Encoding.ASCII.GetBytes(bucket.Name), tree.FinishBucket());
         }
 
@@ -83,26 +104,12 @@ internal static class BackendBuilder
         head.Clear();
         for (ulong transaction = 0; transaction <= LastTransactionId; transaction++)
         {
-            WriteMeta(head.Slice((int)transaction * BoltLayout.PageBytes, BoltLayout.PageBytes), transaction, root, pageCount);
+            var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction) { FreelistPage = FreelistPage };
+            meta.Encode().CopyTo(head[(int)meta.Offset..]);
         }
 
         BoltLayout.WritePageHeader(
             head[(FreelistPage * BoltLayout.PageBytes)..], FreelistPage, BoltLayout.FreelistFlag, count: 0, overflow: 0);
         output.Advance(Bytes);
-    }
-
-    private static void WriteMeta(Span<byte> page, ulong transaction, ulong root, ulong pageCount)
-    {
-        BoltLayout.WritePageHeader(page, transaction, BoltLayout.MetaFlag, count: 0, overflow: 0);
-        var meta = page[BoltLayout.PageHeaderBytes..];
-        BinaryPrimitives.WriteUInt32LittleEndian(meta, BoltLayout.Magic);
-        BinaryPrimitives.WriteUInt32LittleEndian(meta[4..], BoltLayout.Version);
-        BinaryPrimitives.WriteUInt32LittleEndian(meta[8..], BoltLayout.PageBytes);
-        BinaryPrimitives.WriteUInt64LittleEndian(meta[16..], root);
-        BinaryPrimitives.WriteUInt64LittleEndian(meta[32..], FreelistPage);
-        BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], pageCount);
-        BinaryPrimitives.WriteUInt64LittleEndian(meta[48..], transaction);
-        BinaryPrimitives.WriteUInt64LittleEndian(
-            meta[BoltLayout.MetaChecksummedBytes..], BoltLayout.Checksum(meta[..BoltLayout.MetaChecksummedBytes]));
     }
 }

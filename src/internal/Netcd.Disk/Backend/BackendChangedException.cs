@@ -1,5 +1,5 @@
 namespace Netcd.Disk.Backend;
 
-/// <summary>A running etcd has changed its <c>db</c> in a way that spoils a read. A new attempt may succeed.</summary>
+/// <summary>A running member has changed its <c>db</c> in a way that spoils a read. A new attempt may succeed.</summary>
 public sealed class BackendChangedException(string path, string reason)
-    : IOException($"{path} cannot be read while its etcd runs: {reason}. Try again, or use \"netcdctl snapshot save\".");
+    : IOException($"{path} cannot be read while its member runs: {reason}. Try again, or use \"netcdctl snapshot save\".");

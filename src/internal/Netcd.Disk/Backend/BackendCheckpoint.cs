@@ -6,7 +6,7 @@ using Netcd.Disk.Snapshots;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>A <c>db</c> file with a point-in-time copy of the v3 data. It is written and read as a whole, and never modified.</summary>
+/// <summary>A <c>db</c> file with a copy of the v3 data. It is written as a whole, for a backup, a restore or a follower.</summary>
 public static class BackendCheckpoint
 {
     private static readonly byte[] CheckpointKey = Encoding.ASCII.GetBytes(BoltLayout.CheckpointKey);
@@ -72,14 +72,13 @@ public static class BackendCheckpoint
     }
 
     /// <summary>Returns all buckets of a checkpoint: the v3 data up to a log index, the membership, and the checkpoint marker.</summary>
-    internal static IReadOnlyList<BucketSource> BucketsOf(
-        ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, bool isCurrent = false)
+    internal static IReadOnlyList<BucketSource> BucketsOf(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
     {
         var marker = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(marker, index);
         return
         [
-            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, cluster, marker, isCurrent) : bucket),
+            .. revisions.Select(bucket => bucket.Name == BoltLayout.MetaBucket ? WithMarker(bucket, cluster, marker) : bucket),
             .. cluster.ToBuckets().Select(BucketSource.Of),
         ];
     }
@@ -115,8 +114,7 @@ public static class BackendCheckpoint
         });
 
     /// <summary>Adds the checkpoint marker and etcd 3.5's keys to the meta bucket. The builder sorts this bucket.</summary>
-    private static BucketSource WithMarker(
-        BucketSource meta, BackendMembership cluster, byte[] marker, bool isCurrent) => new(meta.Name, visit =>
+    private static BucketSource WithMarker(BucketSource meta, BackendMembership cluster, byte[] marker) => new(meta.Name, visit =>
     {
         var (hasUsersMarker, hasPlainMarker) = (false, false);
         meta.Read((key, value) =>
@@ -135,7 +133,7 @@ public static class BackendCheckpoint
             }
         });
         visit(hasUsersMarker && !hasPlainMarker ? UsersMarker.Key : CheckpointKey, marker);
-        visit(CurrentFlag.Key, CurrentFlag.ValueOf(isCurrent));
+        visit(CurrentFlag.Key, CurrentFlag.Set);
         cluster.WriteMeta(visit);
     });
 }

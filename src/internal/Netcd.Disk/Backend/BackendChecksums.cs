@@ -6,8 +6,8 @@ using Netcd.Disk.Segments;
 namespace Netcd.Disk.Backend;
 
 /// <summary>
-/// The CRC-32C checksums that netcd appends after the last page of a file with v3 keys. bbolt has no page checksums, and ignores what
-/// follows its last page until it needs the space.
+/// The CRC-32C checksums that netcd appends after the last page of a file that it writes as a whole. bbolt ignores them, and the first
+/// commit overwrites them. From then on each node has its <see cref="NodeChecksum"/>.
 /// </summary>
 internal static class BackendChecksums
 {
@@ -34,14 +34,13 @@ internal static class BackendChecksums
         output.Advance(bytes);
     }
 
-    /// <summary>
-    /// Verifies a file against its checksums. Skips a file that another program has modified, because they no longer apply.
-    /// </summary>
+    /// <summary>Verifies a new file against its checksums. Of any other it verifies the root, and the rest when that is read.</summary>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
     public static void Verify(IFile file, BoltReader reader)
     {
         if (!reader.IsUnmodified || file.Length == reader.EndOffset)
         {
+            new BoltTreeWalker(reader, file, static (_, _) => { }).Read(reader.RootOffset);
             return;
         }
 
@@ -62,12 +61,17 @@ internal static class BackendChecksums
                 if (Crc32C.Update(0, block) != BinaryPrimitives.ReadUInt32LittleEndian(
                     checksums.AsSpan((int)(position / BlockBytes) * sizeof(uint))))
                 {
-                    throw Corrupt(
-                        file, $"is damaged between byte {position} and byte {position + block.Length}: the checksum does not match");
+                    throw Mismatch(file, position, position + block.Length);
                 }
             }
         }
     }
+
+    public static DataDirectoryException Mismatch(IFile file, long start, long end) =>
+        Corrupt(file, $"is damaged between byte {start} and byte {end}: the checksum does not match");
+
+    /// <summary>Returns the size of the checksums that follow pages of this size.</summary>
+    public static int BytesAfter(long pageBytes) => BytesFor((int)((pageBytes + BlockBytes - 1) / BlockBytes));
 
     /// <summary>Truncates the checksums before the file is modified.</summary>
     public static void Remove(IFile file, BoltReader reader)
@@ -80,7 +84,7 @@ internal static class BackendChecksums
 
     private static byte[] ReadChecksums(IFile file, long offset)
     {
-        var stored = new byte[BytesFor((int)((offset + BlockBytes - 1) / BlockBytes))];
+        var stored = new byte[BytesAfter(offset)];
         var count = file.Read(offset, stored);
         var sums = stored[HeaderBytes..];
         return count == stored.Length && BinaryPrimitives.ReadUInt64LittleEndian(stored) == Magic

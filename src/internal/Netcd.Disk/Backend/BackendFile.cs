@@ -7,8 +7,8 @@ namespace Netcd.Disk.Backend;
 
 /// <summary>The <c>db</c> file in which etcd 3.4 stores its v3 data. netcd keeps it in a state that etcd can take over.</summary>
 /// <remarks>
-/// etcd 3.4 starts from a snapshot only if the backend's consistent index has reached it. So with each snapshot, netcd rewrites the
-/// file with that index and the membership. If the file has v3 keys, and so may be large, netcd only raises the index in place.
+/// etcd 3.4 starts from a snapshot only if the backend's consistent index has reached it. A member that keeps v3 data commits
+/// to it (<see cref="InPlace.BackendStore"/>). Any other rewrites it with each snapshot, or only raises the index if it has v3 keys.
 /// </remarks>
 internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILogger logger)
 {
@@ -21,6 +21,12 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public string FilePath => _path;
 
     public bool Exists => fileSystem.FileExists(_path);
+
+    public long Measure()
+    {
+        using var file = Exists ? fileSystem.Open(_path, FileOpenMode.Observe) : null;
+        return file?.Length ?? 0;
+    }
 
     /// <param name="hasLog">Whether the directory has a member's log. etcd creates the key bucket before its first entry.</param>
     public bool HasV3Keys(bool hasLog)
@@ -54,23 +60,15 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         || (reader.Find(BoltLayout.MetaBucket, BoltLayout.CompactionKey) is { Bytes: >= sizeof(ulong) } compaction
             && ReadUInt64(file, compaction.Offset) > 1);
 
-    /// <summary>Returns whether the file was copied from a running or crashed netcd, and then modified by another program.</summary>
+    /// <summary>Returns whether the file was copied from a running or crashed netcd 0.1.0, and then modified by another program.</summary>
     public bool IsLaggingCopy()
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
         var reader = new BoltReader(file);
-        return !reader.IsUnmodified && !(CurrentFlag.Read(file, reader) ?? FindMarkerOffset(reader) is null);
+        return !reader.IsFromNetcd && !(CurrentFlag.Read(file, reader) ?? FindMarkerOffset(reader) is null);
     }
 
-    /// <summary>Records whether the file contains every v3 write in the log. Durable on return.</summary>
-    public void SetCurrent(bool isCurrent)
-    {
-        using var scope = _gate.EnterScope();
-        using var file = fileSystem.Open(_path, FileOpenMode.Edit);
-        CurrentFlag.Write(file, isCurrent);
-    }
-
-    /// <summary>Lowers the consistent index of a file without v3 data.</summary>
+    /// <summary>Sets the consistent index of a file without v3 keys.</summary>
     public void Rewind(ulong index)
     {
         List<BackendBucket> buckets;
@@ -104,7 +102,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public bool IsModified()
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
-        return !new BoltReader(file).IsUnmodified;
+        return !new BoltReader(file).IsFromNetcd;
     }
 
     /// <summary>Returns whether the file has users that an etcd wrote, and that no netcd has rewritten since.</summary>
@@ -112,7 +110,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     {
         using var file = fileSystem.Open(_path, FileOpenMode.Read);
         var reader = new BoltReader(file);
-        return !reader.IsUnmodified && UsersMarker.HasAuthState(file, reader);
+        return !reader.IsFromNetcd && UsersMarker.HasAuthState(file, reader);
     }
 
     /// <summary>Reads the consistent index. Returns 0 if the file is missing, or etcd has not written the index yet.</summary>
@@ -153,7 +151,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     {
         if (!Exists)
         {
-            Replace(BackendBuilder.Build([CurrentFlag.Cleared], consistentIndex: 0));
+            Replace(BackendBuilder.Build([], consistentIndex: 0));
             DiskLog.WroteBackend(logger, _path);
             return;
         }
@@ -175,7 +173,7 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
             buckets = reader.ReadBuckets();
         }
 
-        Replace(BackendBuilder.Build([.. buckets, CurrentFlag.Cleared], consistentIndex: 0));
+        Replace(BackendBuilder.Build(buckets, consistentIndex: 0));
         DiskLog.WroteBackend(logger, _path);
     }
 
@@ -186,6 +184,14 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         var received = PathOfReceived(snapshotIndex);
         if (fileSystem.FileExists(received))
         {
+            if (OperatingSystem.IsWindows() && Exists)
+            {
+                // Without POSIX semantics, an open file can be renamed but not replaced. After a crash, the next start goes on here.
+                var aside = Path.Combine(directory, $"{SnapshotWriter.TemporaryPrefix}-replaced-{snapshotIndex}");
+                fileSystem.Rename(_path, aside);
+                SnapshotWriter.Discard(fileSystem, aside);
+            }
+
             fileSystem.Rename(received, _path);
             fileSystem.SyncDirectory(directory);
         }
@@ -234,6 +240,11 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     public void RaiseConsistentIndex(ulong index)
     {
         using var scope = _gate.EnterScope();
+        if (ReadConsistentIndex() < index && !HasV3Keys(hasLog: false))
+        {
+            Rewind(index); // Its root may have a checksum.
+        }
+
         Raise(index);
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
@@ -15,17 +14,17 @@ public sealed class BoltFile
     {
         var reader = new BoltReader(file);
         BackendChecksums.Verify(file, reader);
-        (Bytes, IsUnmodified, IsCurrent) = (reader.EndOffset, reader.IsUnmodified, CurrentFlag.Read(file, reader));
+        (Bytes, IsFromNetcd, IsCurrent) = (reader.EndOffset, reader.IsFromNetcd, CurrentFlag.Read(file, reader));
         Buckets = [.. reader.Buckets.Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit)))];
     }
 
     /// <summary>The size of all pages, used or free.</summary>
     public long Bytes { get; }
 
-    /// <summary>Whether netcd wrote the file and no other program has written to it since. Then it has no free pages.</summary>
-    public bool IsUnmodified { get; }
+    /// <summary>Whether netcd was the last to write to the file.</summary>
+    public bool IsFromNetcd { get; }
 
-    /// <summary>Whether it has every v3 write of its member; null unless netcd has recorded that.</summary>
+    /// <summary>False if netcd 0.1.0 has recorded that its log may have many more v3 writes.</summary>
     public bool? IsCurrent { get; }
 
     /// <summary>All buckets in order, exactly as stored.</summary>
@@ -58,12 +57,8 @@ public sealed class BoltFile
             output.Flush();
 
             // Raise the transaction ID, or netcd would take the file for its own, and not enforce the users in it.
-            Span<byte> meta = stackalloc byte[BoltLayout.MetaBytes];
-            var checksummed = meta[..BoltLayout.MetaChecksummedBytes];
-            file.Read(BoltLayout.PageHeaderBytes, meta);
-            BinaryPrimitives.WriteUInt64LittleEndian(checksummed[^sizeof(ulong)..], BackendBuilder.LastTransactionId + 1);
-            BinaryPrimitives.WriteUInt64LittleEndian(meta[checksummed.Length..], BoltLayout.Checksum(checksummed));
-            file.Write(BoltLayout.PageHeaderBytes, meta);
+            var meta = new BoltReader(file).Meta with { Transaction = BackendBuilder.LastTransactionId + 1 };
+            file.Write(meta.Offset, meta.Encode());
             file.Sync();
             fileSystem.Rename(temporary, path);
             fileSystem.SyncDirectory(directory);

@@ -1,15 +1,15 @@
 using System.Buffers.Binary;
+using System.Text;
 
 namespace Netcd.Disk.Backend;
 
 /// <summary>The constants of the bbolt file format. All integers are little-endian.</summary>
 internal static class BoltLayout
 {
-    public const uint Magic = 0xED0CDAED;
-    public const uint Version = 2;
-
-    /// <summary>The page size of the files that netcd writes. Other files may have larger pages.</summary>
+    /// <summary>The page size of the files that netcd creates. Other files may have larger pages.</summary>
     public const int PageBytes = 4096;
+    public const int PageBytesMin = 512;
+    public const int PageBytesMax = 64 * 1024;
 
     /// <summary>Two meta pages and one freelist page.</summary>
     public const int HeaderPages = 3;
@@ -17,8 +17,6 @@ internal static class BoltLayout
     public const int PageHeaderBytes = 16;
     public const int ElementBytes = 16;
     public const int BucketHeaderBytes = 16;
-    public const int MetaChecksummedBytes = 56;
-    public const int MetaBytes = MetaChecksummedBytes + sizeof(ulong);
 
     public const ushort BranchFlag = 0x01;
     public const ushort LeafFlag = 0x02;
@@ -30,6 +28,7 @@ internal static class BoltLayout
     public const string KeyBucket = "key";
     public const string ConsistentIndexKey = "consistent_index";
     public const string CompactionKey = "scheduledCompactRev";
+    public const string FinishedCompactionKey = "finishedCompactRev";
     public const string StorageVersionKey = "storageVersion";
 
     /// <summary>
@@ -45,6 +44,11 @@ internal static class BoltLayout
 
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
+
+    /// <summary>Returns the offset of an element in its node.</summary>
+    public static int StartOf(int element) => PageHeaderBytes + (element * ElementBytes);
+
+    public static bool IsKey(ReadOnlySpan<byte> key, string name) => Ascii.Equals(key, name);
 
     public static void WritePageHeader(Span<byte> target, ulong page, ushort flags, int count, int overflow)
     {

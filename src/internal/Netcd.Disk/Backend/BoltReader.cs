@@ -9,13 +9,7 @@ internal sealed class BoltReader
 {
     public const int DepthMax = 64;
 
-    private const int PageBytesMin = 512;
-    private const int PageBytesMax = 64 * 1024;
-
     private readonly IFile _file;
-    private readonly int _pageBytes;
-    private readonly ulong _rootPage;
-    private readonly ulong _pages;
 
     /// <summary>Throws <see cref="DataDirectoryException"/> if the file is not a bbolt file.</summary>
     public BoltReader(IFile file)
@@ -23,29 +17,35 @@ internal sealed class BoltReader
         _file = file;
         var first = ReadMeta(offset: 0);
         var second = first is null ? FindSecondMeta() : ReadMeta(first.PageBytes);
-        var current = (first, second) switch
+        Meta = (first, second) switch
         {
             ({ } left, { } right) => left.Transaction > right.Transaction ? left : right,
             _ => first ?? second ?? throw Malformed("neither of its two meta pages is whole"),
         };
-        (_pageBytes, _rootPage, _pages) = (current.PageBytes, current.RootPage, current.Pages);
-        Transaction = current.Transaction;
     }
 
-    /// <summary>The ID of the commit that this reader sees.</summary>
-    public ulong Transaction { get; }
+    /// <summary>The commit that this reader sees.</summary>
+    public BoltMeta Meta { get; }
 
-    public int PageBytes => _pageBytes;
+    public ulong Transaction => Meta.Transaction;
+
+    public int PageBytes => Meta.PageBytes;
+
+    /// <summary>The offset of the tree of buckets.</summary>
+    public long RootOffset => Offset(Meta.RootPage);
 
     /// <summary>The end of the last page. etcd preallocates more space after it.</summary>
-    public long EndOffset => Offset(_pages);
+    public long EndOffset => Offset(Meta.Pages);
 
-    /// <summary>Whether netcd wrote the file and no other program has written to it since.</summary>
+    /// <summary>Whether netcd wrote the file as a whole, and nothing has committed to it since.</summary>
     public bool IsUnmodified => Transaction <= BackendBuilder.LastTransactionId;
+
+    /// <summary>Whether netcd was the last to write to the file.</summary>
+    public bool IsFromNetcd => IsUnmodified || Meta.IsSigned;
 
     /// <summary>The names of all buckets, in order.</summary>
     public IReadOnlyList<string> Buckets =>
-        [.. LeafElements(Offset(_rootPage), []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
+        [.. LeafElements(RootOffset, []).Select(static bucket => Encoding.ASCII.GetString(bucket.Key))];
 
     /// <summary>Streams all key-value pairs of a bucket of any size, in order. Does nothing if the bucket does not exist.</summary>
     public void ReadPairs(string bucket, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
@@ -74,7 +74,7 @@ internal sealed class BoltReader
     }
 
     public long Offset(ulong page) => page <= int.MaxValue
-        ? (long)page * _pageBytes
+        ? (long)page * PageBytes
         : throw Malformed($"it refers to page {page}");
 
     public DataDirectoryException Malformed(string problem) => new(_file.Path, $"is not a whole etcd 3 backend: {problem}",
@@ -96,7 +96,7 @@ internal sealed class BoltReader
     /// <summary>Returns whether the bucket has any key, or null if it does not exist.</summary>
     public bool? HasKeys(string bucket)
     {
-        if (FindElement(Offset(_rootPage), Encoding.ASCII.GetBytes(bucket), DepthMax) is not { } element)
+        if (FindElement(RootOffset, Encoding.ASCII.GetBytes(bucket), DepthMax) is not { } element)
         {
             return null;
         }
@@ -112,7 +112,7 @@ internal sealed class BoltReader
     /// <summary>Returns the offset of a bucket's root node, which has its own page or is inline after the bucket header.</summary>
     public long? FindBucket(string bucket)
     {
-        var element = FindElement(Offset(_rootPage), Encoding.ASCII.GetBytes(bucket), DepthMax);
+        var element = FindElement(RootOffset, Encoding.ASCII.GetBytes(bucket), DepthMax);
         return element is null ? null : RootOf(element);
     }
 
@@ -121,7 +121,7 @@ internal sealed class BoltReader
     {
         var seen = new HashSet<long>();
         var buckets = new List<BackendBucket>();
-        foreach (var bucket in LeafElements(Offset(_rootPage), seen))
+        foreach (var bucket in LeafElements(RootOffset, seen))
         {
             var pairs = LeafElements(RootOf(bucket), seen)
                 .Select(element => (element.Key, ReadBytes(element.ValueOffset, element.ValueBytes)));
@@ -198,7 +198,7 @@ internal sealed class BoltReader
         var bytes = ReadBytes(offset, BoltLayout.ElementBytes).AsSpan();
         var position = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(isLeaf ? 4 : 0)..]);
         var keyBytes = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(isLeaf ? 8 : 4)..]);
-        if (keyBytes > PageBytesMax)
+        if (keyBytes > BoltLayout.PageBytesMax)
         {
             throw Malformed($"a key of {keyBytes} bytes at byte {offset}");
         }
@@ -212,9 +212,9 @@ internal sealed class BoltReader
     }
 
     /// <summary>Tries each page size, as bbolt does. It is that of the machine that created the file, and only a meta page tells.</summary>
-    private Meta? FindSecondMeta()
+    private BoltMeta? FindSecondMeta()
     {
-        for (var pageBytes = PageBytesMin; pageBytes <= PageBytesMax; pageBytes *= 2)
+        for (var pageBytes = BoltLayout.PageBytesMin; pageBytes <= BoltLayout.PageBytesMax; pageBytes *= 2)
         {
             if (ReadMeta(pageBytes) is { } meta && meta.PageBytes == pageBytes)
             {
@@ -225,27 +225,10 @@ internal sealed class BoltReader
         return null;
     }
 
-    private Meta? ReadMeta(long offset)
+    private BoltMeta? ReadMeta(long offset)
     {
-        var bytes = new byte[BoltLayout.MetaBytes];
-        var count = _file.Read(offset + BoltLayout.PageHeaderBytes, bytes);
-        var isValid = count == bytes.Length &&
-            BinaryPrimitives.ReadUInt32LittleEndian(bytes) == BoltLayout.Magic &&
-            BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) is >= PageBytesMin and <= PageBytesMax &&
-            BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(BoltLayout.MetaChecksummedBytes)) ==
-                BoltLayout.Checksum(bytes.AsSpan(0, BoltLayout.MetaChecksummedBytes));
-        if (isValid && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(4)) is not BoltLayout.Version and var version)
-        {
-            throw new UnknownFormatException(_file.Path, $"it is a bbolt file of version {version}");
-        }
-
-        return !isValid
-            ? null
-            : new Meta(
-                (int)BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(16)),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(40)),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(48)));
+        Span<byte> page = stackalloc byte[BoltMeta.Bytes];
+        return _file.Read(offset, page) == page.Length ? BoltMeta.Read(page, _file.Path) : null;
     }
 
     private byte[] ReadBytes(long offset, int count)
@@ -258,8 +241,6 @@ internal sealed class BoltReader
         var bytes = new byte[count];
         return _file.Read(offset, bytes) == count ? bytes : throw Malformed($"it ends before byte {offset + count}");
     }
-
-    private sealed record Meta(int PageBytes, ulong RootPage, ulong Pages, ulong Transaction);
 
     private sealed record Node(bool IsLeaf, List<Element> Elements);
 

@@ -1,12 +1,10 @@
-using System.Buffers.Binary;
 using System.Text;
 using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
 
 /// <summary>
-/// The key in a <c>db</c> that records whether the file contains all of its member's v3 writes. All zeros means that the log may have
-/// more.
+/// The key in which netcd 0.1.0 recorded whether its <c>db</c> had all v3 writes. All zeros means that the log may have had many more.
 /// </summary>
 internal static class CurrentFlag
 {
@@ -15,50 +13,21 @@ internal static class CurrentFlag
     private const string Name = "netcd_current";
 
     /// <summary>
-    /// Two words, so that the value contains an aligned word wherever bbolt puts it. An aligned word cannot span two sectors.
+    /// The value in every new file, without which 0.1.0 would warn. 0.1.0 clears it in place. It is the CRC-32C polynomial, so that leaves
+    /// all checksums valid.
     /// </summary>
-    private const int ValueBytes = 2 * sizeof(ulong);
+    public static ReadOnlySpan<byte> Set => [0xF1, 0x76, 0xEC, 0x05, 0x01, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
-    /// <summary>The CRC-32C polynomial. XORing it into a file at any offset leaves the <see cref="BackendChecksums"/> valid.</summary>
-    private const ulong SetWord = 0x1_05EC_76F1;
-
-    /// <summary>A <c>meta</c> bucket with only the cleared flag.</summary>
-    public static BackendBucket Cleared => new(BoltLayout.MetaBucket, [(Key, ValueOf(isCurrent: false))]);
-
-    /// <summary>The value for a new file.</summary>
-    public static byte[] ValueOf(bool isCurrent) => ValueOf(isCurrent, wordOffset: 0);
-
-    /// <summary>Reads the flag. Returns null if there is none, because etcd or an older netcd wrote the file.</summary>
+    /// <summary>Reads the flag. Returns null if there is none.</summary>
     public static bool? Read(IFile file, BoltReader reader)
     {
-        if (Find(reader) is not { } offset)
+        if (reader.Find(BoltLayout.MetaBucket, Name) is not { } found || found.Bytes != Set.Length)
         {
             return null;
         }
 
-        Span<byte> value = stackalloc byte[ValueBytes];
-        file.Read(offset, value);
+        Span<byte> value = stackalloc byte[Set.Length];
+        file.Read(found.Offset, value);
         return value.ContainsAnyExcept((byte)0);
     }
-
-    /// <summary>Changes the flag in place, atomically and durably. Does nothing to a file without one.</summary>
-    public static void Write(IFile file, bool isCurrent)
-    {
-        var reader = new BoltReader(file);
-        if (Find(reader) is { } offset && Read(file, reader) != isCurrent)
-        {
-            file.Write(offset, ValueOf(isCurrent, wordOffset: (int)(-offset & (sizeof(ulong) - 1))));
-            file.Sync();
-        }
-    }
-
-    private static byte[] ValueOf(bool isCurrent, int wordOffset)
-    {
-        var value = new byte[ValueBytes];
-        BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(wordOffset), isCurrent ? SetWord : 0);
-        return value;
-    }
-
-    private static long? Find(BoltReader reader) =>
-        reader.Find(BoltLayout.MetaBucket, Name) is { Bytes: ValueBytes } value ? value.Offset : null;
 }

@@ -3,9 +3,9 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The bucket <c>key</c> as of one commit, in a file that a running etcd goes on writing to.</summary>
+/// <summary>The bucket <c>key</c> as of one commit, in a file that a running member goes on writing to.</summary>
 /// <remarks>
-/// A large bucket cannot be read between two commits. But etcd only appends revisions, and only a compaction removes them. So until the
+/// A large bucket cannot be read between two commits. But a member only appends revisions, and only a compaction removes them. So until the
 /// next compaction, every later commit has the same pairs up to this one's last, and each slice of them may come from another commit.
 /// </remarks>
 /// <param name="file">The file.</param>
@@ -20,7 +20,7 @@ internal sealed class FrozenKeyBucket(IFile file, BoltReader commit)
 
     public bool IsEmpty => _last is null;
 
-    /// <exception cref="BackendChangedException">etcd has compacted the bucket, or commits too often.</exception>
+    /// <exception cref="BackendChangedException">The member has compacted the bucket, or commits too often.</exception>
     public void Read(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         var (live, data, lengths) = (new LiveBoltFile(file), new ArrayBufferWriter<byte>(), new List<(int Key, int Value)>());

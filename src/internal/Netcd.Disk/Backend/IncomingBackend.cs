@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Disk.Snapshots;
 
@@ -15,6 +16,7 @@ public sealed class IncomingBackend : IDisposable
     private readonly IFile _file;
     private readonly FileBufferWriter _data;
     private bool _isAdopted;
+    private bool _isHandedOver;
 
     internal IncomingBackend(IFileSystem fileSystem, string path)
     {
@@ -25,6 +27,9 @@ public sealed class IncomingBackend : IDisposable
 
     /// <summary>Receives the file's content.</summary>
     public IBufferWriter<byte> Data => _data;
+
+    /// <summary>The file, after <see cref="Finish"/>. The directory that adopts it closes it.</summary>
+    public BackendStore Store { get => field ?? throw new InvalidOperationException("The file is not finished."); private set; }
 
     /// <summary>Syncs the file once it is fully received, and reads its v3 data.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
@@ -40,34 +45,17 @@ public sealed class IncomingBackend : IDisposable
             visit(BoltLayout.MetaBucket, UsersMarker.Key, []);
         }
 
-        BackendCheckpoint.Read(_file, buckets, visit);
+        Store = new BackendStore(_file, buckets, visit);
         return BackendFile.ReadConsistentIndex(_file);
-    }
-
-    /// <summary>
-    /// Rewrites v3 data sent by an etcd as a netcd checkpoint. Otherwise the member would reject it at its next start. Call it after
-    /// <see cref="Finish"/> has succeeded.
-    /// </summary>
-    /// <param name="cluster">The membership as of the snapshot.</param>
-    public void ConvertToCheckpoint(BackendMembership cluster)
-    {
-        var reader = new BoltReader(_file);
-        var hasUsers = HasUsersOfEtcd(reader);
-
-        // Adopting the file reads both, and must not fail.
-        if ((!BackendFile.HasV3Data(_file, reader) && !hasUsers) || BackendFile.IsCheckpoint(_file, reader))
-        {
-            return;
-        }
-
-        using var stored = StoredV3Data.Read(_fileSystem.Open(_path, FileOpenMode.Read));
-        BucketSource[] buckets = [.. stored.Buckets.Select(bucket => BackendCheckpoint.WithUsersMarker(bucket, hasUsers))];
-        BackendCheckpoint.Write(_fileSystem, _path, BackendCheckpoint.BucketsOf(stored.Index, cluster, buckets), stored.Index);
     }
 
     public void Dispose()
     {
-        _file.Dispose();
+        if (!_isHandedOver)
+        {
+            _file.Dispose();
+        }
+
         if (!_isAdopted)
         {
             SnapshotWriter.Discard(_fileSystem, _path);
@@ -82,6 +70,13 @@ public sealed class IncomingBackend : IDisposable
             _fileSystem.Rename(_path, path);
             _isAdopted = true;
         }
+    }
+
+    /// <summary>Returns the open file under its final name, for the caller to close.</summary>
+    internal BackendStore HandOver(string path)
+    {
+        (Store.Path, _isHandedOver) = (path, true);
+        return Store;
     }
 
     /// <summary>An etcd leader enforces the users that it sends, so this member must too.</summary>

@@ -3,7 +3,7 @@ using Netcd.Disk.Files;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>Reads a bbolt file that a running etcd may be writing to, without its lock.</summary>
+/// <summary>Reads a bbolt file that a running member may be writing to, without its lock.</summary>
 /// <remarks>
 /// bbolt reuses the pages of a tree only after a later commit. So a read is valid if no commit happened during it, as with a seqlock.
 /// Each method throws <see cref="DataDirectoryException"/> for a corrupt file, and <see cref="TimeoutException"/> if no read fits between
@@ -23,7 +23,7 @@ public sealed class LiveBoltFile(IFile file)
 
     /// <summary>
     /// Counts the pairs of a bucket of any size, and the bytes of their keys and values. Only the branches are read between two commits,
-    /// so the result is off by the leaves that etcd rewrites meanwhile.
+    /// so the result is off by the leaves that it rewrites meanwhile.
     /// </summary>
     public (long Pairs, long Bytes) Measure(string bucket)
     {

@@ -4,7 +4,7 @@ using Netcd.Disk.Segments;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The <c>db</c> that is sent after a snapshot to members of the 3.4 dialect, and replaces their own.</summary>
+/// <summary>The <c>db</c> that follows a snapshot to a member of the 3.4 dialect, and that <c>snapshot save</c> receives.</summary>
 public static class SnapshotBackend
 {
     private static readonly byte[] ConsistentIndex = Encoding.ASCII.GetBytes(BoltLayout.ConsistentIndexKey);
@@ -20,10 +20,12 @@ public static class SnapshotBackend
         ulong snapshotIndex, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, IBufferWriter<byte> output) =>
         BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(snapshotIndex, cluster, revisions), snapshotIndex, output);
 
-    /// <summary>Writes the file for <c>etcdctl snapshot save</c>, which has every write up to <paramref name="index"/>.</summary>
-    public static void WriteBackup(
-        ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, IBufferWriter<byte> output) =>
-        BackendCheckpoint.Write(BackendCheckpoint.BucketsOf(index, cluster, revisions, isCurrent: true), index, output);
+    /// <summary>Returns the size of what <see cref="Write"/> writes.</summary>
+    public static long Measure(BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
+    {
+        var pageBytes = BackendBuilder.Measure(BackendCheckpoint.BucketsOf(index: 0, cluster, revisions));
+        return pageBytes + BackendChecksums.BytesAfter(pageBytes);
+    }
 
     /// <summary>
     /// Computes etcd's hash of all keys and values in such a file, except the consistent index, which differs between members.

@@ -4,8 +4,8 @@ using Netcd.Disk.Files;
 namespace Netcd.Disk.Backend;
 
 /// <summary>
-/// The v3 data in a <c>db</c> at one point in time, opened by a reader other than its member. The member may keep running: netcd replaces
-/// the file, which leaves this handle valid, and etcd's changes are skipped (<see cref="FrozenKeyBucket"/>).
+/// The v3 data in a <c>db</c> at one point in time, opened by a reader other than its member. The member may keep running: its later
+/// commits are skipped (<see cref="FrozenKeyBucket"/>).
 /// </summary>
 public sealed class StoredV3Data : IDisposable
 {
@@ -30,14 +30,13 @@ public sealed class StoredV3Data : IDisposable
 
     /// <summary>Opens a file of netcd or of etcd.</summary>
     /// <exception cref="DataDirectoryException">The file is corrupt.</exception>
-    /// <exception cref="BackendChangedException">A running etcd commits too often.</exception>
+    /// <exception cref="BackendChangedException">A running member commits too often.</exception>
     public static StoredV3Data Open(IFileSystem fileSystem, string path)
     {
         var file = fileSystem.Open(path, FileOpenMode.Observe);
         try
         {
-            var reader = new BoltReader(file);
-            return reader.IsUnmodified ? ReadNetcds(file, reader) : new LiveBoltFile(file).ReadOneCommit(commit => ReadEtcds(file, commit));
+            return new LiveBoltFile(file).ReadOneCommit(commit => Read(file, commit));
         }
         catch
         {
@@ -46,31 +45,23 @@ public sealed class StoredV3Data : IDisposable
         }
     }
 
-    /// <summary>Opens all data in a file that nothing writes to, whichever program wrote it.</summary>
-    internal static StoredV3Data Read(IFile file) => new(file, BackendFile.ReadConsistentIndex(file), BucketsOf(new BoltReader(file)));
-
     /// <summary>Sets the <see cref="UsersMarker"/> if an etcd wrote users, so that a netcd on a copy enforces them too.</summary>
     internal void EnforceUsersOfEtcd() =>
         Buckets = HasUsersOfEtcd ? [.. Buckets.Select(static bucket => BackendCheckpoint.WithUsersMarker(bucket, isSet: true))] : Buckets;
 
-    private static StoredV3Data ReadNetcds(IFile file, BoltReader reader)
+    /// <summary>Copies the small buckets now, because a member overwrites their pairs.</summary>
+    private static StoredV3Data Read(IFile file, BoltReader commit)
     {
-        BackendChecksums.Verify(file, reader);
-        var hasData = BackendFile.HasV3Data(file, reader) || BoltLayout.UsersAndRoles.Any(bucket => reader.HasKeys(bucket) == true);
-        return new StoredV3Data(file, IndexOf(file, reader), hasData ? BucketsOf(reader) : [])
-        {
-            HasKeys = reader.HasKeys(BoltLayout.KeyBucket) == true,
-        };
-    }
-
-    /// <summary>Copies the small buckets now, because etcd overwrites their pairs.</summary>
-    private static StoredV3Data ReadEtcds(IFile file, BoltReader commit)
-    {
+        BackendChecksums.Verify(file, commit);
         var (keys, hasUsers) = (new FrozenKeyBucket(file, commit), UsersMarker.HasAuthState(file, commit));
         var hasData = !keys.IsEmpty || hasUsers || BackendFile.HasV3Data(file, commit);
         var names = hasData ? commit.Buckets.Except(BackendMembership.Buckets) : [];
         BucketSource[] buckets = [.. names.Select(name => name == BoltLayout.KeyBucket ? new BucketSource(name, keys.Read) : Copy(name))];
-        return new StoredV3Data(file, IndexOf(file, commit), buckets) { HasKeys = !keys.IsEmpty, HasUsersOfEtcd = hasUsers };
+        return new StoredV3Data(file, IndexOf(file, commit), buckets)
+        {
+            HasKeys = !keys.IsEmpty,
+            HasUsersOfEtcd = hasUsers && !commit.IsFromNetcd,
+        };
 
         BucketSource Copy(string name)
         {
@@ -79,12 +70,6 @@ public sealed class StoredV3Data : IDisposable
             return BucketSource.Of(new BackendBucket(name, pairs));
         }
     }
-
-    private static BucketSource[] BucketsOf(BoltReader reader) =>
-    [
-        .. reader.Buckets.Except(BackendMembership.Buckets)
-            .Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit))),
-    ];
 
     private static ulong IndexOf(IFile file, BoltReader reader)
     {

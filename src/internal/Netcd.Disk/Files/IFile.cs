@@ -12,6 +12,9 @@ public interface IFile : IDisposable
     /// <summary>Reads until the buffer is full or the file ends, and returns the number of bytes read.</summary>
     int Read(long offset, Span<byte> buffer);
 
+    /// <summary>Fills the buffer if that needs no wait for the disk. Otherwise returns false, and <see cref="Read"/> must do it.</summary>
+    bool TryReadCached(long offset, Span<byte> buffer) => Read(offset, buffer) == buffer.Length;
+
     /// <summary>Writes all data in one system call, extending the file as needed.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);
 

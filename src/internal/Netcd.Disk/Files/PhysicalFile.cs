@@ -36,6 +36,8 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
         }
     }
 
+    public bool TryReadCached(long offset, Span<byte> buffer) => SystemFiles.Current.TryReadCached(_handle, offset, buffer);
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         try

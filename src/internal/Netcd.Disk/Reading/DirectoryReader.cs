@@ -151,14 +151,21 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
     }
 
-    /// <summary>Reads buckets of the backend, if there is one.</summary>
+    /// <summary>Reads small buckets of the backend, if there is one.</summary>
     /// <returns>Whether netcd enforces the users in it.</returns>
     /// <exception cref="DataDirectoryException">The backend is truncated or corrupt.</exception>
     public bool ReadBuckets(IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
-        ReadBackend((file, reader) =>
+        ReadBackend(file =>
         {
-            BackendCheckpoint.Read(file, buckets, visit);
-            return UsersMarker.IsSet(reader);
+            var pairs = new List<(string Bucket, byte[] Key, byte[] Value)>();
+            var isSet = new LiveBoltFile(file).ReadOneCommit(commit =>
+            {
+                pairs.Clear();
+                BackendCheckpoint.Read(file, buckets, (bucket, key, value) => pairs.Add((bucket, key.ToArray(), value.ToArray())));
+                return UsersMarker.IsSet(commit);
+            });
+            pairs.ForEach(pair => visit(pair.Bucket, pair.Key, pair.Value));
+            return isSet;
         });
 
     private void RequireKnownVersion()
@@ -174,7 +181,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
     }
 
     /// <summary>Runs a function on the backend. Returns the default value if there is no backend.</summary>
-    private T? ReadBackend<T>(Func<IFile, BoltReader, T> read)
+    private T? ReadBackend<T>(Func<IFile, T> read)
     {
         if (!fileSystem.FileExists(Backend))
         {
@@ -182,7 +189,7 @@ public sealed class DirectoryReader(IFileSystem fileSystem, DataDirectoryOptions
         }
 
         using var file = fileSystem.Open(Backend, FileOpenMode.Observe);
-        return read(file, new BoltReader(file));
+        return read(file);
     }
 
     private StoredMember ReadOnce()

@@ -9,7 +9,7 @@ namespace Netcd.Mvcc.Compaction;
 /// </summary>
 internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpochs reads)
 {
-    // These keep a step to a fraction of a millisecond: scanning a record takes 0.1 µs, and moving it 1 or 2 µs.
+    // These keep a step to about a millisecond: scanning a record takes 0.1 µs, and moving it 1 or 2 µs.
     private const int RecordsPerStepMax = 2_000;
     private const int MovesPerStepMax = 250;
 
@@ -28,7 +28,7 @@ internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpoch
         _position = 0;
     }
 
-    /// <returns>Whether to call again at once. False when the sweep is done or must wait for readers to finish.</returns>
+    /// <returns>Whether to call again at once. False when the sweep is done or must wait for readers or for the file.</returns>
     public bool Step()
     {
         if (!HasWork)
@@ -40,6 +40,11 @@ internal sealed class CompactionSweep(RecordLog log, KeyIndex index, ReaderEpoch
         while (_retired.TryPeek(out var oldest) && reads.HasDrained(oldest.Turns))
         {
             log.Remove(_retired.Dequeue().Block);
+        }
+
+        if (log.Values.File is not null && log.Values.Recent.SavedRevision < _compacted)
+        {
+            return false; // The file must get every record: without its tombstone, a deleted key would be back after a crash.
         }
 
         // A reader that started before the compaction may still read compacted records.

@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.History;
 
@@ -7,13 +8,24 @@ namespace Netcd.Mvcc.History;
 public sealed class CompactionHash
 {
     private readonly Lazy<uint?> _hash;
+    private volatile bool _isComputed;
 
-    internal CompactionHash(BlockList blocks, long revision, long previous)
+    internal CompactionHash(BlockList blocks, long revision, long previous, ValueHold values)
     {
         (Revision, Previous) = (revision, previous);
-
-        // If no key is left, etcd releases disagree on whether the survivors of the previous compaction count.
-        _hash = new(() => previous <= 0 || HasKeys(blocks, revision) ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true) : null);
+        _hash = new(() =>
+        {
+            try
+            {
+                // If no key is left, etcd releases disagree on whether the survivors of the previous compaction count.
+                return previous <= 0 || HasKeys(blocks, revision) ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true) : null;
+            }
+            finally
+            {
+                values.Dispose();
+                _isComputed = true;
+            }
+        });
     }
 
     /// <summary>The revision of the compaction.</summary>
@@ -22,7 +34,7 @@ public sealed class CompactionHash
     /// <summary>The revision of the compaction before it, or -1.</summary>
     public long Previous { get; }
 
-    public bool IsComputed => _hash.IsValueCreated;
+    public bool IsComputed => _isComputed;
 
     /// <summary>Returns the hash, or null if it is not comparable. The first call scans all records.</summary>
     public uint? Compute() => _hash.Value;

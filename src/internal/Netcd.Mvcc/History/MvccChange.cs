@@ -7,7 +7,10 @@ namespace Netcd.Mvcc.History;
 /// <param name="Previous">The key at the previous revision, if it was requested, existed and is not compacted.</param>
 public readonly record struct MvccChange(KeyRecord Record, KeyRecord? Previous)
 {
-    internal int StoredBytes => Record.Stored.Length + (Previous?.Stored.Length ?? 0);
+    internal int StoredBytes => Record.StoredBytes + (Previous?.StoredBytes ?? 0);
+
+    /// <summary>Whether sending the change needs a hold on the values.</summary>
+    internal bool IsExternal => Record.IsExternal || Previous is { IsExternal: true };
 
     /// <summary>Copies a change that may wait for a slow client, since the stored record would keep its whole block alive.</summary>
     internal MvccChange Copy() => new(Record.Copy(), Previous?.Copy());

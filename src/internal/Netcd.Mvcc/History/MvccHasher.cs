@@ -10,6 +10,7 @@ namespace Netcd.Mvcc.History;
 internal struct MvccHasher
 {
     private uint _crc;
+    private byte[] _stored = [];
 
     public MvccHasher()
     {
@@ -40,7 +41,13 @@ internal struct MvccHasher
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         Add(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)]);
-        Add(record.Stored);
+        if (_stored.Length < record.StoredBytes)
+        {
+            _stored = new byte[Math.Max(record.StoredBytes, 2 * _stored.Length)];
+        }
+
+        record.TryCopyTo(_stored.AsSpan(0, record.StoredBytes), mayBlock: true);
+        Add(_stored.AsSpan(0, record.StoredBytes));
     }
 
     private void Add(ReadOnlySpan<byte> data)

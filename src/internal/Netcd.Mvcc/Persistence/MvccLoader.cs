@@ -8,13 +8,14 @@ namespace Netcd.Mvcc.Persistence;
 /// Builds a store from the buckets of a database in etcd's format, written by netcd or etcd. Leases must come before keys, and keys in
 /// bucket order.
 /// </summary>
-public sealed class MvccLoader
+/// <param name="keepsValues">Whether values stay in memory. If not, the store needs its file before it reads one.</param>
+public sealed class MvccLoader(bool keepsValues = true)
 {
     /// <summary>The buckets in the order in which they must be added.</summary>
     public static readonly IReadOnlyList<string> Buckets =
         [MvccBuckets.Meta, MvccBuckets.Alarms, MvccBuckets.Leases, MvccBuckets.Keys, .. AuthBuckets.Names];
 
-    private readonly MvccState _data = new();
+    private readonly MvccState _data = new() { Log = { KeepsValues = keepsValues } };
     private Revision _last;
 
     /// <summary>Whether a key is the store's. It shares the <c>meta</c> bucket with others.</summary>
@@ -51,6 +52,7 @@ public sealed class MvccLoader
     public MvccStore Finish()
     {
         var compacted = _data.CompactedRevision;
+        _data.Log.KeepsValues = true;
         _data.CurrentRevision = Math.Max(Math.Max(_last.Main, compacted), _data.CurrentRevision);
         if (compacted >= 0)
         {
@@ -69,8 +71,13 @@ public sealed class MvccLoader
         }
 
         var fields = KeyValueFields.Read(value);
+        if (fields.Value.Length > KeyRecord.InlineValueBytesMax && fields.StoredBytes != value.Length)
+        {
+            throw new MvccFormatException($"revision {revision.Main}.{revision.Sub} is not encoded as etcd does");
+        }
+
         var position = _data.Index.Find(fields.Key);
-        var oldLease = position.IsFound ? _data.Log.At(_data.Index[position]).Fields.Lease : 0;
+        var oldLease = position.IsFound ? _data.Log.At(_data.Index[position]).Header.Lease : 0;
         _data.Write(position, revision, isTombstone, fields);
         _data.Leases.Move(fields.Key, oldLease, fields.Lease);
         _last = revision;

@@ -9,7 +9,7 @@ namespace Netcd.Mvcc.Persistence;
 /// <summary>
 /// A point-in-time snapshot of the store, read in the format of etcd's database. Immutable: any thread may read it, repeatedly.
 /// </summary>
-/// <remarks>It references the store's blocks, which delays freeing any that are compacted meanwhile.</remarks>
+/// <remarks>It references the store's blocks, which delays freeing them. Reading the keys needs a hold on their values.</remarks>
 public sealed class MvccSnapshot
 {
     private readonly BlockList _blocks;
@@ -18,11 +18,10 @@ public sealed class MvccSnapshot
     private readonly V3AuthState _auth;
     private readonly TokenTable _tokens;
 
-    internal MvccSnapshot(
-        BlockList blocks, long current, long compacted, Lease[] leases, IReadOnlyList<Alarm> alarms, V3AuthState auth, TokenTable tokens)
+    internal MvccSnapshot(MvccState data, Lease[] leases)
     {
-        (_blocks, CurrentRevision, CompactedRevision, _leases, _alarms) = (blocks, current, compacted, leases, alarms);
-        (_auth, _tokens) = (auth, tokens);
+        (_blocks, CurrentRevision, CompactedRevision) = (data.Log.Blocks, data.CurrentRevision, data.CompactedRevision);
+        (_leases, _alarms, _auth, _tokens) = (leases, data.Alarms.List(AlarmKind.None), data.Auth, data.Tokens);
     }
 
     public long CurrentRevision { get; }
@@ -38,7 +37,7 @@ public sealed class MvccSnapshot
         switch (bucket)
         {
             case MvccBuckets.Keys:
-                ReadKeys(visit);
+                ReadKeys(from: 0, CompactedRevision, withValues: true, visit);
                 break;
             case MvccBuckets.Leases:
                 ReadLeases(visit);
@@ -59,14 +58,30 @@ public sealed class MvccSnapshot
         }
     }
 
-    private void ReadKeys(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    /// <summary>Visits the keys as <see cref="Read"/> does, but reads no value: only their lengths are right.</summary>
+    public void MeasureKeys(Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+        ReadKeys(from: 0, CompactedRevision, withValues: false, visit);
+
+    /// <summary>Visits all records after a revision that the file has, also those that are compacted already.</summary>
+    public void ReadKeysAfter(long revision, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+        ReadKeys(revision + 1, compacted: 0, withValues: true, visit);
+
+    private void ReadKeys(long from, long compacted, bool withValues, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
-        foreach (var record in new RecordCursor(_blocks, from: 0, CurrentRevision))
+        byte[] buffer = [];
+        foreach (var record in new RecordCursor(_blocks, from, CurrentRevision))
         {
-            if (record.Survives(CompactedRevision))
+            if (record.Survives(compacted))
             {
-                visit(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)], record.Stored);
+                buffer = buffer.Length >= record.StoredBytes ? buffer : new byte[Math.Max(record.StoredBytes, 2 * buffer.Length)];
+                var stored = buffer.AsSpan(0, record.StoredBytes);
+                if (withValues)
+                {
+                    record.TryCopyTo(stored, mayBlock: true);
+                }
+
+                visit(key[..RevisionKey.Write(record.Revision, record.IsTombstone, key)], stored);
             }
         }
     }

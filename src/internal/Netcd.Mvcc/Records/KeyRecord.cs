@@ -1,43 +1,53 @@
 using System.Runtime.InteropServices;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Records;
 
-/// <summary>A reference to one stored version of a key. Its bytes stay valid as long as this value is held.</summary>
+/// <summary>A reference to one stored version of a key. A long value is elsewhere, and may need a <see cref="ValueHold"/>.</summary>
 /// <remarks>
-/// The header has five words: the address of the key's previous version, the main revision, the main revision of its next version (0
-/// for none), the sub revision with the length, and a jump pointer with its level.
+/// It starts with five words: the address of the key's previous version, the main revision, the main revision of its next version (0
+/// for none), the sub revision with the inline length, and a jump pointer with its level. The inline bytes are the encoded
+/// <c>mvccpb.KeyValue</c>. If they lack the value, one more word has the whole length and its position in the <see cref="ValueRing"/>.
 /// </remarks>
 public readonly struct KeyRecord
 {
-    internal const int HeaderWords = 5;
+    /// <summary>A value up to this length stays in its record.</summary>
+    internal const int InlineValueBytesMax = 64;
+
+    private const int LinkWords = 5;
     private const int WordBytes = sizeof(long);
+    private const int FileOverheadBytes = 33; // bbolt's element, and the revision as its key.
     private const long TombstoneFlag = long.MinValue;
+    private const long ExternalFlag = 1L << 62;
     private const int JumpLevelShift = 24; // An offset in a block needs 15 of the 32 low bits of an address.
     private const long JumpLevelMask = 0xffL << JumpLevelShift;
 
     private readonly long[] _words;
+    private readonly ValueReader _values;
     private readonly int _start;
 
-    internal KeyRecord(long[] words, int start)
-    {
-        _words = words;
-        _start = start;
-    }
+    internal KeyRecord(long[] words, int start, ValueReader values) => (_words, _start, _values) = (words, start, values);
 
     public Revision Revision => new(Main, (uint)_words[_start + 3]);
 
     /// <summary>Whether this record deletes the key.</summary>
     public bool IsTombstone => _words[_start + 3] < 0;
 
-    /// <summary>The encoded <c>mvccpb.KeyValue</c>, as in etcd's database and responses.</summary>
-    public ReadOnlySpan<byte> Stored =>
-        MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..StoredBytes];
+    public ReadOnlySpan<byte> Key => KeyValueFields.KeyOf(Inline);
 
-    public ReadOnlySpan<byte> Key => KeyValueFields.KeyOf(Stored);
+    /// <summary>All fields but the value.</summary>
+    public KeyValueFields Header => KeyValueFields.Read(Inline) with { Value = default };
 
-    public KeyValueFields Fields => KeyValueFields.Read(Stored);
+    /// <summary>The length of the encoded <c>mvccpb.KeyValue</c>, as in etcd's database and responses.</summary>
+    public int StoredBytes => IsExternal ? (int)(ValueWord >> 32) : InlineBytes;
+
+    /// <summary>The encoded <c>mvccpb.KeyValue</c>, with its value only if that is short.</summary>
+    public ReadOnlySpan<byte> Inline => MemoryMarshal.AsBytes(_words.AsSpan(_start + LinkWords))[..InlineBytes];
 
     internal long Main => _words[_start + 1];
+
+    /// <summary>Whether the value is not part of <see cref="Inline"/>.</summary>
+    internal bool IsExternal => (_words[_start + 3] & ExternalFlag) != 0;
 
     /// <summary>The address of the key's previous record, which may have been compacted.</summary>
     internal ref long Previous => ref _words[_start];
@@ -53,14 +63,40 @@ public readonly struct KeyRecord
     /// <summary>The main revision of the key's next record, or 0 while this is the newest.</summary>
     internal ref long ReplacedAt => ref _words[_start + 2];
 
-    /// <summary>The number of records that this one made stale: the value it replaced, and itself if it is a tombstone.</summary>
-    internal int StaleCount => Previous == 0 ? (IsTombstone ? 1 : 0) : IsTombstone ? 2 : Fields.Version > 1 ? 1 : 0;
+    /// <summary>What the record takes in the file, and of the quota.</summary>
+    internal long FileBytes => FileOverheadBytes + (long)StoredBytes;
 
-    internal int Words => WordsFor(StoredBytes);
+    internal int Words => WordsFor(InlineBytes, IsExternal);
 
-    private int StoredBytes => (int)(_words[_start + 3] >> 32) & int.MaxValue;
+    private int InlineBytes => (int)((_words[_start + 3] & ~(TombstoneFlag | ExternalFlag)) >> 32);
 
-    internal static int WordsFor(int storedBytes) => HeaderWords + (storedBytes + WordBytes - 1) / WordBytes;
+    private ref long ValueWord => ref _words[_start + Words - 1];
+
+    /// <summary>Copies the encoded <c>mvccpb.KeyValue</c>.</summary>
+    /// <param name="stored">The destination, of <see cref="StoredBytes"/>.</param>
+    /// <param name="mayBlock">Whether to wait for the disk.</param>
+    /// <returns>False if it would have to wait.</returns>
+    public bool TryCopyTo(Span<byte> stored, bool mayBlock) =>
+        IsExternal ? _values.TryRead(Revision, (uint)ValueWord, stored, mayBlock) : Inline.TryCopyTo(stored);
+
+    /// <summary>Returns the encoded <c>mvccpb.KeyValue</c>. May wait for the disk.</summary>
+    public ReadOnlySpan<byte> ReadStored()
+    {
+        if (!IsExternal)
+        {
+            return Inline;
+        }
+
+        var stored = GC.AllocateUninitializedArray<byte>(StoredBytes);
+        TryCopyTo(stored, mayBlock: true);
+        return stored;
+    }
+
+    /// <summary>Returns all fields. May wait for the disk.</summary>
+    public KeyValueFields ReadFields() => KeyValueFields.Read(ReadStored());
+
+    internal static int WordsFor(int inlineBytes, bool isExternal) =>
+        LinkWords + ((inlineBytes + WordBytes - 1) / WordBytes) + (isExternal ? 1 : 0);
 
     /// <summary>
     /// Whether the record survives a compaction at <paramref name="compacted"/>. A tombstone at exactly that revision does, for watches
@@ -73,21 +109,40 @@ public readonly struct KeyRecord
     /// </summary>
     internal bool IsNewestAt(long revision) => !IsTombstone && Volatile.Read(ref ReplacedAt) is var next && (next == 0 || next > revision);
 
-    internal void Write(long previous, Revision revision, bool isTombstone, in KeyValueFields fields, int storedBytes)
+    /// <summary>Fills in a new record.</summary>
+    internal void Write(long previous, Revision revision, bool isTombstone, in KeyValueFields inline, int inlineBytes, bool isExternal)
     {
         Previous = previous;
         _words[_start + 1] = revision.Main;
         ReplacedAt = 0;
         _words[_start + 4] = 0;
-        _words[_start + 3] = ((long)storedBytes << 32) | (uint)revision.Sub | (isTombstone ? TombstoneFlag : 0);
-        fields.WriteTo(MemoryMarshal.AsBytes(_words.AsSpan(_start + HeaderWords))[..storedBytes]);
+        _words[_start + 3] =
+            ((long)inlineBytes << 32) | (uint)revision.Sub | (isTombstone ? TombstoneFlag : 0) | (isExternal ? ExternalFlag : 0);
+        inline.WriteTo(MemoryMarshal.AsBytes(_words.AsSpan(_start + LinkWords))[..inlineBytes]);
     }
+
+    /// <summary>Says where the value of a new external record is.</summary>
+    internal void SetValue(int storedBytes, uint position) => ValueWord = ((long)storedBytes << 32) | position;
 
     /// <summary>Sets the jump pointer, before the index makes the record visible.</summary>
     internal void SetJump(long address, int level) => _words[_start + 4] = address | ((long)level << JumpLevelShift);
 
-    /// <summary>Copies the record into its own array.</summary>
-    internal KeyRecord Copy() => new(_words.AsSpan(_start, Words).ToArray(), start: 0);
+    /// <summary>Copies the record into its own array, with its value if that is in memory.</summary>
+    internal KeyRecord Copy()
+    {
+        if (IsExternal && Main > _values.Recent.EvictedRevision)
+        {
+            var words = GC.AllocateUninitializedArray<long>(WordsFor(StoredBytes, isExternal: false));
+            if (_values.Recent.TryCopy(Main, (uint)ValueWord, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))
+            {
+                _words.AsSpan(_start, LinkWords).CopyTo(words);
+                words[3] = ((long)StoredBytes << 32) | (uint)words[3];
+                return new KeyRecord(words, start: 0, _values);
+            }
+        }
+
+        return new KeyRecord(_words.AsSpan(_start, Words).ToArray(), start: 0, _values);
+    }
 
     internal void CopyTo(Span<long> target) => _words.AsSpan(_start, Words).CopyTo(target);
 }

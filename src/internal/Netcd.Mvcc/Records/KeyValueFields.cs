@@ -1,4 +1,5 @@
 using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Records;
 
@@ -45,7 +46,8 @@ public readonly ref struct KeyValueFields
         return stored.Slice(at, length);
     }
 
-    internal static KeyValueFields Read(ReadOnlySpan<byte> stored)
+    /// <exception cref="MvccFormatException">The bytes are no <c>KeyValue</c>.</exception>
+    public static KeyValueFields Read(ReadOnlySpan<byte> stored)
     {
         ReadOnlySpan<byte> key = default, value = default;
         long created = 0, modified = 0, version = 0, lease = 0;
@@ -99,6 +101,23 @@ public readonly ref struct KeyValueFields
         Write(target, ref at, VersionTag, Version);
         Write(target, ref at, ValueTag, Value);
         Write(target, ref at, LeaseTag, Lease);
+    }
+
+    /// <summary>Appends the encoded fields to a ring, and returns their position.</summary>
+    /// <param name="ring">The ring.</param>
+    /// <param name="header">The encoded fields without the value.</param>
+    /// <param name="revision">The main revision of the record.</param>
+    internal uint AppendTo(ValueRing ring, ReadOnlySpan<byte> header, long revision)
+    {
+        Span<byte> prefix = stackalloc byte[1 + sizeof(long)];
+        var (position, leaseStart, at) = (ring.Begin(), header.Length - BytesOf(Lease), 1);
+        prefix[0] = ValueTag;
+        Varint.Write(prefix, ref at, Value.Length);
+        ring.Append(header[..leaseStart], revision);
+        ring.Append(prefix[..at], revision);
+        ring.Append(Value, revision);
+        ring.Append(header[leaseStart..], revision);
+        return position;
     }
 
     private static int BytesOf(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? 0 : 1 + Varint.BytesOf(bytes.Length) + bytes.Length;

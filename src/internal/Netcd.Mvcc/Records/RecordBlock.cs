@@ -1,3 +1,5 @@
+using Netcd.Mvcc.Values;
+
 namespace Netcd.Mvcc.Records;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace Netcd.Mvcc.Records;
 /// no references.
 /// </summary>
 /// <remarks>The driver thread writes. Any thread can read the records that existed when its read began.</remarks>
-internal sealed class RecordBlock(int id, int words, long firstMain)
+internal sealed class RecordBlock(int id, int words, long firstMain, ValueReader values)
 {
     private long[] _words = GC.AllocateUninitializedArray<long>(words);
     private int _usedWords;
@@ -20,19 +22,11 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
     /// <summary>The main revision of the last record. Driver thread only.</summary>
     public long LastMain { get; private set; } = firstMain;
 
-    /// <summary>
-    /// The number of records that were stale before this block's first record was written. Meaningless for a block of moved records.
-    /// </summary>
-    public long StaleBefore { get; init; }
+    /// <summary>What was stale before this block's first record was written. Meaningless for a block of moved records.</summary>
+    public StaleTotal StaleBefore { get; init; }
 
     /// <summary>The words of records that a compaction will eventually remove. Written by the driver thread.</summary>
     public int StaleWords { get; set; }
-
-    /// <summary>
-    /// The stale words covered by the last compaction. They stay in memory until most of the block is stale. Written by the driver
-    /// thread.
-    /// </summary>
-    public int CompactedWords { get; set; }
 
     /// <summary>The capacity in words.</summary>
     public int Words => _words.Length;
@@ -51,15 +45,13 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
 
     public bool HasRoomFor(int words) => _words.Length - _usedWords >= words;
 
-    public KeyRecord At(int start) => new(_words, start);
+    public KeyRecord At(int start) => new(_words, start, values);
 
-    /// <returns>The word offset of the record.</returns>
-    public int Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields, int storedBytes)
+    /// <summary>Adds the record that was written at <see cref="UsedWords"/>.</summary>
+    public void Publish(KeyRecord record)
     {
-        var start = _usedWords;
-        At(start).Write(previous, revision, isTombstone, fields, storedBytes);
-        Publish(revision.Main, KeyRecord.WordsFor(storedBytes));
-        return start;
+        LastMain = record.Main;
+        Volatile.Write(ref _usedWords, _usedWords + record.Words); // A release write, so readers never see a partial record.
     }
 
     /// <returns>The word offset of the copy.</returns>
@@ -68,8 +60,7 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
         var start = _usedWords;
         record.CopyTo(_words.AsSpan(start));
         StaleWords += record.ReplacedAt == 0 && !record.IsTombstone ? 0 : record.Words;
-        CompactedWords += record.IsTombstone ? record.Words : 0; // Only tombstones of the compacted revision are copied.
-        Publish(record.Main, record.Words);
+        Publish(record);
         return start;
     }
 
@@ -93,10 +84,4 @@ internal sealed class RecordBlock(int id, int words, long firstMain)
     /// the start of that read.
     /// </remarks>
     public void Trim() => Volatile.Write(ref _words, _words[.._usedWords]);
-
-    private void Publish(long main, int words)
-    {
-        LastMain = main;
-        Volatile.Write(ref _usedWords, _usedWords + words); // A release write, so readers never see a partial record.
-    }
 }

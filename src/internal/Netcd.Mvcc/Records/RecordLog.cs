@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Records;
 
@@ -9,8 +10,8 @@ namespace Netcd.Mvcc.Records;
 /// </remarks>
 internal sealed class RecordLog
 {
-    /// <summary>256 KB: small enough to copy a block between two requests, large enough to keep the object count low.</summary>
-    public const int BlockWords = 32 * 1024;
+    /// <summary>128 KB: small enough to copy a block between two requests, large enough to keep the object count low.</summary>
+    public const int BlockWords = 16 * 1024;
 
     /// <summary>The first block is small, since many stores stay small.</summary>
     private const int FirstBlockWords = 1024;
@@ -22,23 +23,33 @@ internal sealed class RecordLog
     private BlockList _blocks = BlockList.Empty;
     private RecordBlock? _last;
     private int _lastId;
-    private long _stale;
-    private long _uncompactedWords;
+    private StaleTotal _stale;
+    private (long Revision, StaleTotal Stale) _compacted;
+    private long _appendedBytes;
     private long _allocatedWords;
 
     public BlockList Blocks => Volatile.Read(ref _blocks);
 
+    public ValueReader Values { get; } = new();
+
+    /// <summary>Whether appended values are kept in memory. False only while a large file is loaded.</summary>
+    public bool KeepsValues { get; set; } = true;
+
+    /// <summary>The <see cref="KeyRecord.FileBytes"/> of all records that were ever appended.</summary>
+    public long AppendedBytes => Volatile.Read(ref _appendedBytes);
+
     /// <summary>
-    /// The bytes of all records that no compaction has discarded. Tombstones of the compacted revision stay for watches but do not
-    /// count: under NOSPACE there may be no later revision to compact.
+    /// The part of them that no compaction has discarded. Tombstones of the compacted revision stay for watches but do not count: under
+    /// NOSPACE there may be no later revision to compact.
     /// </summary>
-    public long UncompactedBytes => Volatile.Read(ref _uncompactedWords) * sizeof(long);
+    public long UncompactedBytes
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The memory of all blocks.</summary>
     public long AllocatedBytes => Volatile.Read(ref _allocatedWords) * sizeof(long);
-
-    /// <summary>The memory of all blocks that were removed so far. Driver thread only.</summary>
-    public long RemovedBytes { get; private set; }
 
     /// <summary>Appends a record.</summary>
     /// <param name="previous">The address of the key's previous record, or 0 for none.</param>
@@ -48,8 +59,10 @@ internal sealed class RecordLog
     /// <returns>The record's address, which is never 0.</returns>
     public long Append(long previous, Revision revision, bool isTombstone, in KeyValueFields fields)
     {
-        var storedBytes = fields.StoredBytes;
-        var words = KeyRecord.WordsFor(storedBytes);
+        var isExternal = fields.Value.Length > KeyRecord.InlineValueBytesMax;
+        var inline = isExternal ? fields with { Value = default } : fields;
+        var inlineBytes = inline.StoredBytes;
+        var words = KeyRecord.WordsFor(inlineBytes, isExternal);
         if (_last is null || !_last.HasRoomFor(words))
         {
             TrimLastBlock();
@@ -58,14 +71,29 @@ internal sealed class RecordLog
             Volatile.Write(ref _blocks, _blocks.Append(_last));
         }
 
+        var start = _last.UsedWords;
+        var record = _last.At(start);
+        record.Write(previous, revision, isTombstone, inline, inlineBytes, isExternal);
+        if (isExternal && KeepsValues)
+        {
+            record.SetValue(fields.StoredBytes, fields.AppendTo(Values.Recent, record.Inline, revision.Main));
+        }
+        else if (isExternal)
+        {
+            record.SetValue(fields.StoredBytes, position: 0);
+            Values.Recent.Skip(revision.Main);
+        }
+
         if (isTombstone)
         {
-            _stale++;
+            _stale = _stale.Add(record);
             _last.StaleWords += words;
         }
 
-        AddUncompacted(words);
-        return AddressOf(_last, _last.Append(previous, revision, isTombstone, fields, storedBytes));
+        _last.Publish(record);
+        UncompactedBytes += record.FileBytes;
+        Volatile.Write(ref _appendedBytes, _appendedBytes + record.FileBytes);
+        return AddressOf(_last, start);
     }
 
     /// <summary>Returns false if a compaction removed the record. The key then had no such version at any readable revision.</summary>
@@ -93,57 +121,23 @@ internal sealed class RecordLog
         Volatile.Write(ref record.ReplacedAt, main);
         if (!record.IsTombstone)
         {
-            _stale++;
+            _stale = _stale.Add(record);
             _table.Find((int)(address >> 32))!.StaleWords += record.Words; // Not null: the record was just found there.
         }
     }
 
-    /// <summary>
-    /// Marks each block's stale words as compacted. The count may include records superseded after the compacted revision.
-    /// </summary>
-    public void MarkCompacted(long compacted)
+    /// <summary>Takes the records that are stale at a revision out of <see cref="UncompactedBytes"/>.</summary>
+    /// <returns>Their number, without those of earlier compactions.</returns>
+    public long MarkCompacted(long main)
     {
-        var blocks = _blocks;
-        for (var position = 0; position < blocks.Count && blocks[position].LastMain <= compacted; position++)
-        {
-            var block = blocks[position];
-            AddUncompacted(block.CompactedWords - block.StaleWords);
-            block.CompactedWords = block.StaleWords;
-        }
+        var (before, stale) = (_compacted.Stale, CountStaleAt(main));
+        _compacted = (main, stale);
+        UncompactedBytes -= stale.Bytes - before.Bytes;
+        return stale.Records - before.Records;
     }
 
     /// <summary>Notes that the record that was just appended creates or deletes its key.</summary>
     public void AddLiveKeyChange(long address) => _last!.AddLiveKeyChange((int)address); // Set by Append.
-
-    /// <summary>Takes the record that was just appended out of <see cref="UncompactedBytes"/>.</summary>
-    public void CountAsCompacted(long address)
-    {
-        var words = At(address).Words;
-        _last!.CompactedWords += words; // Set by Append.
-        AddUncompacted(-words);
-    }
-
-    /// <summary>
-    /// Counts the records that are stale at a revision that is not yet compacted: tombstones, and superseded or deleted values.
-    /// Includes those of earlier compactions.
-    /// </summary>
-    public long CountStaleAt(long main)
-    {
-        var blocks = _blocks;
-        if (blocks.Count == 0)
-        {
-            return 0;
-        }
-
-        var block = blocks[blocks.Find(main + 1)]; // The last block that starts before the next revision.
-        var count = block.StaleBefore;
-        for (var start = 0; start < block.UsedWords && block.At(start) is var record && record.Main <= main; start += record.Words)
-        {
-            count += record.StaleCount;
-        }
-
-        return count;
-    }
 
     /// <summary>Returns an upper bound on the number of keys that were created or deleted after a revision.</summary>
     public long CountLiveKeyChangesAtMost(long main)
@@ -163,30 +157,20 @@ internal sealed class RecordLog
     /// <summary>Allocates a block that is not yet in the block list.</summary>
     public RecordBlock AllocateBlock(int words, long firstMain)
     {
-        var block = new RecordBlock(++_lastId, words, firstMain) { StaleBefore = _stale };
+        var block = new RecordBlock(++_lastId, words, firstMain, Values) { StaleBefore = _stale };
         _table.Add(block);
         Volatile.Write(ref _allocatedWords, _allocatedWords + words);
         return block;
     }
 
     /// <summary>Replaces blocks in the list. The old blocks can still be found by address.</summary>
-    public void Replace(int position, int count, RecordBlock? replacement)
-    {
-        var change = replacement is null ? 0L : replacement.UsedWords - replacement.CompactedWords;
-        for (var old = position; old < position + count; old++)
-        {
-            change -= _blocks[old].UsedWords - _blocks[old].CompactedWords;
-        }
-
-        AddUncompacted(change);
+    public void Replace(int position, int count, RecordBlock? replacement) =>
         Volatile.Write(ref _blocks, _blocks.Replace(position, count, replacement));
-    }
 
     public void Remove(RecordBlock block)
     {
         _table.Remove(block);
         Volatile.Write(ref _allocatedWords, _allocatedWords - block.Words);
-        RemovedBytes += (long)block.Words * sizeof(long);
     }
 
     private static InvalidOperationException Removed(long address) => new($"The index points to a removed record at {address:x}.");
@@ -200,5 +184,26 @@ internal sealed class RecordLog
         }
     }
 
-    private void AddUncompacted(long words) => Volatile.Write(ref _uncompactedWords, _uncompactedWords + words);
+    /// <summary>Sums up what is stale at a revision, from the start of its block or from the last compaction, whichever is later.</summary>
+    private StaleTotal CountStaleAt(long main)
+    {
+        var blocks = _blocks;
+        if (blocks.Count == 0)
+        {
+            return _compacted.Stale;
+        }
+
+        var block = blocks[blocks.Find(main + 1)]; // The last block that starts before the next revision.
+        var stale = block.FirstMain > _compacted.Revision ? block.StaleBefore : _compacted.Stale;
+        for (var start = 0; start < block.UsedWords && block.At(start) is var record && record.Main <= main; start += record.Words)
+        {
+            if (record.Main > _compacted.Revision)
+            {
+                stale = record.IsTombstone ? stale.Add(record) : stale;
+                stale = TryFind(record.Previous, out var previous) && !previous.IsTombstone ? stale.Add(previous) : stale;
+            }
+        }
+
+        return stale;
+    }
 }

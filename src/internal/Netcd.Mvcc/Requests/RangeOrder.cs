@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Requests;
@@ -5,6 +6,9 @@ namespace Netcd.Mvcc.Requests;
 /// <summary>Filters, sorts and limits the result of a range request.</summary>
 internal static class RangeOrder
 {
+    /// <summary>A sort by value holds this much. It reads the other values again for each comparison.</summary>
+    private const long SortedValueBytesMax = 32 << 20;
+
     /// <summary>Returns how many keys, in key order, decide the response. One more than the limit shows that there are more.</summary>
     public static long KeysNeeded(RangeRequest request)
     {
@@ -49,37 +53,44 @@ internal static class RangeOrder
     {
         var unsorted = keys.ToArray();
         var sortKeys = new RecordSortKey[unsorted.Length];
+        var bytesLeft = SortedValueBytesMax;
         for (var index = 0; index < sortKeys.Length; index++)
         {
-            sortKeys[index] = SortKeyOf(unsorted[index], index, target);
+            var record = unsorted[index];
+            var value = target == SortTarget.Value && (bytesLeft -= record.FileBytes) > 0 ? record.ReadFields().Value.ToArray() : null;
+            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, value);
         }
 
-        Array.Sort(sortKeys, (left, right) =>
+        try
         {
-            var order = target == SortTarget.Value ? ValueOf(left).SequenceCompareTo(ValueOf(right)) : left.Number.CompareTo(right.Number);
-            return order == 0 ? left.Index - right.Index : order * sign;
-        });
+            Array.Sort(sortKeys, Compare);
+        }
+        catch (InvalidOperationException failure) when (failure.InnerException is { } unreadable)
+        {
+            ExceptionDispatchInfo.Throw(unreadable);
+        }
+
         for (var index = 0; index < sortKeys.Length; index++)
         {
             keys[index] = unsorted[sortKeys[index].Index];
         }
 
-        ReadOnlySpan<byte> ValueOf(RecordSortKey sortKey) => unsorted[sortKey.Index].Stored.Slice(sortKey.ValueStart, sortKey.ValueBytes);
-    }
-
-    private static RecordSortKey SortKeyOf(KeyRecord record, int index, SortTarget target)
-    {
-        var fields = record.Fields;
-        var number = target switch
+        int Compare(RecordSortKey left, RecordSortKey right)
         {
-            SortTarget.Version => fields.Version,
-            SortTarget.CreateRevision => fields.CreateRevision,
-            SortTarget.ModRevision => fields.ModRevision,
-            _ => 0,
-        };
-        record.Stored.Overlaps(fields.Value, out var valueStart); // 0 for an empty value.
-        return new RecordSortKey(number, index, valueStart, fields.Value.Length);
+            var order = target == SortTarget.Value ? ValueOf(left).SequenceCompareTo(ValueOf(right)) : left.Number.CompareTo(right.Number);
+            return order == 0 ? left.Index - right.Index : order * sign;
+        }
+
+        ReadOnlySpan<byte> ValueOf(RecordSortKey sortKey) => sortKey.Value ?? unsorted[sortKey.Index].ReadFields().Value;
     }
 
-    private readonly record struct RecordSortKey(long Number, int Index, int ValueStart, int ValueBytes);
+    private static long NumberOf(in KeyValueFields fields, SortTarget target) => target switch
+    {
+        SortTarget.Version => fields.Version,
+        SortTarget.CreateRevision => fields.CreateRevision,
+        SortTarget.ModRevision => fields.ModRevision,
+        _ => 0,
+    };
+
+    private readonly record struct RecordSortKey(long Number, int Index, byte[]? Value);
 }

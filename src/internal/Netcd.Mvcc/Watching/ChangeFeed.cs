@@ -1,5 +1,6 @@
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Watching;
 
@@ -15,6 +16,7 @@ public sealed class ChangeFeed : IDisposable
     private List<IReadOnlyList<MvccChange>>? _revisions;
     private long _bytes;
     private long? _firstMissed;
+    private ValueHold? _values;
 
     /// <param name="store">The store to watch.</param>
     /// <param name="bytesMax">The queue's size limit. Revisions beyond it are marked as missed.</param>
@@ -46,13 +48,13 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>Takes everything queued since the last call.</summary>
+    /// <summary>Takes everything queued since the last call. Dispose of the result.</summary>
     public FeedBatch Take()
     {
         lock (_feeds.Gate)
         {
-            var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1);
-            (_revisions, _bytes, _firstMissed) = (null, 0, null);
+            var batch = new FeedBatch(_revisions ?? [], _firstMissed, _store.CurrentRevision + 1, _values ?? default);
+            (_revisions, _bytes, _firstMissed, _values) = (null, 0, null, null);
             return batch;
         }
     }
@@ -62,11 +64,13 @@ public sealed class ChangeFeed : IDisposable
         lock (_feeds.Gate)
         {
             _feeds.All.Remove(this);
+            _values?.Dispose();
+            _values = null;
         }
     }
 
     /// <summary>Returns false if the queue is full or an earlier revision was missed. The caller holds the lock.</summary>
-    internal bool TryEnqueue(IReadOnlyList<MvccChange> revision, long bytes)
+    internal bool TryEnqueue(IReadOnlyList<MvccChange> revision, long bytes, bool isExternal)
     {
         if (_firstMissed is not null || _bytes + bytes > _bytesMax)
         {
@@ -75,6 +79,7 @@ public sealed class ChangeFeed : IDisposable
 
         (_revisions ??= []).Add(revision);
         _bytes += bytes;
+        _values ??= isExternal ? _store.HoldValues() : null;
         _wake();
         return true;
     }

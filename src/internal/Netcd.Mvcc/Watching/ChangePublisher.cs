@@ -125,9 +125,10 @@ internal sealed class ChangePublisher
         var changes = _written.ConvertAll(change => new MvccChange(change, view.Before(change)));
         var bytes = changes.Sum(static change => (long)change.StoredBytes + ChangeOverheadBytes);
         var copies = HasTooManyChanges || bytes > BytesMax ? null : changes.ConvertAll(static change => change.Copy());
+        var isExternal = copies?.Exists(static change => change.IsExternal) ?? false; // A previous value that is only in the file.
         foreach (var feed in _affected)
         {
-            if (copies is null || !feed.TryEnqueue(copies, bytes))
+            if (copies is null || !feed.TryEnqueue(copies, bytes, isExternal))
             {
                 feed.MarkMissedFrom(view.Current);
             }

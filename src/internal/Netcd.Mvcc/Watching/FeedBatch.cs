@@ -1,4 +1,5 @@
 using Netcd.Mvcc.History;
+using Netcd.Mvcc.Values;
 
 namespace Netcd.Mvcc.Watching;
 
@@ -6,4 +7,9 @@ namespace Netcd.Mvcc.Watching;
 /// <param name="Revisions">The revisions in order, each with all its changes, including those to unsubscribed keys.</param>
 /// <param name="FirstMissed">The first revision that must be read from the history, or null if none was missed.</param>
 /// <param name="Next">The revision at which the feed continues.</param>
-public readonly record struct FeedBatch(IReadOnlyList<IReadOnlyList<MvccChange>> Revisions, long? FirstMissed, long Next);
+/// <param name="Values">Keeps the previous values readable.</param>
+public readonly record struct FeedBatch(IReadOnlyList<IReadOnlyList<MvccChange>> Revisions, long? FirstMissed, long Next, ValueHold Values)
+    : IDisposable
+{
+    public void Dispose() => Values.Dispose();
+}

@@ -9,6 +9,9 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int FDataSync(SafeFileHandle file);
 
+    [LibraryImport("libc", EntryPoint = "preadv2")]
+    public static partial nint PReadV2(SafeFileHandle file, in IoVector vector, int count, long offset, int flags);
+
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags, int mode);
 
@@ -35,6 +38,14 @@ internal static partial class LinuxCalls
         public uint User;
         public uint Group;
         public ushort Mode;
+    }
+
+    /// <summary>struct iovec.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public struct IoVector
+    {
+        public nint Start;
+        public nint Length;
     }
 
     /// <summary>struct flock on 64-bit Linux. A start and length of zero mean the whole file.</summary>

@@ -25,6 +25,8 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
     private const int NoLock = 2;
     private const int UrgentSignal = 23;
 
+    private const int NoWait = 8; // RWF_NOWAIT of preadv2.
+
     // The arguments and results of statx.
     private const int EmptyPath = 0x1000;
     private const uint WithType = 1;
@@ -33,10 +35,29 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
     private const int Pipe = 0x1000;
     private const int RegularFile = 0x8000;
 
+    private bool _hasPReadV2 = true;
+
     public override bool DetectsLastReference => true;
 
     /// <summary>O_DIRECTORY. Arm uses a different value; there the x64 value means O_DIRECT, which fails on directories.</summary>
     private static int DirectoryOnly => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x4000 : 0x10000;
+
+    /// <remarks>Linux 4.14 and later. Some file systems refuse the flag.</remarks>
+    public override unsafe bool TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+        {
+            var vector = new LinuxCalls.IoVector { Start = (nint)start, Length = buffer.Length };
+            try
+            {
+                return _hasPReadV2 && LinuxCalls.PReadV2(file, vector, count: 1, offset, NoWait) == buffer.Length;
+            }
+            catch (EntryPointNotFoundException)
+            {
+                return _hasPReadV2 = false; // C libraries before glibc 2.26 and musl 1.2.5 lack it.
+            }
+        }
+    }
 
     public override void Sync(SafeFileHandle file) =>
         SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => LinuxCalls.FDataSync(file)));

@@ -24,7 +24,6 @@ internal sealed class MemberDriver(
     LeaderDuties duties,
     Snapshotter snapshots,
     SnapshotInstaller installer,
-    MemoryUpkeep memory,
     MessageSender sender,
     DriverInbox inbox,
     PendingProposals pending,
@@ -67,7 +66,7 @@ internal sealed class MemberDriver(
 
         if (_end is not null)
         {
-            snapshots.CheckpointAtStop();
+            snapshots.CommitAtStop();
         }
 
         return _end;
@@ -102,7 +101,7 @@ internal sealed class MemberDriver(
             snapshots.Purge();
         }
 
-        if (snapshots.IsDue && !installer.IsPending && !snapshots.TrySkip())
+        if (snapshots.IsDue && !installer.IsPending)
         {
             log.TryWrite(snapshots.Take);
         }
@@ -110,15 +109,11 @@ internal sealed class MemberDriver(
         if (batch.Tick && !log.IsDiskFull)
         {
             snapshots.RetryBarrier(time);
-            snapshots.CheckpointIfDue(time);
         }
 
-        snapshots.LimitLog();
+        snapshots.CommitIfDue(batch.Tick);
+        snapshots.LimitLog(batch.Tick);
         _isFreeing = applier.FreeCompacted();
-        if (batch.Tick)
-        {
-            memory.Tick();
-        }
     }
 
     /// <summary>Completes a snapshot that was still being saved in the last iteration. Driver thread only.</summary>
@@ -270,7 +265,7 @@ internal sealed class MemberDriver(
         if (ready.Snapshot is not null)
         {
             installer.Restore();
-            snapshots.StartFrom(ready.Snapshot.Id);
+            snapshots.OnInstalled(ready.Snapshot.Id);
         }
 
         Apply(ready.Committed); // Only entries that are already on this disk.

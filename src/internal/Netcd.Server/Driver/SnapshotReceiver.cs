@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Snapshots;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
@@ -50,12 +51,9 @@ internal sealed class SnapshotReceiver(
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
             file.Finish(metadata);
-            if (backend is not null)
-            {
-                bytes += await CopyAsync(readBackend, backend.Data);
-            }
-
-            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes));
+            var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data);
+            await new LongWork(estimateNs: backendBytes);
+            received = new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata.Id, bytes, backendBytes));
         }
         catch
         {
@@ -84,23 +82,32 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, EntryId snapshot, long bytes)
+    private AppliedState Load(IncomingSnapshot file, IncomingBackend? backend, EntryId snapshot, long bytes, long backendBytes)
     {
         try
         {
-            var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish);
+            var state = AppliedState.Load(file.ReadData(), backend is null ? null : backend.Finish, backendBytes <= memory.ValueCacheBytes);
             if (backend is not null && state.ConsistentIndex != snapshot.Index)
             {
                 throw new IOException(
                     $"the v3 keys sent with the snapshot are at index {state.ConsistentIndex}, not {snapshot.Index}");
             }
 
-            backend?.ConvertToCheckpoint(state.Cluster.View.ToBackend(snapshot.Term));
+            if (backend is not null)
+            {
+                state.Attach(backend.Store, memory, logger);
+                if (!backend.Store.IsFromNetcd) // Add netcd's markers, or the next start would not enforce the users.
+                {
+                    var cluster = state.Cluster.View.ToBackend(snapshot.Term);
+                    backend.Store.Commit(new BackendCommit(snapshot.Index, cluster, state.Freeze().Buckets));
+                }
+            }
+
             return state;
         }
         catch (OutOfMemoryException)
         {
-            throw new IOException(memory.DescribeShortage(bytes));
+            throw new IOException(memory.DescribeShortage(bytes, backendBytes));
         }
         catch (Exception malformed) when (malformed is V2StoreFormatException or MemberStartException)
         {

@@ -123,7 +123,7 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3200, Level = LogLevel.Warning,
         Message = "could not update {File}: {Reason} The log has all writes, but a copy of that file alone does not; "
             + "check the disk of the data directory")]
-    public static partial void CheckpointFailed(ILogger logger, string file, string reason);
+    public static partial void CommitFailed(ILogger logger, string file, string reason);
 
     [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
         Message = "authentication is on, but it protects only v2 keys: every client can read and write all v3 keys. "
@@ -301,14 +301,14 @@ internal static partial class MemberLog
             + "with --dialect=3.4")]
     public static partial void V3OffByDialect(ILogger logger);
 
-    [LoggerMessage(EventId = 3300, Level = LogLevel.Information,
-        Message = "lowered the default of --quota-backend-bytes to {QuotaMiB} MiB, because v3 keys live in memory and 2 GiB would not fit: "
-            + "{Need}")]
-    public static partial void QuotaLowered(ILogger logger, long quotaMiB, string need);
+    [LoggerMessage(EventId = 3310, Level = LogLevel.Error,
+        Message = "cannot read the value of revision {Revision} (failed reads: {Failures}): {Reason}")]
+    public static partial void ValueUnreadable(ILogger logger, long revision, int failures, string reason);
 
-    [LoggerMessage(EventId = 3301, Level = LogLevel.Warning,
-        Message = "--quota-backend-bytes is {QuotaMiB} MiB, but puts may fail with NOSPACE sooner, because v3 keys live in memory: {Need}")]
-    public static partial void QuotaExceedsMemory(ILogger logger, long quotaMiB, string need);
+    [LoggerMessage(EventId = 3311, Level = LogLevel.Warning,
+        Message = "removing what the compaction at revision {Revision} discarded, although a slow range, watch or snapshot still reads it; "
+            + "that one may fail")]
+    public static partial void ReadersOvertaken(ILogger logger, long revision);
 
     [LoggerMessage(EventId = 3302, Level = LogLevel.Warning, Message = "memory is short for {SizeMiB} MiB of data: {Need}")]
     public static partial void DataExceedsMemory(ILogger logger, long sizeMiB, string need);
@@ -357,7 +357,7 @@ internal static partial class MemberLog
     public static partial void QuotaReached(ILogger logger, long sizeBytes, long writeBytes, long quotaBytes);
 
     [LoggerMessage(EventId = 3304, Level = LogLevel.Warning,
-        Message = "raising the NOSPACE alarm: v3 data needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
+        Message = "raising the NOSPACE alarm: the index of the v3 keys needs {MemoryMiB} MiB of the {LimitMiB} MiB of memory that this process may use, "
             + "and the rest is reserved for restarts and requests. " + NoSpaceRemedy + "; or give the member more memory")]
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB);
 

@@ -9,37 +9,43 @@ public readonly record struct MemoryBudget(long LimitBytes)
     public const long MiB = 1024 * 1024;
 
     private const long BaseBytes = 32 * MiB;
-    private const long Shares = 3;
+
+    /// <summary>v2 keys and log entries take this many times their size in a file.</summary>
+    private const long LoadFactor = 3;
 
     public static MemoryBudget OfThisProcess => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The largest quota that leaves room to receive a snapshot, to delete and to compact.</summary>
-    public long QuotaBytesMax => Math.Max((LimitBytes - BaseBytes) / Shares, 2 * MiB);
-
     /// <summary>The limit for <see cref="Mvcc.MvccSize.MemoryBytes"/>, whatever the quota.</summary>
-    public long StoreBytesMax => 2 * QuotaBytesMax;
+    public long StoreBytesMax => Math.Max((LimitBytes - BaseBytes) / 5 * 4, 4 * MiB);
+
+    /// <summary>The memory for the newest v3 values.</summary>
+    public long ValueCacheBytes { get; init; } = Math.Min(LimitBytes / 16, 64 * MiB);
+
+    /// <summary>Puts wait while more than this is not in <c>db</c>.</summary>
+    public long UnsavedBytesMax => Math.Min(LimitBytes / 16, 64 * MiB);
+
+    /// <summary>This much is saved without a delay.</summary>
+    public long CommitBytes => UnsavedBytesMax / 8;
 
     /// <summary>The limit for log entries in memory, and between two snapshots.</summary>
     public long LogBytesMax => LimitBytes / 32;
 
-    /// <summary>How much more log skipped snapshots may leave. A start reads all of it into memory.</summary>
-    public long ReplayBytesMax => LimitBytes / 8;
-
-    /// <summary>Describes how much memory this much data needs, and how to provide it.</summary>
-    public string DescribeNeed(long dataBytes) => Describe(NeedOf(dataBytes));
-
-    /// <summary>Returns the heap that this much data needs.</summary>
-    public static long NeedOf(long dataBytes) => BaseBytes + (Shares * Math.Min(dataBytes, long.MaxValue / 8));
-
-    /// <summary>Explains an <see cref="OutOfMemoryException"/>. The limit has proved too low, whatever the estimate says.</summary>
-    public string DescribeShortage(long dataBytes) =>
-        $"not enough memory for {ToMiB(dataBytes)} MiB of data (nothing that was acknowledged is lost): "
-        + Describe(Math.Max(BaseBytes + (Shares * dataBytes), LimitBytes / 2 * 3));
+    /// <summary>Returns the heap that a member needs.</summary>
+    /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>
+    /// <param name="loadedBytes">The size of its v2 snapshot and of the log after it.</param>
+    public static long NeedOf(long storeBytes, long loadedBytes) => BaseBytes + (storeBytes / 4 * 5) + (LoadFactor * loadedBytes);
 
     public static long ToMiB(long bytes) => (bytes / MiB) + (bytes % MiB == 0 ? 0 : 1);
 
-    /// <summary>The runtime limits the heap to three quarters of a container's memory.</summary>
-    private string Describe(long neededBytes)
+    /// <summary>Explains an <see cref="OutOfMemoryException"/>. The limit has proved too low, whatever the estimate says.</summary>
+    /// <param name="loadedBytes">The size of the v2 snapshot and of the log after it.</param>
+    /// <param name="backendBytes">The size of <c>db</c>.</param>
+    public string DescribeShortage(long loadedBytes, long backendBytes) =>
+        $"not enough memory for {ToMiB(loadedBytes + backendBytes)} MiB of data (nothing that was acknowledged is lost): "
+        + Describe(Math.Max(NeedOf(storeBytes: 0, loadedBytes), LimitBytes / 2 * 3));
+
+    /// <summary>Says how to provide a heap. The runtime limits it to three quarters of a container's memory.</summary>
+    public string Describe(long neededBytes)
     {
         var needed = ToMiB(neededBytes);
         return string.Create(

@@ -18,10 +18,13 @@ internal static class SpaceInstruments
         AddGauge("netcd_data_free_in_bytes", "Free space on the device of the data directory.", () => SpaceOf(dataPath)?.Free);
 
         const string Allocated = "Total size of the underlying database physically allocated in bytes.";
-        Func<long?> readSize = member.V3.IsServed ? () => member.V3.Store.ReadSize().Bytes : () => SpaceOf(dataPath)?.Used;
+        Func<long?> readSize = member.V3.IsServed ? () => member.V3.ReadFileSize().Bytes : () => SpaceOf(dataPath)?.Used;
         AddGauge("etcd_debugging_mvcc_db_total_size_in_bytes", Allocated, readSize);
         AddGauge("etcd_mvcc_db_total_size_in_bytes", Allocated, readSize);
-        AddGauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", readSize);
+        AddGauge(
+            "etcd_mvcc_db_total_size_in_use_in_bytes",
+            "Total size of the underlying database logically in use in bytes.",
+            member.V3.IsServed ? () => member.V3.ReadFileSize().UsedBytes : readSize);
         AddGauge(
             "etcd_server_quota_backend_bytes",
             "Current backend storage quota size in bytes.",

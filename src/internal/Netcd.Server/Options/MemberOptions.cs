@@ -118,14 +118,11 @@ public sealed record MemberOptions
     /// <summary>Whether those TTLs are stored, so that they survive a restart (<c>LeaseCheckpointPersist</c>).</summary>
     public bool PersistsLeaseCheckpoints { get; init; }
 
-    /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB or what fits into memory, negative for none.</summary>
+    /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB, negative for none.</summary>
     public long QuotaBytes { get; init; }
 
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-
-    /// <summary>Whether the member starts garbage collections to keep its memory low. Only for a member that owns its process.</summary>
-    public bool TrimsHeap { get; init; }
 
     /// <summary>The number of events in the v2 watch history. Values below etcd's 1000 are raised to that.</summary>
     public int WatchHistory { get; init; } = 1000;

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Scheduling;
 
-/// <summary>Uses a dedicated thread for the driver, another while a snapshot is written, and the thread pool for everything else.</summary>
+/// <summary>Uses a dedicated thread for the driver, one for each job that writes files, and the thread pool for everything else.</summary>
 internal sealed class DedicatedThreads : IMemberThreads
 {
     public static readonly DedicatedThreads Instance = new();

@@ -12,6 +12,6 @@ internal interface IMemberThreads
     /// <summary>Starts running the driver's iterations.</summary>
     void Start(IDriverLoop driver);
 
-    /// <summary>Runs background work alongside the driver. At most one item at a time per member.</summary>
+    /// <summary>Runs background work alongside the driver.</summary>
     Task Run(Action work);
 }

@@ -11,6 +11,10 @@ public readonly record struct LongWork : INotifyCompletion
 {
     private const long NsPerMs = 1_000_000;
     private const int Inline = 0;
+    private const int Disk = 4;
+
+    /// <summary>Threads that wait for the disk need no processor, and a disk serves many reads at once.</summary>
+    private const int DiskThreadsMax = 32;
 
     /// <summary>
     /// The thread limit per cost class. More would not finish sooner, and would hold more responses in memory. With only one, a hash
@@ -18,15 +22,14 @@ public readonly record struct LongWork : INotifyCompletion
     /// </summary>
     public static readonly int ThreadsPerClassMax = Math.Max(2, Environment.ProcessorCount);
 
-    private static readonly SemaphoreSlim[] Slots = [new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(ThreadsPerClassMax)];
+    private static readonly SemaphoreSlim[] Slots =
+        [new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(DiskThreadsMax)];
 
     [ThreadStatic]
     private static int _threadCostClass;
 
-    private readonly int _costClass;
-
     /// <param name="estimateNs">The estimated duration. The order of magnitude is enough.</param>
-    public LongWork(long estimateNs) => _costClass = estimateNs switch
+    public LongWork(long estimateNs) => CostClass = estimateNs switch
     {
         <= 2 * NsPerMs => Inline,
         <= 20 * NsPerMs => 1,
@@ -34,7 +37,12 @@ public readonly record struct LongWork : INotifyCompletion
         _ => 3,
     };
 
-    public bool IsCompleted => _costClass <= _threadCostClass;
+    /// <summary>For work that waits for the disk.</summary>
+    public static LongWork ForDisk => new() { CostClass = Disk };
+
+    private int CostClass { get; init; }
+
+    public bool IsCompleted => CostClass <= _threadCostClass;
 
     /// <summary>
     /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.
@@ -43,7 +51,7 @@ public readonly record struct LongWork : INotifyCompletion
 
     public LongWork GetAwaiter() => this;
 
-    public void OnCompleted(Action continuation) => _ = RunAsync(_costClass, continuation);
+    public void OnCompleted(Action continuation) => _ = RunAsync(CostClass, continuation);
 
     public void GetResult()
     {

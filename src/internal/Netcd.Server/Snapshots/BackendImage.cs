@@ -7,6 +7,7 @@ using Netcd.Server.State;
 namespace Netcd.Server.Snapshots;
 
 /// <summary>A point-in-time image of the <c>db</c> file of a snapshot. Immutable: any thread may write it out, repeatedly.</summary>
+/// <remarks>Hold the store's values from before it is captured.</remarks>
 public sealed class BackendImage
 {
     private readonly ulong _index;
@@ -20,19 +21,14 @@ public sealed class BackendImage
     internal static BackendImage Capture(EntryId applied, AppliedState state) =>
         new(applied.Index, state.Cluster.View.ToBackend(applied.Term), state.Freeze());
 
-    /// <summary>Writes the file without the tokens: a restore must not revive them.</summary>
-    public void Write(IBufferWriter<byte> output) =>
-        SnapshotBackend.WriteBackup(
-            _index, _cluster, [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
+    /// <summary>Without the tokens: a restore must not revive them.</summary>
+    private BucketSource[] Buckets => [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];
+
+    public void Write(IBufferWriter<byte> output) => SnapshotBackend.Write(_index, _cluster, Buckets, output);
 
     /// <summary>Computes etcd's hash of the whole content.</summary>
     public uint Hash() => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets);
 
-    /// <summary>Computes the size in bytes. Takes about as long as writing it.</summary>
-    public long Measure()
-    {
-        var counter = new ByteCountingWriter();
-        Write(counter);
-        return counter.Bytes;
-    }
+    /// <summary>Computes the size in bytes. Scans all keys, but reads no value.</summary>
+    public long Measure() => SnapshotBackend.Measure(_cluster, Buckets);
 }

@@ -21,7 +21,7 @@ internal sealed class RaftLogRetention(RaftNode node, SnapshotTransfers transfer
     private const int SpareShareOfLimit = 8;
     private const int SpareShareOfStore = 32;
 
-    /// <summary>Limits the number of entries after a snapshot is saved or skipped.</summary>
+    /// <summary>Limits the number of entries after a snapshot is saved.</summary>
     public void LimitCount(ulong snapshot)
     {
         var index = snapshot > options.SnapshotCatchUpEntries ? snapshot - options.SnapshotCatchUpEntries : 0;

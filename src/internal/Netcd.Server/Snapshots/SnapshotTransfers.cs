@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
+using Netcd.Mvcc.Values;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
@@ -47,6 +48,7 @@ internal sealed class SnapshotTransfers(
         {
             if (_transfers[i].To == member && _transfers[i].KeptUntil == DateTimeOffset.MaxValue)
             {
+                _transfers[i].Values.Dispose();
                 _transfers[i] = _transfers[i] with { KeptUntil = time.GetUtcNow() + CatchUpTime };
             }
         }
@@ -70,7 +72,7 @@ internal sealed class SnapshotTransfers(
         };
         var cluster = state.Cluster.View.ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
-        _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue));
+        _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue, state.V3Store.HoldValues()));
         MemberLog.SendsSnapshot(logger, index, message.To);
         peers.SendSnapshot(message with { Snapshot = metadata }, new SnapshotContent(
             frozen, output => SnapshotBackend.Write(index, cluster, frozen.Buckets, output)));
@@ -91,5 +93,6 @@ internal sealed class SnapshotTransfers(
     /// <param name="To">The follower.</param>
     /// <param name="Index">The snapshot's index.</param>
     /// <param name="KeptUntil">The time until which the log after the snapshot is kept.</param>
-    private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil);
+    /// <param name="Values">Keeps the snapshot's values readable until it is sent.</param>
+    private sealed record Transfer(MemberId To, ulong Index, DateTimeOffset KeptUntil, ValueHold Values);
 }

@@ -18,19 +18,16 @@ internal sealed class Snapshotter(
     AppliedState state,
     RaftNode node,
     RaftLogRetention log,
+    BackendCommitter? backend,
     DriverInbox inbox,
     MemberOptions options,
     ILogger logger)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
-    private readonly Checkpointer _checkpointer = new(directory, state, logger);
     private EntryId _lastSnapshot;
     private long _lastBytes; // File size of the last snapshot; 0 if unknown.
-    private long _lastV3Bytes; // Size of its v3 keys; 0 if unknown.
-    private ulong _lastDueIndex;
     private long _appliedBytes;
-    private int _skipped; // Snapshots that were due but skipped since the last one.
     private Task _saving = Task.CompletedTask;
     private volatile SavedFiles? _unmarked; // Set by the writing thread.
     private long? _unsavedSince; // When a barrier was first found without its snapshot, and nothing being written.
@@ -60,31 +57,11 @@ internal sealed class Snapshotter(
     /// last snapshot, so a large store is written less often.
     /// </summary>
     public bool IsDue => _saving.IsCompleted && !HasUnmarked
-        && (node.AppliedIndex - _lastDueIndex > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
+        && (node.AppliedIndex - _lastSnapshot.Index > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
             || IsRequired);
 
-    /// <summary>The file size of the last snapshot; 0 if unknown.</summary>
-    public long LastBytes => _lastBytes;
-
-    /// <summary>Whether a snapshot is being written. Any thread.</summary>
-    public bool IsSaving => !_saving.IsCompleted;
-
-    /// <summary>
-    /// Skips one due snapshot per 128 MB of v3 keys and only compacts the in-memory log. A snapshot writes all keys, so the cost of a
-    /// put would otherwise grow with the store. Returns false if this snapshot must be taken.
-    /// </summary>
-    public bool TrySkip()
-    {
-        var storeBytes = Math.Min(_lastV3Bytes, state.V3Store.ReadSize().Bytes) - Mvcc.MvccSize.EmptyBytes;
-        if (IsRequired || _skipped >= Math.Min(storeBytes, options.Memory.ReplayBytesMax) / options.LogBytesMax)
-        {
-            return false;
-        }
-
-        (_lastDueIndex, _appliedBytes, _skipped) = (node.AppliedIndex, 0, _skipped + 1);
-        log.LimitCount(node.AppliedIndex);
-        return true;
-    }
+    /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
+    public bool IsSaving => !_saving.IsCompleted || backend?.Running.IsCompleted == false;
 
     /// <summary>
     /// Writes the snapshot marker to the WAL, freezes the store and saves it in the background. If the WAL write throws, nothing else
@@ -101,21 +78,15 @@ internal sealed class Snapshotter(
             Learners = [.. node.Configuration.Learners],
         };
         var cluster = state.Cluster.View.ToBackend(id.Term);
-        if (MarksLast(cluster))
-        {
-            directory.Wal.SyncCommitIndex(); // After a power failure, db must not be ahead of the commit index.
-        }
-        else
+        if (!MarksLast(cluster))
         {
             directory.MarkSnapshot(id, cluster.Features.StoresRaftState ? metadata : null);
         }
 
         var frozen = state.Freeze();
-        _checkpointer.Reset();
         RestartCounters(id);
         (_isRetryDue, _unsavedSince) = (false, null);
-        _lastV3Bytes = state.V3Store.ReadSize().Bytes;
-        _saving = options.Threads.Run(() => Save(metadata, cluster, frozen));
+        _saving = SaveAsync(backend?.CommitAsync(id, frozen), metadata, cluster, frozen);
     }
 
     /// <summary>Writes the marker of a saved snapshot, unless a leader's has replaced it. If that throws, nothing has changed.</summary>
@@ -134,39 +105,47 @@ internal sealed class Snapshotter(
     /// <summary>Deletes old files in the background. Call it after <see cref="Mark"/>.</summary>
     public void Purge() => _saving = RunAfterAsync(_saving, () => TryWrite(_lastSnapshot, directory.Purge));
 
-    /// <inheritdoc cref="Checkpointer.OnV3Entry"/>
-    public void OnV3Entry(ulong index) => _checkpointer.OnV3Entry(index);
-
     /// <summary>Makes a barrier's snapshot due again some time after it has failed. Call it at each tick.</summary>
     public void RetryBarrier(TimeProvider time)
     {
-        _unsavedSince = Barrier.IsSaved || IsSaving ? null : _unsavedSince ?? time.GetTimestamp();
+        _unsavedSince = Barrier.IsSaved || !_saving.IsCompleted ? null : _unsavedSince ?? time.GetTimestamp();
         _isRetryDue = _unsavedSince is { } since && time.GetElapsedTime(since) >= RetryInterval;
     }
 
-    /// <summary>Starts a checkpoint if one is due and nothing else is being written. Call it at each tick.</summary>
-    public void CheckpointIfDue(TimeProvider time)
+    /// <summary>Goes on from a leader's snapshot.</summary>
+    public void OnInstalled(EntryId snapshot)
     {
-        if (directory.KeepsV3Data && _checkpointer.IsDue(time) && _saving.IsCompleted)
+        StartFrom(snapshot);
+        backend?.OnSnapshotInstalled();
+    }
+
+    /// <inheritdoc cref="BackendCommitter.OnV3Entry"/>
+    public void OnV3Entry(ulong index) => backend?.OnV3Entry(index);
+
+    /// <summary>Starts a commit to <c>db</c> if one is due. Call it after each iteration.</summary>
+    public void CommitIfDue(bool isTick)
+    {
+        if (backend?.IsDue(isTick) == true)
         {
-            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(Applied, isFinal: false));
+            _ = backend.CommitAsync(Applied, state.Freeze());
         }
     }
 
-    /// <summary>Starts the checkpoint of a clean stop. <see cref="Saving"/> completes when it is written.</summary>
-    public void CheckpointAtStop()
+    /// <summary>Starts the commit of a clean stop. <see cref="Saving"/> completes when it is written.</summary>
+    public void CommitAtStop() => backend?.CommitAtStop(Applied);
+
+    /// <summary>Compacts the in-memory log to its byte limit and, at a tick, discards what no follower needs.</summary>
+    public void LimitLog(bool isTick)
     {
-        if (directory.KeepsV3Data)
+        log.LimitBytes();
+        if (isTick)
         {
-            _saving = RunAfterAsync(_saving, _checkpointer.Prepare(Applied, isFinal: true));
+            log.DiscardReplicated(Math.Max(_lastBytes, state.V3Store.ReadSize().Bytes));
         }
     }
 
-    /// <summary>Compacts the in-memory log to its byte limit.</summary>
-    public void LimitLog() => log.LimitBytes();
-
-    /// <summary>Completes when no snapshot is being written.</summary>
-    public Task Saving => _saving;
+    /// <summary>Completes when nothing is being written.</summary>
+    public Task Saving => backend is null ? _saving : Task.WhenAll(_saving, backend.Running);
 
     private bool IsRequired => (_lastSnapshot.Index < RequiredIndex && RequiredIndex <= node.AppliedIndex)
         || _lastSnapshot.Index < Barrier.Index || _isRetryDue;
@@ -179,15 +158,26 @@ internal sealed class Snapshotter(
         await options.Threads.Run(job);
     }
 
+    private async Task SaveAsync(Task<bool>? commit, SnapshotMetadata metadata, BackendMembership cluster, FrozenState frozen)
+    {
+        if (commit is null || await commit) // No snapshot may be ahead of db.
+        {
+            await options.Threads.Run(() => Save(metadata, cluster, frozen));
+        }
+        else
+        {
+            MemberLog.SnapshotFailed(logger, metadata.Id.Index, $"{directory.BackendPath} could not be updated.");
+        }
+    }
+
     /// <summary>etcd 3.7 starts from the last marker in the WAL, and panics if <c>db</c> is behind it.</summary>
     private static bool MarksLast(BackendMembership cluster) => cluster.Features.HasStorageVersion;
 
-    private void RestartCounters(EntryId snapshot) =>
-        (_lastSnapshot, _lastDueIndex, _appliedBytes, _skipped) = (snapshot, snapshot.Index, 0, 0);
+    private void RestartCounters(EntryId snapshot) => (_lastSnapshot, _appliedBytes) = (snapshot, 0);
 
     private void Save(SnapshotMetadata metadata, BackendMembership cluster, FrozenState frozen) => TryWrite(metadata.Id, () =>
     {
-        var bytes = directory.SaveSnapshot(metadata, cluster, frozen.Buckets, frozen.WriteTo);
+        var bytes = directory.SaveSnapshot(metadata, cluster, frozen.WriteTo);
         var saved = new SavedFiles(metadata, Version.TryParse(cluster.Version, out var version) ? version : null, bytes);
         if (MarksLast(cluster))
         {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
@@ -5,6 +6,7 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Memory;
 using Netcd.Server.State;
 using Netcd.Store.V2.Persistence;
 
@@ -13,11 +15,17 @@ namespace Netcd.Server.Startup;
 /// <summary>Reads a member from its data directory, without changing it: the stores, and the Raft state from the WAL.</summary>
 internal static class MemberRecovery
 {
-    public static (WalMetadata Identity, PersistedRaftState State, AppliedState Applied) Recover(DataDirectory directory)
+    public static (WalMetadata Identity, PersistedRaftState State, AppliedState Applied) Recover(
+        DataDirectory directory, MemoryBudget memory, ILogger logger)
     {
         var recovery = directory.Read(ClusterVersionEntry.SetsVersion3);
         var snapshot = recovery.Snapshot;
-        var applied = Load(directory, recovery);
+        var applied = Load(directory, recovery, keepsValues: directory.MeasureBackend() <= memory.ValueCacheBytes);
+        if (applied.V3Store.CurrentRevision > 1)
+        {
+            applied.Attach(directory.Backend, memory, logger);
+        }
+
         ClusterState.CountRecoveryReads(applied.V2Store);
         var state = new PersistedRaftState
         {
@@ -33,11 +41,11 @@ internal static class MemberRecovery
         return (recovery.Metadata, state, applied);
     }
 
-    private static AppliedState Load(DataDirectory directory, RecoveredState recovery)
+    private static AppliedState Load(DataDirectory directory, RecoveredState recovery, bool keepsValues)
     {
         try
         {
-            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), directory.ReadV3Data);
+            return AppliedState.Load(recovery.OpenSnapshotData?.Invoke(), directory.ReadV3Data, keepsValues);
         }
         catch (V2StoreFormatException malformed)
         {

@@ -59,7 +59,7 @@ internal sealed class StartupStateLoader(
 
     private async Task<StartupState> RestartAsync(CancellationToken cancellationToken)
     {
-        var (identity, state, applied) = MemberRecovery.Recover(directory);
+        var (identity, state, applied) = MemberRecovery.Recover(directory, options.Memory, logger);
         state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
         var entries = options.ForceNewCluster
             ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
@@ -78,7 +78,7 @@ internal sealed class StartupStateLoader(
         if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
             && directory is { KeepsV3Data: true, IsFromEtcd: true })
         {
-            // An etcd's db is current. netcd's own may be far behind the log, so the member checks that after the replay.
+            // An etcd's db is current. That of netcd 0.1.0 may be far behind the log, so the member checks that after the replay.
             var peers = new PeerHashes(identity.Member, identity.Cluster, () => recovered.View, inquiry);
             await InitialCorruptionCheck.RunAsync(applied.V3Store, peers, options.RequestTimeout, logger, cancellationToken);
         }

@@ -1,6 +1,9 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Server.Cluster;
+using Netcd.Server.Memory;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.State;
@@ -15,13 +18,13 @@ internal sealed class AppliedState
 
     /// <summary>Creates the state before the first entry.</summary>
     public AppliedState()
-        : this(new V2Store())
+        : this(new V2Store(), keepsValues: true)
     {
     }
 
-    private AppliedState(V2Store keys)
+    private AppliedState(V2Store keys, bool keepsValues)
     {
-        var v3 = new V3StoreBuckets();
+        var v3 = new V3StoreBuckets(keepsValues);
         _carried = new CarriedBuckets(v3.Store);
         _cluster = new ClusterBuckets(new ClusterState(keys));
         (V2Store, V3Store, _owners) = (keys, v3.Store, [v3, _cluster, _carried]);
@@ -45,16 +48,21 @@ internal sealed class AppliedState
     /// <summary>Loads the state, at a restart or from a leader's snapshot. Any thread.</summary>
     /// <param name="snapshotData">The v2 keys; null if there is no snapshot yet.</param>
     /// <param name="readBackend">Reads the buckets; null if there are none.</param>
+    /// <param name="keepsValues">Whether the v3 values stay in memory. If not, call <see cref="Attach"/> before reading one.</param>
     /// <exception cref="Store.V2.Persistence.V2StoreFormatException">The snapshot's data is not a v2 store.</exception>
     /// <exception cref="MvccFormatException">The v3 keys in the backend are malformed.</exception>
-    public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend)
+    public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend, bool keepsValues = true)
     {
-        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData));
+        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues);
         state.ConsistentIndex = readBackend?.Invoke(state._owners.SelectMany(static owner => owner.Buckets).Distinct(), state.LoadKey) ?? 0;
         Array.ForEach(state._owners, static owner => owner.FinishLoad());
         state.Cluster.Load(state._cluster.Loaded with { Index = state.ConsistentIndex });
         return state;
     }
+
+    /// <summary>Lets the v3 store read its values from the file that it was loaded from.</summary>
+    public void Attach(BackendStore file, MemoryBudget memory, ILogger logger) =>
+        V3Store.Attach(new BackendValues(file, logger), memory.ValueCacheBytes);
 
     /// <summary>Returns the state of this moment, which can be written while the log goes on.</summary>
     public FrozenState Freeze() => new(V2Store.Freeze(), _owners);

@@ -29,7 +29,7 @@ internal sealed class FrozenState
     /// <summary>Joins the parts of the shared bucket, which the writer sorts.</summary>
     private static BucketSource[] Merge(IEnumerable<BucketSource> parts) =>
     [
-        .. parts.GroupBy(static part => part.Name).Select(static bucket => new BucketSource(bucket.Key, take =>
+        .. parts.GroupBy(static part => part.Name).Select(static bucket => bucket.Count() == 1 ? bucket.First() : new(bucket.Key, take =>
         {
             foreach (var part in bucket)
             {

@@ -5,7 +5,7 @@ using Netcd.Mvcc.Persistence;
 namespace Netcd.Server.State;
 
 /// <summary>Stores the v3 keys, leases, alarms, users, roles and tokens.</summary>
-internal sealed class V3StoreBuckets : IBucketOwner
+internal sealed class V3StoreBuckets(bool keepsValues) : IBucketOwner
 {
     private MvccLoader? _loader;
     private bool _hasUsersMarker; // The meta bucket is loaded first.
@@ -28,7 +28,7 @@ internal sealed class V3StoreBuckets : IBucketOwner
             return false;
         }
 
-        (_loader ??= new MvccLoader()).Add(bucket, key, value);
+        (_loader ??= new MvccLoader(keepsValues)).Add(bucket, key, value);
         return true;
     }
 
@@ -46,10 +46,12 @@ internal sealed class V3StoreBuckets : IBucketOwner
         var snapshot = Store.Freeze();
         List<BucketSource> buckets =
         [
-            .. Buckets.Where(name => name != MvccBuckets.Tokens || Store.Tokens.Count > 0)
-                .Select(name => new BucketSource(name, emit => snapshot.Read(name, emit))),
+            .. Buckets.Where(name => name != MvccBuckets.Keys && (name != MvccBuckets.Tokens || Store.Tokens.Count > 0)).Select(SourceOf),
+            SourceOf(MvccBuckets.Keys) with { Measure = snapshot.MeasureKeys, ReadAfter = snapshot.ReadKeysAfter },
         ];
         return Store.Auth.IsUsed ? [.. buckets, new BucketSource(MvccBuckets.Meta, static emit => emit(UsersMarker.Key, []))] : buckets;
+
+        BucketSource SourceOf(string name) => new(name, emit => snapshot.Read(name, emit));
     }
 
     public void Restore(IBucketOwner loaded) => Store.Restore(((V3StoreBuckets)loaded).Store);

@@ -13,7 +13,7 @@ internal sealed record V3KeyState(string Key, string? Value, long Created, long 
 
     public static V3KeyState Of(KeyRecord record)
     {
-        var fields = record.Fields;
+        var fields = record.ReadFields();
         var key = Encoding.UTF8.GetString(fields.Key);
         return record.IsTombstone ? Deletion(key, record.Revision.Main) : new V3KeyState(
             key, Encoding.UTF8.GetString(fields.Value), fields.CreateRevision, fields.ModRevision, fields.Version, fields.Lease);

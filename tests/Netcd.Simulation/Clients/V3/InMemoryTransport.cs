@@ -19,15 +19,15 @@ internal sealed class InMemoryTransport(ChannelReader<byte[]> requests, Func<byt
             ? request.AsMemory()
             : default(ReadOnlyMemory<byte>?);
 
-    public ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
+    public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
         var bytes = new byte[response.Length];
         for (var at = 0; !response.IsComplete;)
         {
-            at += response.WriteChunk(bytes.AsSpan(at, response.NextChunkBytes));
+            at += await response.WriteChunkAsync(bytes.AsMemory(at, response.NextChunkBytes));
         }
 
-        return new(receiveAsync(bytes));
+        await receiveAsync(bytes);
     }
 
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -3,6 +3,7 @@ using Netcd.Mvcc.History;
 using Netcd.Server.Cluster;
 using Netcd.Server.Counters;
 using Netcd.Server.Scheduling;
+using Netcd.Server.State;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.V3.Corruption;
@@ -21,7 +22,7 @@ public sealed class KeyHashes
     /// <summary>Whether compactions are hashed. Off while the log is replayed at startup. Driver thread only.</summary>
     internal bool RecordsCompactions { get; set; }
 
-    private LongWork FullScan => new(_store.ReadSize().MemoryBytes);
+    private LongWork FullScan => new(_store.ReadSize().Bytes);
 
     /// <summary>Returns the hash that a peer asks for. At a recent compaction it is the recorded one. Thread-safe.</summary>
     /// <param name="revision">The revision, or 0 for the current one.</param>
@@ -47,13 +48,20 @@ public sealed class KeyHashes
         await FullScan;
         cancellationToken.ThrowIfCancellationRequested();
         var startedAt = _time.GetTimestamp();
-        var hash = _store.Hash(revision, out var error);
-        if (hash is not null)
+        try
         {
-            _counts.Times.RecordKeyHash(_time.GetElapsedTime(startedAt));
-        }
+            var hash = _store.Hash(revision, out var error);
+            if (hash is not null)
+            {
+                _counts.Times.RecordKeyHash(_time.GetElapsedTime(startedAt));
+            }
 
-        return (hash, error);
+            return (hash, error);
+        }
+        catch (ValueUnavailableException)
+        {
+            return (null, V3Error.Compacted); // There is nothing to compare. Damage was logged, and fails the reads of its key only.
+        }
     }
 
     internal async Task<uint?> ComputeAsync(CompactionHash compaction)
@@ -63,7 +71,14 @@ public sealed class KeyHashes
             await FullScan;
         }
 
-        return compaction.Compute();
+        try
+        {
+            return compaction.Compute();
+        }
+        catch (ValueUnavailableException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Starts to hash the compaction that was just applied, unless the previous hash still runs. Driver thread only.</summary>

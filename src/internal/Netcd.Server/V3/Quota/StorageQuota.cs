@@ -29,7 +29,6 @@ public sealed class StorageQuota
     private readonly MemoryBudget _memory;
     private readonly QuotaCompaction? _compaction;
     private readonly ILogger _logger;
-    private readonly long _configuredBytes;
     private readonly Lock _gate = new();
     private Task _raising = Task.CompletedTask;
     private long _reservedBytes;
@@ -38,12 +37,12 @@ public sealed class StorageQuota
     internal StorageQuota(MemberId self, MemberOptions options, MvccStore store, MvccCounters counts, Proposer proposals, ILogger logger)
     {
         (_self, _store, _counts, _proposals, _logger) = (self, store, counts, proposals, logger);
-        (_configuredBytes, _memory) = (options.QuotaBytes, options.Memory);
+        (Bytes, _memory) = (options.QuotaBytes == 0 ? DefaultBytes : Math.Max(options.QuotaBytes, -1), options.Memory);
         _compaction = options.CompactsNearQuota ? new QuotaCompaction(store, proposals, logger) : null;
     }
 
     /// <summary>The quota in effect; negative if there is none.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get; }
 
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
@@ -54,7 +53,7 @@ public sealed class StorageQuota
     private long Writes => _counts.Puts + _counts.GrantedLeases;
 
     /// <summary>Whether a write fits, apart from others in flight.</summary>
-    public bool Fits(long bytes) => FitsQuota(bytes, share: 1) && FitsMemory(bytes, share: 1);
+    public bool Fits(long bytes) => _store.ReadSize() is var size && FitsQuota(size, bytes, share: 1) && FitsMemory(size, bytes, share: 1);
 
     /// <summary>Starts to make room for a write, if this member compacts near the quota.</summary>
     /// <returns>Whether the write may fit soon. The caller waits and asks again.</returns>
@@ -62,10 +61,11 @@ public sealed class StorageQuota
         (Bytes < 0 || MvccSize.EmptyBytes + bytes < Bytes) // Keep the history if even an empty store would refuse the write.
         && TryCompact(bytes, share: 1);
 
-    /// <summary>Reserves space if the write fits together with all others in flight.</summary>
+    /// <summary>Reserves space if the write fits together with all others in flight, and <c>db</c> keeps up.</summary>
     public SpaceReservation? TryReserve(long bytes)
     {
-        if (Fits(Interlocked.Add(ref _reservedBytes, bytes)))
+        var (reserved, size) = (Interlocked.Add(ref _reservedBytes, bytes), _store.ReadSize());
+        if (FitsQuota(size, reserved, share: 1) && FitsMemory(size, reserved, share: 1) && size.UnsavedBytes <= _memory.UnsavedBytesMax)
         {
             return new SpaceReservation(this, bytes);
         }
@@ -86,27 +86,14 @@ public sealed class StorageQuota
 
     internal void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
 
-    /// <summary>Chooses the quota, once the log has been replayed.</summary>
-    internal void Start(bool logsLoweredDefault)
+    /// <summary>Warns if the store is too large for this member. Call it once the log has been replayed.</summary>
+    internal void Start()
     {
         _writesSeen = Writes;
-        var size = _store.ReadSize();
-        Bytes = _configuredBytes != 0 ? Math.Max(_configuredBytes, -1)
-            : size.Bytes <= _memory.QuotaBytesMax ? Math.Min(_memory.QuotaBytesMax, DefaultBytes)
-            : Math.Min(IsAlarmActive ? size.Bytes : size.Bytes / 4 * 5, DefaultBytes);
-        if (logsLoweredDefault && _configuredBytes == 0 && Bytes < DefaultBytes)
+        if (_store.ReadSize() is var size && size.MemoryBytes >= _memory.StoreBytesMax)
         {
-            var need = _memory.DescribeNeed(DefaultBytes);
-            MemberLog.QuotaLowered(_logger, Bytes / MemoryBudget.MiB, need);
-        }
-
-        if (size.Bytes > _memory.QuotaBytesMax || size.MemoryBytes >= _memory.StoreBytesMax)
-        {
-            MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), DescribeNeed(size));
-        }
-        else if (Bytes > _memory.QuotaBytesMax)
-        {
-            MemberLog.QuotaExceedsMemory(_logger, MemoryBudget.ToMiB(Bytes), _memory.DescribeNeed(Bytes));
+            var need = _memory.Describe(MemoryBudget.NeedOf(size.MemoryBytes, loadedBytes: 0));
+            MemberLog.DataExceedsMemory(_logger, MemoryBudget.ToMiB(size.Bytes), need);
         }
     }
 
@@ -122,15 +109,14 @@ public sealed class StorageQuota
         }
     }
 
-    private bool FitsQuota(long bytes, double share) => Bytes < 0 || _store.ReadSize().Bytes + bytes < Bytes * share;
+    private bool FitsQuota(MvccSize size, long bytes, double share) => Bytes < 0 || size.Bytes + bytes < Bytes * share;
 
-    private bool FitsMemory(long bytes, double share) => _store.ReadSize().MemoryBytes + bytes < _memory.StoreBytesMax * share;
+    private bool FitsMemory(MvccSize size, long bytes, double share) => size.MemoryBytes + bytes < _memory.StoreBytesMax * share;
 
     /// <summary>A compaction frees quota at once, but memory only after its sweep.</summary>
     private bool TryCompact(long bytes, double share) => _compaction is { } compaction
-        && compaction.TryCompact(isNeeded: () => !FitsQuota(bytes, share) || !(compaction.IsSweeping || FitsMemory(bytes, share)));
-
-    private string DescribeNeed(MvccSize size) => _memory.DescribeNeed(Math.Max(size.Bytes, size.MemoryBytes / 2));
+        && compaction.TryCompact(isNeeded: () =>
+            _store.ReadSize() is var size && (!FitsQuota(size, bytes, share) || !(compaction.IsSweeping || FitsMemory(size, bytes, share))));
 
     private async Task ProposeAlarmAsync(long bytes)
     {

@@ -1,0 +1,125 @@
+using System.Buffers.Binary;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>Reads a whole <c>db</c> of any program once: verifies it, and finds its used pages and the place of each revision.</summary>
+internal sealed class BackendScan
+{
+    private readonly IFile _file;
+    private readonly BoltReader _reader;
+    private readonly List<LeafGroup> _groups = [];
+    private readonly List<StoredLeaf> _leaves = [];
+
+    /// <param name="file">The file.</param>
+    /// <param name="buckets">The buckets to pass on, in order.</param>
+    /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
+    public BackendScan(IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    {
+        (_file, _reader) = (file, new BoltReader(file));
+        BackendChecksums.Verify(file, _reader);
+        Walk(_reader.RootOffset, static (_, _) => { });
+        var (wanted, hasUsers) = (buckets.ToList(), UsersMarker.IsSet(_reader));
+        foreach (var name in wanted.Union(_reader.Buckets))
+        {
+            var source = new BucketSource(name, pairs => ReadBucket(name, pairs));
+            BackendCheckpoint.WithUsersMarker(source, hasUsers)
+                .Read(wanted.Contains(name) ? (key, value) => visit(name, key, value) : static (_, _) => { });
+        }
+
+        EndGroup();
+    }
+
+    public BoltMeta Meta => _reader.Meta with { IsSigned = _reader.IsFromNetcd };
+
+    public PageAllocator Allocator { get; } = new();
+
+    /// <summary>All used pages but the leaves of the keys. The first commit replaces them.</summary>
+    public List<(long First, int Pages)> OtherPages { get; } = [];
+
+    public KeyTree Keys => new([.. _groups]);
+
+    /// <summary>The consistent index; 0 if there is none.</summary>
+    public ulong Index { get; private set; }
+
+    /// <summary>The last compaction that is finished in the file; -1 for none.</summary>
+    public long CompactedRevision { get; private set; } = -1;
+
+    private void ReadBucket(string name, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    {
+        if (_reader.FindBucket(name) is not { } root)
+        {
+            return;
+        }
+
+        if (name == BoltLayout.KeyBucket)
+        {
+            WalkKeys(root, visit);
+            return;
+        }
+
+        Walk(root, (key, value) =>
+        {
+            if (name == BoltLayout.MetaBucket && BinaryPrimitives.TryReadInt64BigEndian(value, out var number))
+            {
+                Index = BoltLayout.IsKey(key, BoltLayout.ConsistentIndexKey) ? (ulong)number : Index;
+                CompactedRevision = BoltLayout.IsKey(key, BoltLayout.FinishedCompactionKey) ? number : CompactedRevision;
+            }
+
+            visit(key, value);
+        });
+    }
+
+    private void Walk(long root, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) =>
+        new BoltTreeWalker(_reader, _file, visit) { OnNode = node => OtherPages.Add(Mark(node)) }.Read(root);
+
+    private void WalkKeys(long root, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    {
+        var (leaf, values, count) = (default(WalkedNode), Array.Empty<StoredValue>(), 0);
+        BoltTreeWalker walker = null!; // Set before the first call.
+        walker = new BoltTreeWalker(_reader, _file, OnPair) { OnNode = OnNode };
+        walker.Read(root);
+
+        void OnNode(WalkedNode node)
+        {
+            var pages = Mark(node);
+            (leaf, values, count) = (node, new StoredValue[node.Pairs], 0);
+            if (node.Pairs == 0)
+            {
+                OtherPages.Add(pages);
+            }
+        }
+
+        void OnPair(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+        {
+            visit(key, value);
+            var id = RevisionId.Read(key, out var isTombstone)
+                ?? throw _reader.Malformed($"a key of the page at byte {leaf.Offset} is no revision");
+            values[count++] = new StoredValue(id, isTombstone, walker.Value.Offset, value.Length, walker.Value.Crc);
+            if (count == values.Length)
+            {
+                _leaves.Add(new StoredLeaf(leaf.Offset, leaf.Pages, leaf.HasChecksum, values));
+            }
+
+            if (_leaves.Count == LeafGroup.LeavesMax)
+            {
+                EndGroup();
+            }
+        }
+    }
+
+    private void EndGroup()
+    {
+        if (_leaves.Count > 0)
+        {
+            _groups.Add(new LeafGroup([.. _leaves], page: 0));
+            _leaves.Clear();
+        }
+    }
+
+    private (long First, int Pages) Mark(WalkedNode node) => node.Offset / _reader.PageBytes is var first
+        && (node.Pages == 0 || (node.Offset % _reader.PageBytes == 0 && Allocator.TryMark(first, node.Pages)))
+        ? (first, node.Pages)
+        : throw _reader.Malformed($"the page at byte {node.Offset} overlaps another");
+}

@@ -1,0 +1,286 @@
+using System.Text;
+using Netcd.Disk.Files;
+using Netcd.Disk.Segments;
+
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>The open <c>db</c> of a member. It is updated in place, copy-on-write as bbolt does, and is whole at every moment.</summary>
+/// <remarks>
+/// One thread commits at a time. Any thread reads values without a lock: a page is reused only after the tree that leads to it was
+/// replaced, so a reader whose checksum fails tries again with the new tree.
+/// </remarks>
+public sealed class BackendStore : IDisposable
+{
+    /// <summary>What a commit rewrites for a compaction or to shrink the file, besides as much as it appends.</summary>
+    private const long StepBytes = 8 << 20;
+
+    /// <summary>Freeing more at once stalls the WAL's fsync.</summary>
+    private const long TruncatedBytesMax = 4 << 20;
+    private const int TruncationsPerCommitMax = 8;
+
+    /// <summary>The file is shrunk once it has more free pages than these and one in <see cref="FreeShare"/> of the used ones.</summary>
+    private const int FreePagesMin = 64;
+    private const int FreeShare = 8;
+
+    private readonly IFile _file;
+    private readonly PageAllocator _allocator;
+    private readonly Lock _gate = new();
+    private volatile Committed _current;
+    private volatile bool _isClosed;
+    private Dictionary<byte[], ulong> _nodes = ReusedNodes.Empty();
+    private List<(long First, int Pages)> _otherPages;
+    private bool _isMetaDurable;
+
+    /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, Action{string, ReadOnlySpan{byte}, ReadOnlySpan{byte}})"/>
+    internal BackendStore(IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
+    {
+        var scan = new BackendScan(file, buckets, visit);
+        var keys = scan.Keys;
+        (_file, _allocator, _otherPages) = (file, scan.Allocator, scan.OtherPages);
+        _current = new Committed(scan.Meta, keys, scan.Index, keys.LastMain, scan.CompactedRevision, _allocator.UsedPages, file.Length);
+    }
+
+    /// <summary>The last entry that the file includes.</summary>
+    public ulong Index => _current.Index;
+
+    /// <summary>The last compaction whose discarded revisions are all removed; -1 for none.</summary>
+    public long CompactedRevision => _current.Compacted;
+
+    /// <summary>The size of all pages, used or free: etcd's <c>dbSize</c>.</summary>
+    public long Bytes => _current.Bytes;
+
+    /// <summary>The size of the used pages: etcd's <c>dbSizeInUse</c>.</summary>
+    public long UsedBytes => _current is var current ? current.UsedPages * current.Meta.PageBytes : 0;
+
+    /// <summary>The memory that it uses to find the values.</summary>
+    public long MemoryBytes => _current.Keys.MemoryBytes;
+
+    /// <summary>Whether netcd made the last commit.</summary>
+    public bool IsFromNetcd => _current.Meta.IsSigned;
+
+    /// <summary>Whether more commits would shrink the file.</summary>
+    public bool IsOversized => _current is var current && (current.IsSparse || current.HasTail);
+
+    /// <summary>Whether a commit with <see cref="BackendCommit.MayTidy"/> has work.</summary>
+    public bool IsUntidy => IsOversized || !_current.Keys.HasChecksums;
+
+    internal bool HasKeys => _current.Keys.Groups.Length > 0;
+
+    internal string Path
+    {
+        get => _file.Path;
+        set => _file.Path = value;
+    }
+
+    /// <summary>Reads the value of a revision, and verifies it. Any thread.</summary>
+    /// <param name="id">The revision.</param>
+    /// <param name="value">The destination, which has the value's length.</param>
+    /// <param name="mayBlock">Whether to wait for the disk.</param>
+    /// <exception cref="IOException">The value is damaged or cannot be read.</exception>
+    public ValueRead Read(RevisionId id, Span<byte> value, bool mayBlock)
+    {
+        try
+        {
+            while (!_isClosed && _current.Keys is var keys && keys.TryFind(id, out var stored, out var offset))
+            {
+                if (!mayBlock && !_file.TryReadCached(offset, value))
+                {
+                    return ValueRead.WouldBlock;
+                }
+
+                if ((!mayBlock || _file.Read(offset, value) == value.Length) && Crc32C.Update(0, value) == stored.Crc)
+                {
+                    return ValueRead.Done;
+                }
+
+                if (keys == _current.Keys)
+                {
+                    throw BackendChecksums.Mismatch(_file, offset, offset + stored.Bytes);
+                }
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // It was closed during the read.
+        }
+
+        return ValueRead.Gone;
+    }
+
+    /// <summary>Brings the file to a later state, atomically. Durable on return.</summary>
+    /// <exception cref="IOException">The file has this state or the last. Another commit may follow.</exception>
+    public void Commit(BackendCommit commit)
+    {
+        using var scope = _gate.EnterScope();
+        if (_isClosed)
+        {
+            throw new IOException($"{Path} is closed.");
+        }
+
+        MakeMetaDurable();
+        using var batch = new PageBatch(_file, _allocator, _current.Meta.PageBytes);
+        var isDone = false;
+        try
+        {
+            Write(commit, batch);
+            isDone = true;
+        }
+        finally
+        {
+            if (!isDone)
+            {
+                batch.RollBack();
+            }
+        }
+
+        for (var i = 0; commit.MayTidy && i < TruncationsPerCommitMax && _current.HasTail; i++)
+        {
+            Truncate(Math.Max(_current.Bytes, _current.FileBytes - TruncatedBytesMax));
+        }
+    }
+
+    /// <summary>Closes the file, after the commit that may be running.</summary>
+    public void Dispose()
+    {
+        using var scope = _gate.EnterScope();
+        _isClosed = true;
+        _file.Dispose();
+    }
+
+    private void Write(BackendCommit commit, PageBatch batch)
+    {
+        var (last, editor) = (_current, new KeyTreeEditor(_current.Keys, batch));
+        var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BoltLayout.KeyBucket)?.ReadAfter;
+        editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
+        var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
+        var next = TakeStep(commit, last, editor, pageLimit, StepBytes + batch.WrittenBytes);
+        var (keys, nodes) = (editor.Finish(), new ReusedNodes(batch, _nodes, pageLimit));
+        var root = BackendBuilder.WriteBuckets(
+            BackendBuilder.WithRequiredBuckets(
+                [.. BackendCheckpoint.BucketsOf(commit.Index, commit.Cluster, commit.Buckets).Select(b => WithCompaction(b, next.Compacted))],
+                commit.Index),
+            nodes,
+            tree => AddKeys(keys, tree, batch.PageBytes));
+        nodes.FreeUnused();
+        _otherPages.ForEach(pages => batch.Free(pages.First, pages.Pages));
+        var meta = new BoltMeta(batch.PageBytes, root, batch.Finish(), last.Meta.Transaction + 1) { IsSigned = true };
+        WriteMeta(meta);
+        (_nodes, _otherPages) = (nodes.Nodes, nodes.Duplicates);
+        next = next with
+        {
+            Meta = meta,
+            Keys = keys,
+            Index = commit.Index,
+            LastMain = Math.Max(last.LastMain, keys.LastMain),
+            UsedPages = _allocator.UsedPages,
+            FileBytes = Math.Max(last.FileBytes, batch.EndOffset),
+        };
+        var isStuck = pageLimit < long.MaxValue && commit.Compaction is null && next.TidyFrom == default && !next.HasMoved;
+        _current = next with { StuckPages = isStuck ? next.FreePages : Math.Min(next.StuckPages, next.FreePages) };
+    }
+
+    /// <summary>Takes one step in the compaction, or else in tidying. Returns the state with the place of the next step.</summary>
+    private static Committed TakeStep(BackendCommit commit, Committed last, KeyTreeEditor editor, long pageLimit, long bytesMax)
+    {
+        if (commit.Compaction is { } compaction)
+        {
+            var next = editor.Compact(compaction, last.CompactFrom, bytesMax);
+            var compacted = next is null ? compaction.Revision : last.Compacted;
+            return last with { CompactFrom = next ?? default, Compacted = compacted, TidyFrom = default, StuckPages = 0 };
+        }
+
+        if (pageLimit == long.MaxValue && (!commit.MayTidy || last.Keys.HasChecksums))
+        {
+            return last with { TidyFrom = default };
+        }
+
+        // Adding checksums rewrites a whole file and is not urgent, so it takes smaller steps.
+        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? StepBytes / 4 : bytesMax);
+        return last with { TidyFrom = from ?? default, HasMoved = editor.HasMoved || (last.HasMoved && last.TidyFrom != default) };
+    }
+
+    private static void AddKeys(KeyTree keys, BoltTreeBuilder tree, int pageBytes)
+    {
+        Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
+        foreach (var group in keys.Groups)
+        {
+            var first = group.Leaves[0];
+            tree.AddChild(first.Values[0].WriteKey(key), group.Page != 0 ? group.Page : (ulong)(first.Offset / pageBytes));
+        }
+    }
+
+    /// <summary>Says how far the file is compacted. etcd resumes a compaction that is scheduled but not finished.</summary>
+    private static BucketSource WithCompaction(BucketSource bucket, long finished) => bucket.Name != BoltLayout.MetaBucket
+        ? bucket
+        : new(bucket.Name, visit =>
+        {
+            bucket.Read((key, value) =>
+            {
+                if (!BoltLayout.IsKey(key, BoltLayout.FinishedCompactionKey))
+                {
+                    visit(key, value);
+                }
+            });
+            if (finished >= 0)
+            {
+                visit(
+                    Encoding.ASCII.GetBytes(BoltLayout.FinishedCompactionKey),
+                    new RevisionId(finished, Sub: 0).WriteTo(new byte[RevisionId.KeyBytesMax], isTombstone: false));
+            }
+        });
+
+    /// <summary>
+    /// Repeats the last commit's meta page before any page is reused. After a crash or a failed write, the disk may have another one. In
+    /// a new file this also ends the validity of the <see cref="BackendChecksums"/>, whose place new pages take.
+    /// </summary>
+    private void MakeMetaDurable()
+    {
+        if (!_isMetaDurable)
+        {
+            var meta = _current.Meta with { Transaction = _current.Meta.Transaction + 1 };
+            _file.Sync();
+            WriteMeta(meta);
+            _current = _current with { Meta = meta };
+        }
+    }
+
+    private void WriteMeta(BoltMeta meta)
+    {
+        _isMetaDurable = false;
+        _file.Write(meta.Offset, meta.Encode());
+        _file.Sync();
+        _isMetaDurable = true;
+    }
+
+    private void Truncate(long length)
+    {
+        _file.SetLength(length);
+        _current = _current with { FileBytes = length };
+        _file.Sync(); // Otherwise the journal would batch the steps together again.
+    }
+
+    /// <summary>The state after a commit, with the progress of the passes that take many.</summary>
+    private sealed record Committed(BoltMeta Meta, KeyTree Keys, ulong Index, long LastMain, long Compacted, long UsedPages, long FileBytes)
+    {
+        public RevisionId CompactFrom { get; init; }
+
+        public RevisionId TidyFrom { get; init; }
+
+        /// <summary>Whether the last pass of tidying has moved a leaf.</summary>
+        public bool HasMoved { get; init; }
+
+        /// <summary>The free pages that a pass could not fill, because they lie in small runs.</summary>
+        public long StuckPages { get; init; }
+
+        public long Bytes => (long)Meta.Pages * Meta.PageBytes;
+
+        public long FreePages => (long)Meta.Pages - UsedPages;
+
+        /// <summary>Whether a pass to shrink the file is due, or under way.</summary>
+        public bool IsSparse =>
+            FreePages > StuckPages + FreePagesMin + (UsedPages / FreeShare / (TidyFrom == default ? 1 : 4));
+
+        public bool HasTail => FileBytes - Bytes > (long)FreePagesMin * Meta.PageBytes;
+    }
+}

@@ -1,0 +1,214 @@
+using System.Runtime.InteropServices;
+
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>The changes of one commit to the bucket <c>key</c>. Copy-on-write: the old tree and its pages stay as they are.</summary>
+internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
+{
+    /// <summary>A group with fewer leaves joins the next one.</summary>
+    private const int LeavesMin = 16;
+
+    /// <summary>A step of a pass looks at this many revisions at most, which takes some milliseconds.</summary>
+    private const int ScannedPerStepMax = 500_000;
+
+    private readonly List<LeafGroup> _groups = [.. tree.Groups];
+    private readonly LeafPacker _packer = new(batch);
+
+    /// <summary>Whether <see cref="Tidy"/> has rewritten a leaf.</summary>
+    public bool HasMoved { get; private set; }
+
+    /// <summary>Adds the revisions that a function passes on. They follow all that the tree has.</summary>
+    public void Append(Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> read)
+    {
+        var isOpen = false;
+        if (_groups is [{ Leaves: [{ Pages: 0 }] }])
+        {
+            Open(); // An inline bucket goes with the old root.
+        }
+
+        read((key, value) =>
+        {
+            Open();
+            var id = RevisionId.Read(key, out var isTombstone) ?? throw new ArgumentException("A key is no revision.", nameof(read));
+            _packer.Add(id, isTombstone, value);
+        });
+        if (isOpen)
+        {
+            _packer.FinishLeaf();
+            ReplaceGroup(_groups.Count - 1);
+        }
+
+        void Open()
+        {
+            if (isOpen)
+            {
+                return;
+            }
+
+            isOpen = true;
+            if (_groups is not [.., { Leaves: [.. var others, var last] }])
+            {
+                _groups.Add(new LeafGroup([], page: 0));
+            }
+            else if (last.Pages == 0 || BoltNode.IsSparse(last.Bytes, last.Pages, batch.PageBytes))
+            {
+                _packer.Leaves.AddRange(others);
+                _packer.Rewrite(last, last.Values);
+            }
+            else
+            {
+                _packer.Leaves.AddRange([.. others, last]);
+            }
+        }
+    }
+
+    /// <summary>Takes one step in removing what a compaction has discarded. Older revisions go first, as in etcd.</summary>
+    /// <returns>Where the next step begins; null if this was the last.</returns>
+    public RevisionId? Compact(KeyCompaction compaction, RevisionId from, long bytesMax)
+    {
+        using var survivors = compaction.ListSurvivors(from.Main).GetEnumerator();
+        var (hasSurvivor, left) = (survivors.MoveNext(), new List<StoredValue>());
+        return Step(from, new RevisionId(compaction.Revision, Sub: 0), bytesMax, pageLimit: long.MaxValue, leaf =>
+        {
+            left.Clear();
+            foreach (var value in leaf.Values)
+            {
+                while (hasSurvivor && survivors.Current.IsBefore(value.Id))
+                {
+                    hasSurvivor = survivors.MoveNext();
+                }
+
+                if (value.Id.IsBefore(from) || value.Id.Main >= compaction.Revision || (hasSurvivor && survivors.Current == value.Id))
+                {
+                    left.Add(value);
+                }
+            }
+
+            if (left.Count == leaf.Values.Length)
+            {
+                _packer.Keep(leaf);
+            }
+            else
+            {
+                _packer.Rewrite(leaf, CollectionsMarshal.AsSpan(left));
+            }
+        });
+    }
+
+    /// <summary>Takes one step in rewriting the leaves that lack a checksum, and those from a page on that fit in lower pages.</summary>
+    /// <returns>Where the next step begins; null if this was the last.</returns>
+    public RevisionId? Tidy(long pageLimit, RevisionId from, long bytesMax) =>
+        Step(from, new RevisionId(long.MaxValue, long.MaxValue), bytesMax, pageLimit, leaf =>
+        {
+            var page = leaf.Offset / batch.PageBytes;
+            if (!leaf.HasChecksum || (page >= pageLimit && batch.HasRoomBelow(page, leaf.Pages)))
+            {
+                _packer.Rewrite(leaf, leaf.Values);
+                HasMoved = true;
+            }
+            else
+            {
+                _packer.Keep(leaf);
+            }
+        });
+
+    /// <summary>Writes the branches of the changed groups.</summary>
+    public KeyTree Finish()
+    {
+        var (done, run) = (new List<LeafGroup>(_groups.Count + 1), new List<StoredLeaf>());
+        foreach (var group in _groups)
+        {
+            if (group.Page != 0 && run.Count is 0 or >= LeavesMin)
+            {
+                WriteGroups(run, done);
+                done.Add(group);
+            }
+            else
+            {
+                run.AddRange(Dissolve(group));
+            }
+        }
+
+        if (run.Count == 1 && done.Count > 0) // bbolt needs two children in each branch.
+        {
+            run.InsertRange(0, Dissolve(done[^1]));
+            done.RemoveAt(done.Count - 1);
+        }
+
+        WriteGroups(run, done);
+        return new KeyTree([.. done]);
+    }
+
+    /// <summary>Passes the leaves between two revisions to a function, which gives each to the packer, until the step is full.</summary>
+    private RevisionId? Step(RevisionId from, RevisionId end, long bytesMax, long pageLimit, Action<StoredLeaf> edit)
+    {
+        var (bytesEnd, scanned) = (batch.WrittenBytes + bytesMax, 0);
+        RevisionId? next = null;
+        var position = _groups.FindIndex(group => group.Leaves is [.., var last] && !last.Last.IsBefore(from));
+        for (var isOver = position < 0; !isOver; position++)
+        {
+            var group = _groups[position];
+            foreach (var leaf in group.Leaves)
+            {
+                if (isOver || leaf.Last.IsBefore(from))
+                {
+                    _packer.Keep(leaf);
+                    continue;
+                }
+
+                edit(leaf);
+                scanned += leaf.Values.Length;
+                var isLast = !leaf.Last.IsBefore(end);
+                next = !isLast && (batch.WrittenBytes >= bytesEnd || scanned >= ScannedPerStepMax) ? leaf.Last.Next : null;
+                isOver = isLast || next is not null;
+            }
+
+            if (isOver |= position == _groups.Count - 1)
+            {
+                _packer.FinishLeaf();
+            }
+
+            if ((long)group.Page >= pageLimit || !_packer.Leaves.SequenceEqual(group.Leaves))
+            {
+                ReplaceGroup(position);
+            }
+
+            _packer.Leaves.Clear();
+        }
+
+        return next;
+    }
+
+    private void ReplaceGroup(int position)
+    {
+        Dissolve(_groups[position]);
+        _groups[position] = new LeafGroup([.. _packer.Leaves], page: 0);
+        _packer.Leaves.Clear();
+    }
+
+    private StoredLeaf[] Dissolve(LeafGroup group)
+    {
+        batch.Free((long)group.Page, group.Page == 0 ? 0 : 1);
+        return group.Leaves;
+    }
+
+    /// <summary>Divides leaves evenly among branches. A single leaf gets none.</summary>
+    private void WriteGroups(List<StoredLeaf> leaves, List<LeafGroup> groups)
+    {
+        var count = (leaves.Count + LeafGroup.LeavesMax - 1) / LeafGroup.LeavesMax;
+        Span<byte> key = stackalloc byte[RevisionId.KeyBytesMax];
+        for (var i = 0L; i < count; i++)
+        {
+            StoredLeaf[] part = [.. leaves[(int)(i * leaves.Count / count)..(int)((i + 1) * leaves.Count / count)]];
+            var branch = new BoltNode(BoltLayout.BranchFlag, batch.PageBytes, hasChecksum: true);
+            foreach (var leaf in part)
+            {
+                branch.AddChild(leaf.Values[0].WriteKey(key), (ulong)(leaf.Offset / batch.PageBytes));
+            }
+
+            groups.Add(new LeafGroup(part, part.Length == 1 ? 0 : batch.Add(branch)));
+        }
+
+        leaves.Clear();
+    }
+}

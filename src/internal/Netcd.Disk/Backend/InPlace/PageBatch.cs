@@ -1,0 +1,119 @@
+using System.Buffers;
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>The pages that one commit writes and frees. It writes only to pages that the last commit does not use.</summary>
+internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageBytes) : IBoltPages, IDisposable
+{
+    private const int BufferBytes = 256 * 1024;
+
+    /// <summary>A file system may make the WAL's fsync wait for all unsynced data.</summary>
+    private const int UnsyncedBytesMax = 2 << 20;
+
+    private readonly List<(long First, int Pages)> _written = [];
+    private readonly List<(long First, int Pages)> _freed = [];
+    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+    private long _bufferOffset;
+    private int _bufferedBytes;
+    private long _unsyncedBytes;
+    private bool _hasFreed;
+
+    public int PageBytes => pageBytes;
+
+    public long WrittenBytes { get; private set; }
+
+    /// <summary>The end of the last page that was written.</summary>
+    public long EndOffset { get; private set; }
+
+    public ulong Add(BoltNode node)
+    {
+        var (page, bytes) = (allocator.Find(node.Pages), node.Pages * pageBytes);
+        allocator.TryMark(page, node.Pages);
+        _written.Add((page, node.Pages));
+        (WrittenBytes, EndOffset) = (WrittenBytes + bytes, Math.Max(EndOffset, (page * pageBytes) + bytes));
+        if (page * pageBytes != _bufferOffset + _bufferedBytes || bytes > _buffer.Length - _bufferedBytes)
+        {
+            Flush();
+            _bufferOffset = page * pageBytes;
+        }
+
+        if (bytes <= _buffer.Length)
+        {
+            node.WriteTo(_buffer.AsSpan(_bufferedBytes, bytes), (ulong)page);
+            _bufferedBytes += bytes;
+        }
+        else
+        {
+            var large = GC.AllocateUninitializedArray<byte>(bytes);
+            node.WriteTo(large, (ulong)page);
+            Write(large);
+        }
+
+        return (ulong)page;
+    }
+
+    /// <summary>Whether a node would get a lower page if it were written again.</summary>
+    public bool HasRoomBelow(long page, int pages) => allocator.Find(pages) < page;
+
+    /// <summary>Frees pages for the next commit.</summary>
+    public void Free(long first, int pages) => _freed.Add((first, pages));
+
+    /// <summary>Reads a node, which this batch may have written.</summary>
+    public void Read(long offset, Span<byte> node)
+    {
+        if (offset < _bufferOffset + _bufferedBytes && _bufferOffset < offset + node.Length)
+        {
+            Flush();
+        }
+
+        if (file.Read(offset, node) < node.Length)
+        {
+            throw BackendChecksums.Mismatch(file, offset, offset + node.Length);
+        }
+    }
+
+    /// <summary>Makes all pages durable. No page may be added afterwards.</summary>
+    /// <returns>The number of pages that the file needs from now on.</returns>
+    public ulong Finish()
+    {
+        Flush();
+        file.Sync();
+        allocator.Free(_freed);
+        _hasFreed = true;
+        return (ulong)allocator.FindEnd();
+    }
+
+    /// <summary>Gives the allocator the state of the last commit again.</summary>
+    public void RollBack()
+    {
+        foreach (var (first, pages) in _hasFreed ? _freed : [])
+        {
+            allocator.TryMark(first, pages);
+        }
+
+        allocator.Free(_written);
+    }
+
+    public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
+
+    private void Flush()
+    {
+        if (_bufferedBytes > 0)
+        {
+            Write(_buffer.AsSpan(0, _bufferedBytes));
+            _bufferedBytes = 0;
+        }
+    }
+
+    private void Write(ReadOnlySpan<byte> pages)
+    {
+        file.Write(_bufferOffset, pages);
+        _bufferOffset += pages.Length;
+        if ((_unsyncedBytes += pages.Length) >= UnsyncedBytesMax)
+        {
+            file.Sync();
+            _unsyncedBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>
+/// The nodes that each commit builds anew: the small buckets, the root, and the upper branches of the keys. One that equals a node of
+/// the last commit keeps its page, so only changes are written.
+/// </summary>
+/// <param name="batch">Gets the other nodes.</param>
+/// <param name="last">The first page of each node of the last commit, by its content.</param>
+/// <param name="pageLimit">Nodes from this page on are written again, to shrink the file.</param>
+internal sealed class ReusedNodes(PageBatch batch, Dictionary<byte[], ulong> last, long pageLimit) : IBoltPages
+{
+    private byte[] _content = new byte[batch.PageBytes];
+
+    /// <summary>The nodes of this commit.</summary>
+    public Dictionary<byte[], ulong> Nodes { get; } = Empty();
+
+    /// <summary>The pages of nodes that equal another of this commit. The next commit frees them.</summary>
+    public List<(long First, int Pages)> Duplicates { get; } = [];
+
+    public int PageBytes => batch.PageBytes;
+
+    public bool ReusesNodes => true;
+
+    public static Dictionary<byte[], ulong> Empty() => new(ContentComparer.Instance);
+
+    public ulong Add(BoltNode node)
+    {
+        _content = _content.Length >= node.Bytes ? _content : new byte[node.Bytes];
+        var content = _content.AsSpan(0, node.Bytes);
+        node.WriteTo(content, page: 0);
+        var isKnown = last.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(content, out var known, out var page);
+        if (isKnown && (long)page < pageLimit && Nodes.TryAdd(known!, page)) // Not null, since it was found.
+        {
+            return page;
+        }
+
+        page = batch.Add(node);
+        if (!Nodes.TryAdd(known ?? content.ToArray(), page))
+        {
+            Duplicates.Add(((long)page, node.Pages));
+        }
+
+        return page;
+    }
+
+    /// <summary>Frees the nodes of the last commit that this one does not have.</summary>
+    public void FreeUnused()
+    {
+        foreach (var (content, page) in last)
+        {
+            if (Nodes.GetValueOrDefault(content) != page)
+            {
+                batch.Free((long)page, (content.Length + PageBytes - 1) / PageBytes);
+            }
+        }
+    }
+
+    private sealed class ContentComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
+    {
+        public static readonly ContentComparer Instance = new();
+
+        public bool Equals(byte[]? x, byte[]? y) => x == y || x.AsSpan().SequenceEqual(y);
+
+        public int GetHashCode(byte[] obj) => GetHashCode(obj.AsSpan());
+
+        public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
+
+        public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)Segments.Crc32C.Update(0, alternate);
+
+        public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
+    }
+}

@@ -1,0 +1,15 @@
+namespace Netcd.Mvcc.Values;
+
+/// <summary>The file that has the values of all saved revisions. Thread-safe.</summary>
+public interface IValueFile
+{
+    /// <summary>The memory that it uses to find them.</summary>
+    long MemoryBytes { get; }
+
+    /// <summary>Reads an encoded <c>mvccpb.KeyValue</c>. Throws if it is damaged, or a compaction has removed it.</summary>
+    /// <param name="revision">The revision of the record.</param>
+    /// <param name="stored">The destination, which has the record's length.</param>
+    /// <param name="mayBlock">Whether to wait for the disk.</param>
+    /// <returns>False if it would have to wait.</returns>
+    bool TryRead(Revision revision, Span<byte> stored, bool mayBlock);
+}

@@ -1,0 +1,54 @@
+using System.Buffers;
+using Netcd.Mvcc.Keys;
+using Netcd.Mvcc.Requests;
+
+namespace Netcd.Mvcc.Values;
+
+/// <summary>Brings the values that decide a request into the page cache, so that executing it does not wait for the disk.</summary>
+internal sealed class ValuePrefetch(MvccView view, bool mayBlock)
+{
+    private long _bytesLeft = 64 << 20; // More could push the first values out of the cache again.
+
+    /// <returns>False if it would have to wait for the disk.</returns>
+    public bool TryRun(MvccRequest request) => request switch
+    {
+        PutRequest { IgnoreValue: true } put => TryRead(KeyRange.Of(put.Key)),
+        RangeRequest { Target: SortTarget.Value } range => TryRead(range.Keys),
+        TxnRequest txn => txn.Compares.All(compare => compare.Target != CompareTarget.Value || TryRead(compare.Keys))
+            && txn.Operations.All(TryRun),
+        _ => true,
+    };
+
+    /// <summary>Whether executing a request reads a value, apart from those that only its response has.</summary>
+    public static bool IsNeeded(MvccRequest request) => request switch
+    {
+        PutRequest put => put.IgnoreValue,
+        RangeRequest range => range.Target == SortTarget.Value,
+        TxnRequest txn => txn.Compares.Any(static compare => compare.Target == CompareTarget.Value)
+            || txn.Success.Any(IsNeeded) || txn.Failure.Any(IsNeeded),
+        _ => false,
+    };
+
+    private bool TryRead(KeyRange keys)
+    {
+        if (!keys.IsOneKey && !mayBlock)
+        {
+            return false; // It may take long even if nothing waits for the disk.
+        }
+
+        var walk = new KeyCursor(view.Data.Index, keys.Key.Span);
+        while (_bytesLeft > 0 && walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
+        {
+            _bytesLeft -= newest.FileBytes;
+            var buffer = ArrayPool<byte>.Shared.Rent(newest.StoredBytes);
+            var isRead = newest.TryCopyTo(buffer.AsSpan(0, newest.StoredBytes), mayBlock);
+            ArrayPool<byte>.Shared.Return(buffer);
+            if (!isRead)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

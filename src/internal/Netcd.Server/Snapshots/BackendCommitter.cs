@@ -1,0 +1,159 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Mvcc.Values;
+using Netcd.Raft.Log;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+using Netcd.Server.State;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Keeps <c>db</c> current, compacted and small. The driver freezes the state, and one background job at a time commits it.</summary>
+/// <remarks>Driver thread only.</remarks>
+internal sealed class BackendCommitter
+{
+    /// <summary>With a tick and the commit itself, <c>db</c> lags by less than a second. More commits would only write more.</summary>
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(700);
+
+    /// <summary>A commit reads all leases. With very many, the delay grows so that it takes a small share of a processor.</summary>
+    private static readonly TimeSpan DelayPerLease = TimeSpan.FromMicroseconds(5);
+
+    /// <summary>After a failure, commits only append for this long. An old page that cannot be read must not stop them.</summary>
+    private static readonly TimeSpan UpkeepPause = TimeSpan.FromSeconds(10);
+
+    private readonly DataDirectory _directory;
+    private readonly AppliedState _state;
+    private readonly MemberOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private BackendStore _file;
+    private CompactionRelease _compactions;
+    private (ValueHolders?[] Readers, long Since)? _replaced;
+    private Task<bool> _running = Task.FromResult(true);
+    private ulong _lastV3Index;
+    private long? _dirtySince;
+    private long? _failedAt;
+    private bool _isRetrying;
+
+    public BackendCommitter(DataDirectory directory, AppliedState state, MemberOptions options, TimeProvider time, ILogger logger)
+    {
+        (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
+        (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
+        state.Attach(_file, options.Memory, logger);
+    }
+
+    /// <summary>Completes when no commit runs.</summary>
+    public Task Running => _running;
+
+    /// <summary>Records that a v3 entry was applied.</summary>
+    public void OnV3Entry(ulong index)
+    {
+        if (index > _file.Index)
+        {
+            _lastV3Index = index;
+            _dirtySince ??= _time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Moves on to the file of a snapshot that was installed.</summary>
+    public void OnSnapshotInstalled()
+    {
+        _replaced = ([_compactions.Readers, _state.V3Store.CloseHolds()], _time.GetTimestamp());
+        (_file, _compactions) = (_directory.Backend, new CompactionRelease(_state.V3Store, _directory.Backend, _time, _logger));
+        _dirtySince = null;
+    }
+
+    /// <summary>Whether to commit now. Call it after each iteration.</summary>
+    public bool IsDue(bool isTick)
+    {
+        if (!_running.IsCompleted)
+        {
+            return false;
+        }
+
+        if (!_running.GetAwaiter().GetResult()) // It is complete. This rethrows any unhandled failure.
+        {
+            (_running, _failedAt, _isRetrying) = (Task.FromResult(true), _time.GetTimestamp(), true);
+            _dirtySince = _failedAt;
+        }
+
+        if (!isTick)
+        {
+            return _dirtySince is not null && !_isRetrying && _state.V3Store.ReadSize().UnsavedBytes >= _options.Memory.CommitBytes;
+        }
+
+        _state.V3Store.TrimValues();
+        CloseReplaced();
+        var delay = TimeSpan.FromTicks(Math.Max(Delay.Ticks, DelayPerLease.Ticks * _state.V3Store.Leases.Count));
+        return (_dirtySince is { } since && _time.GetElapsedTime(since) >= delay)
+            || (!IsUpkeepPaused && (_compactions.Poll() is not null || _file.IsUntidy));
+    }
+
+    /// <summary>Commits the present state, after the commit that may be running.</summary>
+    /// <param name="applied">The last entry in the state.</param>
+    /// <param name="frozen">The state.</param>
+    /// <returns>False if it failed, which is logged.</returns>
+    public Task<bool> CommitAsync(EntryId applied, FrozenState frozen) => Start(applied, frozen, isFinal: false);
+
+    /// <summary>Starts the last commit, unless the file will have all v3 writes without it.</summary>
+    public void CommitAtStop(EntryId applied) => Start(applied, _state.Freeze(), isFinal: true);
+
+    private bool IsUpkeepPaused => _failedAt is { } at && _time.GetElapsedTime(at) < UpkeepPause;
+
+    private Task<bool> Start(EntryId applied, FrozenState frozen, bool isFinal)
+    {
+        var commit = new BackendCommit(applied.Index, _state.Cluster.View.ToBackend(applied.Term), frozen.Buckets)
+        {
+            Compaction = IsUpkeepPaused ? null : _compactions.Poll(),
+            MayTidy = !IsUpkeepPaused && !isFinal,
+        };
+        var (file, neededIndex, isQuiet) = (_file, isFinal ? _lastV3Index : ulong.MaxValue, IsUpkeepPaused);
+        var markSaved = _state.V3Store.PrepareToMarkSaved();
+        (_dirtySince, _isRetrying) = (null, false);
+        return _running = RunAfterAsync(_running);
+
+        async Task<bool> RunAfterAsync(Task previous)
+        {
+            await previous;
+            var isDone = true;
+            if (file.Index < neededIndex)
+            {
+                await _options.Threads.Run(() => isDone = TryCommit(file, commit, markSaved, isQuiet));
+            }
+
+            return isDone;
+        }
+    }
+
+    private bool TryCommit(BackendStore file, BackendCommit commit, Action markSaved, bool isQuiet)
+    {
+        try
+        {
+            file.Commit(commit.Compaction?.Revision <= file.CompactedRevision ? commit with { Compaction = null } : commit);
+            markSaved();
+            _directory.MarkIfHasV3Data();
+            return true;
+        }
+        catch (IOException failure)
+        {
+            if (!isQuiet)
+            {
+                MemberLog.CommitFailed(_logger, _directory.BackendPath, failure.Message);
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Closes the file that a snapshot has replaced, once its readers are gone.</summary>
+    private void CloseReplaced()
+    {
+        if (_replaced is var (readers, since)
+            && (readers.All(static holders => holders?.AreGone != false) || _time.GetElapsedTime(since) >= CompactionRelease.HoldTimeMax))
+        {
+            _replaced = null;
+            _ = _options.Threads.Run(_directory.TakeReplacedBackend().Dispose); // Freeing its blocks takes long.
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Compaction;
+using Netcd.Mvcc.Values;
+using Netcd.Server.Logging;
+using Netcd.Server.Memory;
+
+namespace Netcd.Server.Snapshots;
+
+/// <summary>Decides when what a compaction has discarded may leave one <c>db</c> file. Driver thread only.</summary>
+/// <remarks>It waits for the reads that began before the compaction, but they may neither grow the file much nor take for ever.</remarks>
+internal sealed class CompactionRelease(MvccStore store, BackendStore file, TimeProvider time, ILogger logger)
+{
+    public static readonly TimeSpan HoldTimeMax = TimeSpan.FromMinutes(15);
+
+    /// <summary>Readers may let the file grow by this much, or by half.</summary>
+    private const long GrowthBytesMin = 64 * MemoryBudget.MiB;
+
+    private CompactedHistory? _history;
+    private KeyCompaction? _released;
+    private (long At, long FileBytes) _heldSince;
+
+    /// <summary>The readers that it waits for, if any.</summary>
+    public ValueHolders? Readers => _released is null ? _history?.Readers : null;
+
+    /// <summary>Returns the compaction that commits should work on now, if any.</summary>
+    public KeyCompaction? Poll()
+    {
+        if (_history?.Revision <= file.CompactedRevision)
+        {
+            (_history, _released) = (null, null);
+        }
+
+        if (_history is null && store.CompactedRevision > file.CompactedRevision)
+        {
+            (_history, _heldSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.Bytes));
+        }
+
+        if (_released is null && _history is { } history && (history.Readers.AreGone || HasWaitedEnough(history.Revision)))
+        {
+            _released = new KeyCompaction(
+                history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));
+        }
+
+        return _released;
+    }
+
+    private bool HasWaitedEnough(long revision)
+    {
+        var grownBytes = file.Bytes - _heldSince.FileBytes;
+        if (grownBytes <= Math.Max(GrowthBytesMin, _heldSince.FileBytes / 2) && time.GetElapsedTime(_heldSince.At) < HoldTimeMax)
+        {
+            return false;
+        }
+
+        MemberLog.ReadersOvertaken(logger, revision);
+        return true;
+    }
+}

@@ -1,0 +1,279 @@
+using System.Buffers;
+using System.Text;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Memory;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Server.State;
+using Netcd.Server.Tests.Cluster;
+using Netcd.TestKit.Files;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Snapshots;
+
+/// <summary>How a member keeps <c>member/snap/db</c> current and small, and serves values from it.</summary>
+public sealed class BackendCommitTests
+{
+    private const string Db = "/data/member/snap/db";
+    private const int Keys = 100;
+    private const int ValueBytes = 20_000;
+
+    private static readonly MemberOptions Options = new() { Name = "default", DataDirectory = "/data", ServesV3 = true };
+
+    /// <summary>With a cache for a quarter of the values.</summary>
+    private static readonly MemberOptions Small = Options with { Memory = new MemoryBudget(8 * MemoryBudget.MiB) };
+
+    private readonly MemoryFileSystem _files = new();
+
+    [Fact]
+    public async Task A_clean_stop_leaves_every_key_in_the_file()
+    {
+        await using (var running = await RunningMember.StartAsync(_files, Options))
+        {
+            await PutAsync(running, "a", "1");
+            await PutAsync(running, "b", "2");
+            Assert.Equal(0, CountRevisions());
+        }
+
+        Assert.Equal(2, CountRevisions());
+    }
+
+    [Fact]
+    public async Task A_write_reaches_the_file_within_a_second()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+
+        await PassAsync(running, seconds: 1);
+
+        Assert.Equal(1, CountRevisions());
+    }
+
+    [Fact]
+    public async Task More_values_than_the_memory_holds_are_served_from_the_file_also_after_a_power_failure()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var hash = running.Member.V3.Store.Hash(revision: 0, out _);
+
+        await using var restarted = await RunningMember.StartAsync(_files.Crash(CrashKind.LoseUnsynced, seed: 1), Small);
+
+        Assert.InRange(running.Member.V3.Store.ReadSize().MemoryBytes, 1, Keys * ValueBytes / 10);
+        Assert.All([running, restarted], member => Assert.Equal(ValueOf('a', 0), Read(Find(member, 0))));
+        Assert.Equal(hash, restarted.Member.V3.Store.Hash(revision: 0, out _));
+    }
+
+    [Fact]
+    public async Task The_file_shrinks_after_a_compaction_but_not_before_its_readers_are_gone()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var (hold, old) = (running.Member.V3.Store.HoldValues(), Find(running, 0));
+        await FillAsync(running, 'b');
+        await CompactAsync(running);
+
+        await PassAsync(running, seconds: 3);
+        Assert.Equal((2 * Keys, ValueOf('a', 0)), (CountRevisions(), Read(old)));
+
+        hold.Dispose();
+        await PassAsync(running, seconds: 3);
+        Assert.Equal((Keys, ValueOf('b', 0)), (CountRevisions(), Read(Find(running, 0))));
+        Assert.InRange(_files.ReadAll(Db).Length, Keys * ValueBytes, Keys * ValueBytes * 3 / 2);
+        Assert.True(Assert.Throws<ValueUnavailableException>(() => Read(old)).IsCompacted);
+    }
+
+    [Fact]
+    public async Task A_reader_that_never_ends_is_overtaken()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        using var hold = running.Member.V3.Store.HoldValues();
+        await FillAsync(running, 'b');
+        await CompactAsync(running);
+        await PassAsync(running, seconds: 1);
+
+        running.Clock.Advance(TimeSpan.FromMinutes(15));
+        await PassAsync(running, seconds: 3);
+
+        Assert.Equal((Keys, 1), (CountRevisions(), running.Log.Count("although a slow range")));
+    }
+
+    [Fact]
+    public async Task A_flipped_bit_fails_the_reads_of_its_key_and_the_next_start_with_file_and_offset()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var offset = _files.ReadAll(Db).AsSpan().IndexOf(Encoding.ASCII.GetBytes(ValueOf('a', 1)));
+        using (var file = _files.Open(Db, FileOpenMode.Edit))
+        {
+            file.Write(offset + 100, "c"u8);
+        }
+
+        var failure = Assert.Throws<ValueUnavailableException>(() => Read(Find(running, 1)));
+        var refused = await Assert.ThrowsAsync<DataDirectoryException>(
+            () => RunningMember.StartAsync(_files.Crash(CrashKind.KillProcess, seed: 1), Small));
+
+        Assert.Matches($"{Db}.* is damaged between byte [0-9]+ and byte {offset + ValueBytes}", failure.Message);
+        Assert.Equal((1, ValueOf('a', 2)), (running.Log.Count("cannot read the value"), Read(Find(running, 2))));
+        Assert.StartsWith("is damaged between byte", refused.Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_key_that_is_deleted_and_compacted_between_two_commits_stays_deleted()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await PutAsync(running, "key 0", "1");
+        await PassAsync(running, seconds: 1);
+        using var hold = running.Member.V3.Store.HoldValues(); // So the old value stays in the file.
+        await ProposeAsync(running, EntryKind.DeleteRange, writer => writer.Bytes(1, "key 0"u8));
+        for (var i = 0; i < 400; i++)
+        {
+            await PutAsync(running, new string('k', 900), ""); // Fills whole blocks, which a sweep can free.
+        }
+
+        await CompactAsync(running);
+        await PassAsync(running, seconds: 1);
+        await using var restarted = await RunningMember.StartAsync(_files.Crash(CrashKind.KillProcess, seed: 1), Small);
+
+        Assert.Equal(0, ((V3Result.Found)restarted.Member.V3.Store.Range(new RangeRequest(KeyRange.Of("key 0"u8.ToArray())))).Count);
+    }
+
+    [Fact]
+    public async Task Without_v3_writes_the_file_is_not_rewritten()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PassAsync(running, seconds: 2);
+        var written = _files.ReadAll(Db);
+
+        await running.PutAsync("/v2", "1");
+        await PassAsync(running, seconds: 3);
+        await running.RestartAsync();
+        await PassAsync(running, seconds: 3);
+
+        Assert.Equal(written, _files.ReadAll(Db));
+    }
+
+    [Fact]
+    public async Task A_failed_commit_is_logged_and_retried()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        _files.IsFull = true;
+        await PassAsync(running, seconds: 2);
+        Assert.Equal((1, 0), (running.Log.Count($"could not update {Db}"), CountRevisions()));
+
+        _files.IsFull = false;
+        await PassAsync(running, seconds: 2);
+
+        Assert.Equal(1, CountRevisions());
+    }
+
+    [Fact]
+    public async Task A_forced_start_after_a_power_failure_keeps_the_log_up_to_the_last_commit()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+        await PassAsync(running, seconds: 2);
+
+        await using var forced = await RunningMember.StartAsync(
+            _files.Crash(CrashKind.LoseUnsynced, seed: 1), Options with { ForceNewCluster = true });
+        await PutAsync(forced, "b", "2");
+
+        Assert.False(forced.Log.Has("discarding"), forced.Log.All);
+        Assert.Equal(3, forced.Member.V3.Store.CurrentRevision);
+    }
+
+    [Fact]
+    public async Task A_file_that_is_ahead_of_the_log_is_refused()
+    {
+        var other = new MemoryFileSystem();
+        await using (var busy = await RunningMember.StartAsync(other, Options))
+        {
+            for (var i = 0; i < 10; i++)
+            {
+                await PutAsync(busy, "a", "1");
+            }
+        }
+
+        await (await RunningMember.StartAsync(_files, Options)).DisposeAsync();
+        _files.WriteAll(Db, other.ReadAll(Db));
+
+        var refused = await Assert.ThrowsAsync<DataDirectoryException>(() => RunningMember.StartAsync(_files, Options));
+
+        Assert.Equal(Db, refused.Path);
+        Assert.StartsWith("is ahead of the log", refused.Problem, StringComparison.Ordinal);
+        Assert.Equal(other.ReadAll(Db), _files.ReadAll(Db));
+    }
+
+    [Fact]
+    public async Task An_index_that_is_ahead_without_any_data_skips_no_write()
+    {
+        await (await RunningMember.StartAsync(_files, Options)).DisposeAsync();
+        BackendCheckpoint.Write(_files, Db, buckets: [], consistentIndex: 1000);
+
+        await using var running = await RunningMember.StartAsync(_files, Options);
+        await PutAsync(running, "a", "1");
+
+        Assert.Equal(2, running.Member.V3.Store.CurrentRevision);
+    }
+
+    private static async Task PutAsync(RunningMember running, string key, string value) => Assert.IsType<ProposalResult.V3Applied>(
+        await running.Member.Proposals.ProposeRequestAsync(
+            EntryKind.Put, V3ReplicationTests.Put(key, value), Encoding.UTF8.GetByteCount(value) + 1000, CancellationToken.None));
+
+    private static string ValueOf(char letter, int key) => $"{letter}{key} ".PadRight(ValueBytes, letter);
+
+    private static string Read(KeyRecord record) => Encoding.ASCII.GetString(record.ReadFields().Value);
+
+    private static KeyRecord Find(RunningMember running, int key) =>
+        ((V3Result.Found)running.Member.V3.Store.Range(new RangeRequest(KeyRange.Of(Encoding.ASCII.GetBytes($"key {key}"))))).Keys[0];
+
+    private static async Task FillAsync(RunningMember running, char letter)
+    {
+        for (var key = 0; key < Keys; key++)
+        {
+            await PutAsync(running, $"key {key}", ValueOf(letter, key));
+        }
+
+        await PassAsync(running, seconds: 2);
+    }
+
+    private static Task CompactAsync(RunningMember running) =>
+        ProposeAsync(running, EntryKind.Compaction, writer => writer.Varint(1, (ulong)running.Member.V3.Store.CurrentRevision));
+
+    private static async Task ProposeAsync(RunningMember running, EntryKind kind, Action<ProtoWriter> write)
+    {
+        var request = new ArrayBufferWriter<byte>();
+        write(new ProtoWriter(request));
+        Assert.IsType<ProposalResult.V3Applied>(
+            await running.Member.Proposals.ProposeRequestAsync(kind, request.WrittenMemory, int.MaxValue, CancellationToken.None));
+    }
+
+    /// <summary>Advances the clock tick by tick, and waits for what each of them starts.</summary>
+    private static async Task PassAsync(RunningMember running, int seconds)
+    {
+        for (var tick = 0; tick < 10 * seconds; tick++)
+        {
+            running.Clock.Advance(Options.HeartbeatInterval);
+            await running.Member.DrainInboxAsync();
+            do
+            {
+                await running.Member.DrainInboxAsync(); // The first call may have run in the same iteration as the tick.
+            }
+            while (running.Member.IsSavingSnapshot);
+        }
+    }
+
+    private int CountRevisions()
+    {
+        var count = 0;
+        BackendCheckpoint.Read(_files, Db, ["key"], (_, _, _) => count++);
+        return count;
+    }
+}

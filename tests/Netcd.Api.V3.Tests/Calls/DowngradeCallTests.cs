@@ -30,7 +30,7 @@ public sealed class DowngradeCallTests
         {
             await cluster.StopAsync(name);
             new HandOverChecker(minor: 6).Verify(cluster.DiskOf(name), "/data");
-            Assert.Equal(minor == 7 ? target : null, MemberFiles.Read(cluster.DiskOf(name), "/data").StorageVersion is { } stored
+            Assert.Equal(minor == 7 ? target : null, HandOverFiles.Read(cluster.DiskOf(name), "/data").StorageVersion is { } stored
                 ? new Version(stored.Major, stored.Minor, 0)
                 : null);
         }

@@ -14,12 +14,12 @@ namespace Netcd.TestKit.Tests.HandOver;
 /// <summary>Plants each fault in the files of a real etcd 3.6.</summary>
 public sealed class HandOverCheckerTests
 {
-    private static readonly MemberFiles Good = Read("etcd-3.6.4-v3");
+    private static readonly HandOverFiles Good = Read("etcd-3.6.4-v3");
     private static readonly MemberId Member = Good.Members.Keys.Single();
     private static readonly MemberId Stranger = new(0xabc);
     private static readonly SnapshotContents Newest = Good.Snapshots[^1];
 
-    private static readonly Dictionary<string, MemberFiles> Planted = new()
+    private static readonly Dictionary<string, HandOverFiles> Planted = new()
     {
         ["v2 write"] = Append(V2("PUT", "/1/key")),
         ["v2 sync"] = Append(V2("SYNC", "")),
@@ -44,6 +44,7 @@ public sealed class HandOverCheckerTests
             BackendIndex = Newest.Index,
         },
         ["learner listed as a voter"] = Good with { ConfState = Good.Members.SetItem(Member, true) },
+        ["restored by etcdutl"] = Good with { ConfState = Good.Members.Clear().Add(Stranger, false) },
         ["db behind the snapshot"] = Good with { BackendIndex = Newest.Index - 1 },
         ["marker before its db"] = Good with { MarkerIndex = Good.BackendIndex + 1 },
         ["cluster version"] = Good with { ClusterVersion = new Version(3, 7) },
@@ -70,6 +71,7 @@ public sealed class HandOverCheckerTests
     [InlineData("learner only for Raft", "Raft configuration differ", "Raft configuration differ")]
     [InlineData("member only in the snapshot", "and of db differ", "and of db differ")]
     [InlineData("learner listed as a voter", "db and its Raft configuration", "db and its Raft configuration")]
+    [InlineData("restored by etcdutl", null, null)]
     [InlineData("db behind the snapshot", "before the snapshot", "before the snapshot")]
     [InlineData("marker before its db", null, "before the snapshot")]
     [InlineData("cluster version", "has the cluster version 3.7", null)]
@@ -158,16 +160,16 @@ public sealed class HandOverCheckerTests
         Assert.Contains("has the unknown type 2", failure.Message, StringComparison.Ordinal);
     }
 
-    private static MemberFiles Read(string name)
+    private static HandOverFiles Read(string name)
     {
         using var fixture = EtcdFixture.Unpack(name);
-        return MemberFiles.Read(new PhysicalFileSystem(), fixture.DataDirectories[0]);
+        return HandOverFiles.Read(new PhysicalFileSystem(), fixture.DataDirectories[0]);
     }
 
-    private static MemberFiles WithNewest(SnapshotContents snapshot) =>
+    private static HandOverFiles WithNewest(SnapshotContents snapshot) =>
         Good with { Snapshots = Good.Snapshots.SetItem(Good.Snapshots.Count - 1, snapshot) };
 
-    private static MemberFiles Append(byte[] data, EntryType type = EntryType.Normal)
+    private static HandOverFiles Append(byte[] data, EntryType type = EntryType.Normal)
     {
         var id = new EntryId(Good.Entries[^1].Term, Good.Entries[^1].Index + 1);
         return Good with { Entries = Good.Entries.Add(new Entry { Type = type, Id = id, Data = data }) };

@@ -47,7 +47,7 @@ internal sealed partial class EntryRules(Version etcd, IEnumerable<MemberId> mem
             _everMembers.Add(change.Member);
         }
 
-        return change.Type == ConfChangeType.AddLearner && !MemberFiles.IsLearner(change.Context.Span)
+        return change.Type == ConfChangeType.AddLearner && !HandOverFiles.IsLearner(change.Context.Span)
             ? $"adds the learner {change.Member} without isLearner, so etcd lists it as a voter"
             : null;
     }
@@ -82,7 +82,7 @@ internal sealed partial class EntryRules(Version etcd, IEnumerable<MemberId> mem
             }
         }
 
-        VersionSet = kind == VersionSetField ? MemberFiles.ParseVersion(FindBytes(body, field: 1)) : null;
+        VersionSet = kind == VersionSetField ? HandOverFiles.ParseVersion(FindBytes(body, field: 1)) : null;
         return kind == 0 ? $"is of an unknown kind ({unknown})"
             : !hasId ? "has neither an ID nor a header"
             : kind == AttributesSetField ? ExamineAttributes(new MemberId(FindNumber(body, field: 1)))
@@ -93,10 +93,10 @@ internal sealed partial class EntryRules(Version etcd, IEnumerable<MemberId> mem
     {
         var method = Encoding.UTF8.GetString(FindBytes(request, field: 2));
         var path = Encoding.UTF8.GetString(FindBytes(request, field: 3));
-        VersionSet = method == "PUT" && path == "/0/version" ? MemberFiles.ParseVersion(FindBytes(request, field: 4)) : null;
+        VersionSet = method == "PUT" && path == "/0/version" ? HandOverFiles.ParseVersion(FindBytes(request, field: 4)) : null;
         var attributes = method == "PUT" ? AttributesPath().Match(path) : Match.Empty;
         return etcd.Minor > 6 || (VersionSet is null && !attributes.Success) ? $"is a v2 request: {method} {path}"
-            : attributes.Success ? ExamineAttributes(MemberFiles.ParseId(attributes.Groups[1].Value))
+            : attributes.Success ? ExamineAttributes(HandOverFiles.ParseId(attributes.Groups[1].Value))
             : null;
     }
 

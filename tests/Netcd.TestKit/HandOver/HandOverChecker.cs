@@ -28,7 +28,7 @@ public sealed class HandOverChecker(int minor)
     /// <exception cref="InvalidDataException">It has a fault. The message lists the first ones.</exception>
     public void Verify(IFileSystem fileSystem, string dataDirectory)
     {
-        if (Check(MemberFiles.Read(fileSystem, dataDirectory)) is { Count: > 0 } faults)
+        if (Check(HandOverFiles.Read(fileSystem, dataDirectory)) is { Count: > 0 } faults)
         {
             throw new InvalidDataException(
                 $"etcd {_etcd} cannot take {dataDirectory}, for {faults.Count} reasons:\n{string.Join('\n', faults.Take(ReportedMax))}");
@@ -36,13 +36,13 @@ public sealed class HandOverChecker(int minor)
     }
 
     /// <summary>Returns one sentence for each fault.</summary>
-    public IReadOnlyList<string> Check(MemberFiles files) =>
+    public IReadOnlyList<string> Check(HandOverFiles files) =>
         [.. files.UnreadableRecords, .. CheckEntries(files), .. CheckSnapshots(files), .. CheckBackend(files)];
 
     /// <summary>3.6 starts at the newest snapshot file, and 3.7 at the WAL's last marker.</summary>
-    private ulong StartOf(MemberFiles files) => minor == 6 ? files.Snapshots.LastOrDefault()?.Index ?? 0 : files.MarkerIndex;
+    private ulong StartOf(HandOverFiles files) => minor == 6 ? files.Snapshots.LastOrDefault()?.Index ?? 0 : files.MarkerIndex;
 
-    private IEnumerable<string> CheckEntries(MemberFiles files)
+    private IEnumerable<string> CheckEntries(HandOverFiles files)
     {
         var (rules, start) = (new EntryRules(_etcd, files.Members.Keys.Concat(files.Removed)), StartOf(files));
         var versionsAt = files.Snapshots.ToDictionary(static snapshot => snapshot.Index + 1, static snapshot => snapshot.ClusterVersion);
@@ -65,7 +65,7 @@ public sealed class HandOverChecker(int minor)
         }
     }
 
-    private IEnumerable<string> CheckSnapshots(MemberFiles files)
+    private IEnumerable<string> CheckSnapshots(HandOverFiles files)
     {
         foreach (var snapshot in files.Snapshots.Where(
             snapshot => snapshot == files.Snapshots[^1] || (!IgnoresHistory && snapshot.ClusterVersion >= FirstWithoutV2)))
@@ -91,7 +91,7 @@ public sealed class HandOverChecker(int minor)
         }
     }
 
-    private IEnumerable<string> CheckBackend(MemberFiles files)
+    private IEnumerable<string> CheckBackend(HandOverFiles files)
     {
         if (files.BackendIndex < StartOf(files))
         {
@@ -113,7 +113,10 @@ public sealed class HandOverChecker(int minor)
             yield return $"db has {learners} learners, and --max-learners is {LearnersMax}";
         }
 
-        if (files.ConfState is { } confState && Compare(files.Members, confState) is { } difference)
+        // A restore by etcdutl leaves the old cluster's configuration, which does no harm.
+        if (files.ConfState is { } confState
+            && confState.Keys.Any(files.Members.ContainsKey)
+            && Compare(files.Members, confState) is { } difference)
         {
             yield return $"the members of db and its Raft configuration differ: {difference}";
         }

@@ -30,11 +30,11 @@ public sealed record SnapshotContents(
         var withKeys = Children(root).Where(static top => top.Key is not ("0" or "2")).Concat(Children(Child(root, "2")));
         return new SnapshotContents(
             snapshot.Metadata.Id.Index,
-            MemberFiles.Roles(snapshot.Metadata.Voters, snapshot.Metadata.Learners),
+            HandOverFiles.Roles(snapshot.Metadata.Voters, snapshot.Metadata.Learners),
             Children(Child(cluster, "members")).ToImmutableDictionary(
-                static member => MemberFiles.ParseId(member.Key),
-                static member => MemberFiles.IsLearner(ValueOf(Child(member.Value, "raftAttributes")))),
-            Child(cluster, "version") is { } version ? MemberFiles.ParseVersion(ValueOf(version)) : null,
+                static member => HandOverFiles.ParseId(member.Key),
+                static member => HandOverFiles.IsLearner(ValueOf(Child(member.Value, "raftAttributes")))),
+            Child(cluster, "version") is { } version ? HandOverFiles.ParseVersion(ValueOf(version)) : null,
             [.. withKeys.SelectMany(static parent => Children(parent.Value)).Select(static node => $"{node.Value?["Path"]}")]);
     }
 

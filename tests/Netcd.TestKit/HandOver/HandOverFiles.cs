@@ -13,7 +13,7 @@ using Netcd.Raft.Log;
 namespace Netcd.TestKit.HandOver;
 
 /// <summary>What an etcd would find in a data directory: every WAL record, every snapshot, and the cluster's part of <c>db</c>.</summary>
-public sealed record MemberFiles
+public sealed record HandOverFiles
 {
     /// <summary>Every entry of every segment in the order written, superseded ones included.</summary>
     public required ImmutableList<Entry> Entries { get; init; }
@@ -43,7 +43,7 @@ public sealed record MemberFiles
     public required Version? StorageVersion { get; init; }
 
     /// <summary>Reads the directory of a stopped member.</summary>
-    public static MemberFiles Read(IFileSystem fileSystem, string dataDirectory)
+    public static HandOverFiles Read(IFileSystem fileSystem, string dataDirectory)
     {
         var reader = new DirectoryReader(fileSystem, new DataDirectoryOptions { Path = dataDirectory });
         StoredRecord[] records = [.. reader.ReadRecords()];
@@ -52,7 +52,7 @@ public sealed record MemberFiles
         var received = Path.Combine(reader.Snapshots, $"{markers.LastOrDefault():x16}.snap.db");
         var buckets = ReadBuckets(fileSystem, fileSystem.FileExists(received) ? received : reader.Backend);
         var (meta, cluster) = (buckets["meta"], buckets["cluster"]);
-        return new MemberFiles
+        return new HandOverFiles
         {
             Entries = [.. records.Select(static record => record.Entry).OfType<Entry>()],
             UnreadableRecords =

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs a real Kubernetes control plane on netcd, with the commands of docs/kubernetes.md. Takes a few minutes.
-#   eng/kubernetes.sh [stacked] [external] [replace]      the scenarios to run; default: all
+#   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [replace] [kubeadm]      the scenarios to run; default: all
+# FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
 # NETCD_PROGRAM names the netcd to test; without it, one is built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
@@ -13,6 +14,23 @@ fail() {
     echo "kubernetes: $1" >&2
     exit 1
 }
+
+export NETCD_ETCD="$root/artifacts/etcd-3.5"
+left=$#
+while [ "$left" -gt 0 ]; do
+    if [ "$1" = --etcd ]; then
+        if [ "$left" -lt 2 ] || [ ! -x "$2/etcd" ] || [ ! -x "$2/etcdctl" ]; then
+            fail "--etcd needs a folder with the programs etcd and etcdctl"
+        fi
+        NETCD_ETCD=$(realpath "$2")
+        shift
+        left=$((left - 1))
+    else
+        set -- "$@" "$1"
+    fi
+    shift
+    left=$((left - 1))
+done
 
 [ "$(id -u)" = 0 ] || fail "run it as root: it creates network and mount namespaces"
 if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$version" ]; then

@@ -13,19 +13,27 @@ from typing import Any
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 KUBERNETES = REPOSITORY / "artifacts/kubernetes/bin"
-ETCD = REPOSITORY / "artifacts/etcd-3.5"
+ETCD = Path(os.environ["NETCD_ETCD"])
+ETCD_VERSION = subprocess.run([ETCD / "etcd", "--version"], capture_output=True, text=True, check=True).stdout.split()[2]
+HAS_FEATURE_GATES = int(ETCD_VERSION.split(".")[1]) >= 6
 DEADLINE_SECONDS = 300
 PODS = ("etcd", "kube-apiserver", "kube-controller-manager")
+STATIC_PODS = (*PODS, "kube-scheduler")
 
 # Both etcd and netcd read these. Long timeouts tolerate a busy machine, and all corruption checks run often.
 MEMBER_VARIABLES = {
     "ETCD_HEARTBEAT_INTERVAL": "250",
     "ETCD_ELECTION_TIMEOUT": "5000",
+} | ({
+    "ETCD_CORRUPT_CHECK_TIME": "5s",
+    "ETCD_COMPACT_HASH_CHECK_TIME": "5s",
+} if HAS_FEATURE_GATES else {
     "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME": "5s",
     "ETCD_EXPERIMENTAL_COMPACT_HASH_CHECK_ENABLED": "true",
     "ETCD_EXPERIMENTAL_COMPACT_HASH_CHECK_TIME": "5s",
-}
+})
 EXTRA_FLAGS = {
+    "etcd": ["--feature-gates=CompactHashCheck=true"] if HAS_FEATURE_GATES else [],
     "kube-apiserver": ["--etcd-compaction-interval=30s"],
     "kube-controller-manager": ["--leader-elect-lease-duration=120s", "--leader-elect-renew-deadline=100s"],
 }
@@ -58,6 +66,11 @@ def require(condition: object, problem: str) -> None:
         raise ProofError(problem)
 
 
+def with_etcd(commands: str) -> str:
+    """Puts the real etcd's image in place of netcd's. kubeadm chooses flags by its tag."""
+    return re.sub(r"/netcd\n( *imageTag:) .*", rf"/upstream\n\1 {ETCD_VERSION}-0", commands)
+
+
 def wait_until(what: str, condition: Callable[[], object]) -> None:
     deadline = time.monotonic() + DEADLINE_SECONDS
     while not condition():
@@ -79,6 +92,7 @@ class Machine:
         self._pod_names, self._member_variables, self._extra_flags = pods, member_variables, extra_flags
         self._pods: dict[str, tuple[str, subprocess.Popen[bytes]]] = {}
         self._specs: dict[str, Any] = {}
+        self._started: dict[str, tuple[str, str]] = {}
         self._failure: Exception | None = None
         self._stopping = threading.Event()
         for folder in ("kubernetes/manifests", "etcd", "bin"):
@@ -120,6 +134,10 @@ class Machine:
         """Fails if a pod has exited unasked."""
         require(self._failure is None, f"{self.name}: {self._failure}")
 
+    def started_manifests(self) -> dict[str, str]:
+        """Returns the manifests as JSON by pod: those that run, and those of pods that this machine leaves out."""
+        return {pod: parsed for pod, (_, parsed) in self._started.copy().items()}
+
     def process_id(self, pod: str) -> int:
         return self._pods[pod][1].pid
 
@@ -138,6 +156,9 @@ class Machine:
             return False
         return True
 
+    def runs_netcd(self) -> bool:
+        return "netcd_build_info" in self.shell(f"curl -fsS http://{self._loopback}:2381/metrics | grep _build_info || true")
+
     def stop(self) -> None:
         self._stopping.set()
         self._kubelet.join()
@@ -148,7 +169,7 @@ class Machine:
     def _run_kubelet(self) -> None:
         while not self._stopping.wait(0.3) and self._failure is None:
             try:
-                for pod in self._pod_names:
+                for pod in STATIC_PODS:
                     self._sync(pod)
             except (ProofError, OSError, subprocess.SubprocessError) as failure:
                 self._failure = failure
@@ -156,7 +177,14 @@ class Machine:
     def _sync(self, pod: str) -> None:
         """Starts a pod, or restarts it if its manifest has changed."""
         path = self.config / f"manifests/{pod}.yaml"
-        manifest = path.read_text() if path.exists() else ""
+        try:
+            manifest = path.read_text()
+        except FileNotFoundError:
+            manifest = ""
+        if pod not in self._pod_names:
+            if manifest and manifest != self._started.get(pod, ("", ""))[0]:
+                self._started[pod] = (manifest, self._to_json(manifest))
+            return
         if pod in self._pods:
             running, process = self._pods[pod]
             require(process.poll() is None, f"{pod} exited with code {process.returncode}: see {self.home}/{pod}.log")
@@ -174,9 +202,13 @@ class Machine:
         command = [str(KUBERNETES / "kubectl"), "--kubeconfig", str(self.config / "super-admin.conf"), "get", "--raw", "/readyz"]
         return subprocess.run(command, env=self._variables(), capture_output=True).returncode == 0
 
-    def _start(self, pod: str, manifest: str) -> subprocess.Popen[bytes]:
+    def _to_json(self, manifest: str) -> str:
         to_json = [str(KUBERNETES / "kubectl"), "patch", "--local", "--filename=-", "--type=merge", "--patch={}", "--output=json"]
-        parsed = subprocess.run(to_json, input=manifest, env=self._variables(), capture_output=True, text=True, check=True).stdout
+        return subprocess.run(to_json, input=manifest, env=self._variables(), capture_output=True, text=True, check=True).stdout
+
+    def _start(self, pod: str, manifest: str) -> subprocess.Popen[bytes]:
+        parsed = self._to_json(manifest)
+        self._started[pod] = (manifest, parsed)
         container = self._specs[pod] = json.loads(parsed)["spec"]["containers"][0]
         program, *flags = (word.replace("127.0.0.1", self._loopback) for word in container["command"])
         if "/netcd/" in container["image"]:
@@ -196,4 +228,6 @@ class Machine:
             "HOME": str(self.home),
             "ADDRESS": self.address,
             "NAME": self.name,
+            "ETCDCTL_DIAL_TIMEOUT": "30s",  # For a busy machine.
+            "ETCDCTL_COMMAND_TIMEOUT": "30s",
         }

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from api import CONFIG_MAPS, Api, send
 from load import Watcher
-from machine import Machine, ProofError, require, wait_until
+from machine import Machine, ProofError, require, wait_until, with_etcd
 from proof import connect, isolate, report
 
 VALUE_BYTES = 1024
@@ -39,7 +39,7 @@ def write_all(api: Api, request: Request, names: list[str]) -> None:
 
 def measure(machine: Machine, image: str, objects: int, writers: int) -> dict[str, tuple[float, float]]:
     """Starts a control plane as kubeadm does: mutual TLS, and a watch with prev_kv for each resource. Returns FIGURES by request."""
-    machine.follow("A new cluster with stacked members", lambda commands: commands.replace("/netcd\n", f"/{image}\n"))
+    machine.follow("A new cluster with stacked members", lambda commands: with_etcd(commands) if image == "etcd" else commands)
     api, store = connect(machine), machine.process_id("etcd")
     watcher = Watcher(api)
     names = [f"object-{number}" for number in range(objects)]

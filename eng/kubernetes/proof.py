@@ -1,6 +1,7 @@
 """Runs the scenarios of eng/kubernetes.sh, inside its namespaces."""
 
 import argparse
+import json
 import shutil
 import subprocess
 import sys
@@ -10,8 +11,9 @@ from pathlib import Path
 
 from api import Api
 from load import Load
-from machine import Machine, ProofError, require, wait_until
+from machine import ETCD_VERSION, PODS, Machine, ProofError, require, wait_until, with_etcd
 from members import Members
+from mirror import Mirror
 
 DEPLOYMENT = "/apis/apps/v1/namespaces/proof/deployments"
 WRITES_PER_STEP = 150
@@ -25,7 +27,7 @@ def report(text: str) -> None:
 def stacked(machines: list[Machine]) -> None:
     machines[0].follow("A new cluster with stacked members")
     Members(machines[:1]).check()
-    require("netcd" in machines[0].shell("curl -fsS http://127.0.0.1:2381/metrics | grep netcd_build_info"), "the member is no netcd")
+    require(machines[0].runs_netcd(), "the member is no netcd")
     check_control_plane(connect(machines[0]))
 
 
@@ -37,13 +39,13 @@ def external(machines: list[Machine]) -> None:
 
 
 def replace(machines: list[Machine]) -> None:
-    start_external(machines, edit=lambda commands: commands.replace("/netcd\n", "/upstream\n"))
+    start_external(machines, edit=with_etcd)
     api, members = connect(machines[0]), Members(machines)
     check_control_plane(api)
     cache_fills = api.metric("apiserver_watch_cache_initializations_total")
     require(cache_fills > 0, "the API server does not count how often it fills its caches")
     load = Load(api)
-    for heading, program in (("Replace a member", "netcd"), ("Go back to etcd", "etcd")):
+    for heading, program in (("Replace a member", "netcd"), ("Go back to etcd", f"etcd {ETCD_VERSION}")):
         for number, machine in enumerate(machines):
             machine.follow(heading)
             members.move_leader(machines[(0, 2, 1)[number]])  # Each program leads a mixed cluster in each direction.
@@ -56,6 +58,10 @@ def replace(machines: list[Machine]) -> None:
         api.check_lists()
         report(f"on {program} alone, consistent lists come from the cache, and streaming lists work")
 
+    finish(load, members, machines)
+
+
+def finish(load: Load, members: Members, machines: list[Machine]) -> None:
     versions = load.finish()
     for machine in machines:
         stored = members.read_versions(machine, "/registry/configmaps/proof/")
@@ -63,6 +69,66 @@ def replace(machines: list[Machine]) -> None:
     report(f"all {len(load.acknowledged)} acknowledged writes reached each watch and member; {len(load.failures)} requests failed")
     for failure in load.failures[:5]:
         report(f"  {failure}")
+
+
+def kubeadm(machines: list[Machine]) -> None:
+    first, second, third = machines
+    endpoint = f"controlPlaneEndpoint: {first.address}:6443\netcd:\n"
+    first.follow("A new cluster with stacked members", lambda commands: with_etcd(commands).replace("etcd:\n", endpoint))
+    require(not first.runs_netcd(), "kubeadm did not install etcd")
+    api = connect(first)
+    mirror = Mirror(api, machines)
+    try:
+        first.shell("kubeadm init phase upload-config kubelet --config kubeadm.yaml")
+        first.follow("Replace a member")
+        load = Load(api)
+        join(second, first)
+        require(not second.runs_netcd(), f"{second.name} runs netcd before kubeadm was told")
+        Members(machines[:2]).check()
+        report(f"kubeadm join has added etcd {ETCD_VERSION} to a netcd")
+
+        first.follow("Tell kubeadm")
+        join(third, first)
+        second.follow("Replace a member")
+        members = Members(machines)
+        members.check()
+        require(all(machine.runs_netcd() for machine in machines), "a member is no netcd")
+        report("kubeadm join has added a netcd to both; all three run netcd")
+
+        first.follow("Tell kubeadm", lambda commands: commands.replace("3.6.14-1", "3.6.14-2"))
+        for machine in machines:
+            process = machine.process_id("etcd")
+            command = "apply $(command kubeadm version --output short) --yes" if machine is first else "node"
+            output = machine.shell(f"kubeadm upgrade {command} --skip-phases preflight,kubelet-config,addon,post-upgrade")
+            require('Component "etcd" upgraded successfully' in output, f"kubeadm left the member alone:\n{output}")
+            require("/netcd/etcd:3.6.14-2" in machine.started_manifests()["etcd"], f"{machine.name} lacks the new image")
+            require(machine.process_id("etcd") != process and machine.runs_netcd(), f"{machine.name} runs no new netcd")
+            load.wait_for_writes(WRITES_PER_STEP // 5)
+            report(f"kubeadm upgrade {command.split()[0]} has restarted {machine.name}: equal hashes at revision {members.check()[0]}")
+
+        finish(load, members, machines)
+    finally:
+        mirror.stop()
+
+
+def join(machine: Machine, first: Machine) -> None:
+    """Runs "kubeadm join --control-plane" without the phases that need a real kubelet."""
+    for name in ("ca.crt", "ca.key", "sa.key", "sa.pub", "front-proxy-ca.crt", "front-proxy-ca.key", "etcd/ca.crt", "etcd/ca.key"):
+        (machine.config / "pki" / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(first.config / "pki" / name, machine.config / "pki" / name)
+    (machine.home / "join.yaml").write_text(json.dumps({
+        "apiVersion": "kubeadm.k8s.io/v1beta4",
+        "kind": "JoinConfiguration",
+        "discovery": {"file": {"kubeConfigPath": str(first.config / "super-admin.conf")}},
+        "controlPlane": {"localAPIEndpoint": {"advertiseAddress": machine.address}},
+        "nodeRegistration": {"name": machine.name, "criSocket": f"unix://{machine.home}/no-runtime.sock"},
+    }))
+    output = machine.shell(
+        "command kubeadm join --config join.yaml --v 1 --skip-phases "
+        "preflight,kubelet-start,kubelet-wait-bootstrap,wait-control-plane,control-plane-join/mark-control-plane\n"
+        f"command kubeadm init phase kubeconfig kubelet --node-name {machine.name} --apiserver-advertise-address {first.address} "
+        "--kubernetes-version $(command kubeadm version --output short)")
+    require("Announced new etcd member joining" in output, f"kubeadm added no member:\n{output}")
 
 
 def start_external(machines: list[Machine], edit: Callable[[str], str]) -> None:
@@ -112,13 +178,14 @@ def isolate(work: Path) -> None:
             mkdir -p "layers/upper$folder" "layers/work$folder"
             mount -t overlay overlay -o "lowerdir=$folder,upperdir=layers/upper$folder,workdir=layers/work$folder" "$folder"
         done
-        mkdir -p /etc/kubernetes /var/lib/etcd
-        echo "192.0.2.1 node1" >>/etc/hosts
+        mkdir -p /etc/kubernetes /var/lib/etcd /var/lib/kubelet
+        echo "containerRuntimeEndpoint: unix://$PWD/no-runtime.sock" >/var/lib/kubelet/instance-config.yaml
+        printf '192.0.2.%s node%s\\n' 1 1 2 2 3 3 >>/etc/hosts
         """], cwd=work, check=True)
 
 
 def main() -> int:
-    scenarios = {scenario.__name__: scenario for scenario in (stacked, external, replace)}
+    scenarios = {scenario.__name__: scenario for scenario in (stacked, external, replace, kubeadm)}
     parser = argparse.ArgumentParser(prog="eng/kubernetes.sh")
     parser.add_argument("--netcd", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--work", type=Path, required=True, help=argparse.SUPPRESS)
@@ -130,7 +197,8 @@ def main() -> int:
     isolate(arguments.work)
     for name in dict.fromkeys(arguments.scenario or scenarios):
         report(f"== {name}")
-        machines = [Machine(number, arguments.work / name, arguments.netcd) for number in (1, 2, 3)]
+        # The machines share their ports, so only the first one runs an API server.
+        machines = [Machine(number, arguments.work / name, arguments.netcd, PODS if number == 1 else ("etcd",)) for number in (1, 2, 3)]
         try:
             scenarios[name](machines)
             for machine in machines:

@@ -1,12 +1,12 @@
 #!/bin/bash
 # Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about an hour; needs root, Debian and micromamba.
-#   eng/release-check.sh [CHECK...]      default: all of packages random soak chaos upgrade client-runtimes kubernetes etcd-e2e wine
+#   eng/release-check.sh [CHECK...]      default: all of packages random soak chaos replace upgrade client-runtimes kubernetes etcd-e2e wine
 # It builds the packages first, and tests their native file. Each check has its log in artifacts/release-check.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos upgrade client-runtimes kubernetes etcd-e2e wine)
+all=(packages random soak chaos replace upgrade client-runtimes kubernetes etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -31,7 +31,7 @@ run_check() {
         eng/install-test-tools.sh && eng/etcd35.sh && eng/debian-root.sh && dotnet build netcd.slnx --configuration Release &&
             eng/run.sh --version && eng/package.sh "$target"
         ;;
-    packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests' ;;
+    packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests&FullyQualifiedName!~Cluster.Releases.' ;;
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;
     soak) run_tests soak ForRelease 'FullyQualifiedName~SoakTests|FullyQualifiedName~Faults.KillTests' ;;
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;

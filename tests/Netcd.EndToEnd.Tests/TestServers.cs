@@ -12,6 +12,9 @@ internal static class TestServers
         ? ServerProgram.Etcd
         : ServerProgram.Netcd(typeof(TestServers).Assembly);
 
+    /// <summary>The path of the netcdctl under test.</summary>
+    public static string Netcdctl { get; } = ServerProgram.Netcdctl(typeof(TestServers).Assembly);
+
     /// <summary>Starts a fresh netcd with its data in the subdirectory <c>data</c>.</summary>
     public static Task<ServerProcess> StartNetcdAsync(TemporaryDirectory directory) =>
         ServerProcess.StartAsync(Netcd, new ServerOptions { DataDir = directory.Child("data") });

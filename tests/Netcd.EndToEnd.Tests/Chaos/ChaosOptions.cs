@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.TestKit;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Chaos;
 
@@ -17,14 +18,20 @@ internal sealed record ChaosOptions
     /// <summary>The number of members that run a real etcd.</summary>
     public required int Etcds { get; init; }
 
-    /// <summary>Whether those are etcd 3.5 rather than 3.4. Odd seeds choose it.</summary>
-    public bool HasEtcd35 => Seed % 2 != 0;
+    /// <summary>Their release, if <c>eng/chaos.sh</c> names one.</summary>
+    public EtcdRelease? Release { get; } = EtcdRelease.FromVariable("NETCD_ETCD");
+
+    /// <summary>Their program. Without a release, odd seeds choose 3.5 and even ones 3.4.</summary>
+    public ServerProgram Etcd => Release?.Server ?? (Seed % 2 != 0 ? ServerProgram.Etcd35 : TestServers.Etcd);
+
+    /// <summary>Whether there are v2 clients.</summary>
+    public bool HasV2 => Release?.ServesV2 ?? true;
 
     /// <summary>Whether v3 authentication is on. Odd seeds choose it.</summary>
     public bool HasUsers => Seed % 2 != 0;
 
     /// <summary>Whether clients take locks. etcd 3.4 grants one to a waiter whose lease has ended.</summary>
-    public bool HasLocks => Etcds == 0 || HasEtcd35;
+    public bool HasLocks => Etcds == 0 || (Release is null ? Seed % 2 != 0 : Release.Version.Minor > 4);
 
     /// <summary>How long faults are injected, excluding setup and verification.</summary>
     public TimeSpan Duration { get; } =
@@ -33,7 +40,8 @@ internal sealed record ChaosOptions
     /// <summary>The command that replays the same faults.</summary>
     public string ReplayCommand => string.Create(
         CultureInfo.InvariantCulture,
-        $"eng/chaos.sh --seed {Seed} --members {Members} --etcds {Etcds} --seconds {Duration.TotalSeconds:F0}");
+        $"eng/chaos.sh --seed {Seed} --members {Members} --etcds {Etcds} --seconds {Duration.TotalSeconds:F0}")
+        + (Release is null ? "" : $" --etcd {Path.GetDirectoryName(Etcd.Path)}");
 
     /// <summary>Returns the single run that <c>eng/chaos.sh</c> requests, or null.</summary>
     public static ChaosOptions? FromEnvironment() => ReadInt("NETCD_CHAOS_MEMBERS") is { } members

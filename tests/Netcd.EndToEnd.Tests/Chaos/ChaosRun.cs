@@ -1,9 +1,11 @@
 using System.Diagnostics;
+using Netcd.Disk.Files;
 using Netcd.EndToEnd.Tests.Chaos.Faults;
 using Netcd.EndToEnd.Tests.Chaos.Load;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
 using Netcd.EndToEnd.Tests.Cluster.Mixed;
 using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Histories;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -30,6 +32,7 @@ internal sealed class ChaosRun : IAsyncDisposable
     private readonly ProcessCluster _cluster;
     private readonly ChaosLoad _load;
     private readonly RestoredCopies _copies;
+    private readonly HandOverChecker? _handOver;
     private readonly Random _random;
     private readonly SortedDictionary<string, int> _faultCounts = new(StringComparer.Ordinal);
     private readonly List<string> _faultLog = [];
@@ -42,6 +45,7 @@ internal sealed class ChaosRun : IAsyncDisposable
         _random = new Random(options.Seed);
         _load = new ChaosLoad(cluster, options);
         _copies = new RestoredCopies(_load.ObservedIndexes.HighestOf);
+        _handOver = options.Release is { ServesV2: false } release ? new HandOverChecker(release.Version.Minor) : null;
     }
 
     /// <summary>Starts a cluster and its load. The first members are the etcds.</summary>
@@ -55,13 +59,14 @@ internal sealed class ChaosRun : IAsyncDisposable
             {
                 Programs =
                 [
-                    .. Enumerable.Repeat(options.HasEtcd35 ? ServerProgram.Etcd35 : TestServers.Etcd, options.Etcds),
+                    .. Enumerable.Repeat(options.Etcd, options.Etcds),
                     .. Enumerable.Repeat(TestServers.Netcd, options.Members - options.Etcds),
                 ],
                 HasCuttableLinks = true,
                 SnapshotCount = SnapshotCount,
                 DataDirectoryOf = disks.DirectoryOf,
-                ExtraFlags = options.HasUsers ? ["--enable-v2", "--bcrypt-cost=4"] : [],
+                UsesV2 = options.HasV2,
+                ExtraFlags = !options.HasUsers ? [] : options.HasV2 ? ["--enable-v2", "--bcrypt-cost=4"] : ["--bcrypt-cost=4"],
             });
             if (options.HasUsers)
             {
@@ -83,7 +88,8 @@ internal sealed class ChaosRun : IAsyncDisposable
     {
         var source = new ChaosFaultGenerator(_cluster, _disks, _copies, _random, RecoveryTimeout)
         {
-            Secured = _options.HasUsers ? new SecuredMembership(_cluster, RecoveryTimeout) : null,
+            Secured = _options.HasUsers || !_options.HasV2 ? new SecuredMembership(_cluster, _options.HasUsers, RecoveryTimeout) : null,
+            HandOver = _handOver,
         };
         var clock = Stopwatch.StartNew();
         try
@@ -110,7 +116,8 @@ internal sealed class ChaosRun : IAsyncDisposable
         ObservedHistory v3History;
         try
         {
-            var stored = await ReadEverywhereAsync(await _load.StopAsync(RecoveryTimeout));
+            var index = await _load.StopAsync(RecoveryTimeout);
+            var stored = _options.HasV2 ? await ReadEverywhereAsync(index) : new Dictionary<string, KeyState>();
             v2History = new ObservedHistory
             {
                 Operations = _load.History,
@@ -120,6 +127,11 @@ internal sealed class ChaosRun : IAsyncDisposable
                 RestartCount = _load.Watchers.Sum(watcher => watcher.RestartCount),
             };
             v3History = await _load.V3.FinishAsync(RecoveryTimeout);
+            if (_handOver is not null)
+            {
+                await Task.WhenAll(_cluster.Members.Select(member => member.KillAsync()));
+                Assert.All(_cluster.Members, member => _handOver.Verify(new PhysicalFileSystem(), member.Options.DataDir));
+            }
         }
         catch (Exception failure) when (failure is not ChaosException)
         {
@@ -280,11 +292,11 @@ internal sealed class ChaosRun : IAsyncDisposable
             .DefaultIfEmpty().Max() / 1000;
         _report($"faults: {_faultCounts.Values.Sum()} ({string.Join(", ", _faultCounts.Select(kind => $"{kind.Value} {kind.Key}"))})"
             + (SmallDisks.IsSupported ? "" : "; no disk was filled, for that takes root"));
-        _report($"{v2History}; at most {longestMs} ms without an acknowledged write");
+        _report(_options.HasV2 ? $"{v2History}; at most {longestMs} ms without an acknowledged write" : "v2: no clients");
         _report($"v3: {v3History}; {_load.V3.Locks}; {_load.V3.OddCount} oddly encoded requests; users: {_options.HasUsers}");
         if (_options.Etcds > 0)
         {
-            _report($"a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
+            _report($"beside {_options.Etcd.Name}, a netcd led at {_faultsUnderNetcd} of {_faultLog.Count} steps");
         }
 
         _report($"copies restored: {_copies.All.Count / 2}; etcds that ended by themselves: {_etcdExits}");

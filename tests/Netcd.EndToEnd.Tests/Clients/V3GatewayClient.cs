@@ -13,11 +13,17 @@ internal sealed record V3GatewayClient(ServerOptions Server, string? Token = nul
     /// <summary>The range of all keys, as the members of a JSON object.</summary>
     public const string AllKeys = "\"key\":\"AA==\",\"range_end\":\"AA==\"";
 
+    public Task<RawConnection> ConnectAsync() => Server.ClientTls is { } tls
+        ? RawConnection.OpenAsync(Server.Address, Server.ClientPort, tls)
+        : RawConnection.OpenAsync(Server.Address, Server.ClientPort);
+
+    public RawRequest Request(string method, string json) =>
+        RawRequest.Create("POST", $"/v3/{method}", Token is null ? [] : [("Authorization", Token)], json);
+
     public async Task<RawResponse> SendAsync(string method, string json)
     {
-        using var connection = await RawConnection.OpenAsync(Server.Address, Server.ClientPort);
-        return await connection.ExchangeAsync(
-            RawRequest.Create("POST", $"/v3/{method}", Token is null ? [] : [("Authorization", Token)], json));
+        using var connection = await ConnectAsync();
+        return await connection.ExchangeAsync(Request(method, json));
     }
 
     /// <summary>Makes a call that must succeed.</summary>

@@ -1,5 +1,7 @@
+using Netcd.Disk.Files;
 using Netcd.EndToEnd.Tests.Chaos.Restores;
 using Netcd.EndToEnd.Tests.Cluster.Running;
+using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Faults;
@@ -19,8 +21,11 @@ internal sealed class ChaosFaultGenerator(
 
     private static readonly ServerProgram Netcd = TestServers.Netcd;
 
-    /// <summary>Changes the members of a cluster with v3 authentication; null in one without.</summary>
+    /// <summary>Changes the members of a cluster over v3; null for v2.</summary>
     public SecuredMembership? Secured { get; init; }
+
+    /// <summary>Beside etcd 3.6 or later, checks the files of killed members. The restored copies, which need v2, are left out.</summary>
+    public HandOverChecker? HandOver { get; init; }
 
     /// <summary>Returns a process, disk or clock fault.</summary>
     public async Task<ChaosFault> NextMemberFaultAsync()
@@ -36,6 +41,7 @@ internal sealed class ChaosFaultGenerator(
             7 or 8 when victims.FirstOrDefault(victim => victim.Program == Netcd) is { } victim => SetClock(victim, offset),
             9 => Replace(victims[0]),
             10 => Stop(victims),
+            11 or 12 when HandOver is { } checker => KillAndCheck(victims, checker),
             11 => RestoreBackup(victims[0]),
             12 => RestoreKilled(victims),
             _ => Kill(victims[..1]),
@@ -77,9 +83,15 @@ internal sealed class ChaosFaultGenerator(
 
     private async Task<ProcessMember?> TryFindLeaderAsync()
     {
-        var source = cluster.Reachable.FirstOrDefault(member => member.Id.Length > 0);
-        var leader = source is null ? null : $"{(await source.TryReadAsync("/v2/members/leader"))?["id"]}";
-        return cluster.Members.FirstOrDefault(member => member.Id == leader);
+        foreach (var source in cluster.Reachable.Where(member => member.Id.Length > 0))
+        {
+            if (await source.TryReadLeaderAsync() is { } leader)
+            {
+                return cluster.Members.FirstOrDefault(member => member.Id == leader);
+            }
+        }
+
+        return null;
     }
 
     private static ChaosFault Kill(List<ProcessMember> victims) => new(
@@ -87,6 +99,20 @@ internal sealed class ChaosFaultGenerator(
         $"kill -9 of {Names(victims)}",
         () => Task.WhenAll(victims.Select(victim => victim.KillAsync())),
         () => RunSynchronously(() => victims.ForEach(victim => victim.Launch())));
+
+    private static ChaosFault KillAndCheck(List<ProcessMember> victims, HandOverChecker checker)
+    {
+        var kill = Kill(victims);
+        return kill with
+        {
+            Kind = "kill -9 and files checked",
+            InjectAsync = async () =>
+            {
+                await kill.InjectAsync();
+                victims.ForEach(victim => checker.Verify(new PhysicalFileSystem(), victim.Options.DataDir));
+            },
+        };
+    }
 
     private ChaosFault RestoreBackup(ProcessMember member) => new(
         "backup restored",

@@ -7,10 +7,10 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Chaos.Faults;
 
-/// <summary>Changes members over v3, as root. With v3 authentication on, etcd rejects that over v2.</summary>
-internal sealed class SecuredMembership(ProcessCluster cluster, TimeSpan timeout)
+/// <summary>Changes members over v3, as root if there are users. etcd then rejects that over v2, and 3.6 has no v2.</summary>
+internal sealed class SecuredMembership(ProcessCluster cluster, bool hasUsers, TimeSpan timeout)
 {
-    private readonly ChaosLogin _root = new("root");
+    private readonly ChaosLogin _root = new(hasUsers ? "root" : null);
 
     public async Task RemoveAsync(ProcessMember member)
     {

@@ -33,9 +33,9 @@ internal sealed class ChaosLoad : IAsyncDisposable
     {
         var seed = options.Seed;
         _cluster = cluster;
-        _clients = [.. Enumerable.Range(0, ClientCount).Select(number =>
+        _clients = [.. Enumerable.Range(0, options.HasV2 ? ClientCount : 0).Select(number =>
             new V2ChaosClient(cluster, _history, ObservedIndexes, Microseconds, $"c{number}", seed + number))];
-        _watchers = [.. cluster.Members.Select(member => new MemberWatcher(member, RootKey))];
+        _watchers = [.. cluster.Members.Where(_ => options.HasV2).Select(member => new MemberWatcher(member, RootKey))];
         V3 = new V3ChaosLoad(cluster, options, Microseconds);
         _watching = Task.WhenAll(
         [
@@ -82,17 +82,19 @@ internal sealed class ChaosLoad : IAsyncDisposable
             deadline);
     }
 
-    /// <summary>Stops the clients and makes one final write, which every watch must see. Returns its index.</summary>
+    /// <summary>Stops the clients and makes one final write, which every watch must see. Returns its v2 index, if any.</summary>
     public async Task<ulong> StopAsync(TimeSpan deadline)
     {
         await _stopWorking.CancelAsync();
         await _working;
-        var last = await Poll.UntilAsync("the last write is acknowledged", TryWriteLastAsync, _cluster.LogTails, deadline);
+        var last = _clients.Length == 0
+            ? 0
+            : (await Poll.UntilAsync("the last write is acknowledged", TryWriteLastAsync, _cluster.LogTails, deadline)).Index;
         foreach (var watcher in _watchers)
         {
             await Poll.UntilAsync(
-                $"the watch on {watcher.Member.Name} reaches {last.Index}",
-                () => Task.FromResult(watcher.LastIndex >= last.Index || IsFaulted ? "yes" : null),
+                $"the watch on {watcher.Member.Name} reaches {last}",
+                () => Task.FromResult(watcher.LastIndex >= last || IsFaulted ? "yes" : null),
                 () => $"It is at {watcher.LastIndex}.\n{watcher.Member.LogTail()}",
                 deadline);
         }
@@ -100,7 +102,7 @@ internal sealed class ChaosLoad : IAsyncDisposable
         await V3.WriteFinalAsync(() => IsFaulted, deadline);
         await _stopWatching.CancelAsync();
         await _watching;
-        return last.Index;
+        return last;
     }
 
     public async ValueTask DisposeAsync()
@@ -115,7 +117,8 @@ internal sealed class ChaosLoad : IAsyncDisposable
     }
 
     private bool HasWrittenSince(long time) =>
-        History.Any(operation => operation.IsAcknowledgedWrite && operation.InvokedAt > time) && V3.HasWrittenSince(time);
+        (_clients.Length == 0 || History.Any(operation => operation.IsAcknowledgedWrite && operation.InvokedAt > time))
+        && V3.HasWrittenSince(time);
 
     private long Microseconds(long timestamp) => (long)Stopwatch.GetElapsedTime(_start, timestamp).TotalMicroseconds;
 

@@ -65,6 +65,6 @@ internal static class SecuredCluster
         Assert.True(hashes.Count == 1, $"{string.Join(", ", hashes)}\n{cluster.LogTails()}");
     }
 
-    private static Task WaitUntilCurrentAsync(ProcessMember member) =>
-        Poll.UntilAsync($"{member.Name} is current", () => member.TryReadAsync("/v2/keys/?quorum=true"), member.LogTail);
+    private static Task WaitUntilCurrentAsync(ProcessMember member) => Poll.UntilAsync(
+        $"{member.Name} is current", () => member.TryReadAsync(member.UsesV2 ? "/v2/keys/?quorum=true" : "/health"), member.LogTail);
 }

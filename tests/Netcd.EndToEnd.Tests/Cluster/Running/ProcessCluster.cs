@@ -201,9 +201,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
             SnapshotCount = _options.SnapshotCount,
             HasPeerTls = _options.HasPeerTls,
             SecureClientPort = _options.HasClientTls ? FreePorts.Take() : null,
+            ClientTls = _options.ClientTls,
             Extra = _options.ExtraFlags,
         };
-        var member = new ProcessMember(_options.Namespaces?.Inside(name, program) ?? program, options);
+        var member = new ProcessMember(_options.Namespaces?.Inside(name, program) ?? program, options) { UsesV2 = _options.UsesV2 };
         if (Network is not null)
         {
             member.Options = options with { AdvertisedPeerUrl = Network.Connect(member) };
@@ -276,7 +277,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
         HashSet<string> leaderIds = [];
         foreach (var member in members)
         {
-            leaderIds.Add($"{(await member.TryReadAsync("/v2/members/leader"))?["id"]}");
+            if (await member.TryReadLeaderAsync() is { } id)
+            {
+                leaderIds.Add(id);
+            }
         }
 
         return leaderIds.Count == 1 ? members.SingleOrDefault(member => member.Id == leaderIds.Single()) : null;

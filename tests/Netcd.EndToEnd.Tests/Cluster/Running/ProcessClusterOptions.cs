@@ -1,3 +1,4 @@
+using System.Net.Security;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
@@ -28,6 +29,12 @@ internal sealed record ProcessClusterOptions
 
     /// <summary>Whether members also serve clients over TLS. If so, <see cref="ExtraFlags"/> must name the certificates.</summary>
     public bool HasClientTls { get; init; }
+
+    /// <summary>The clients' options if all of them must use TLS. If so, <see cref="ExtraFlags"/> must name the certificates.</summary>
+    public SslClientAuthenticationOptions? ClientTls { get; init; }
+
+    /// <summary>Whether members are inspected over v2, which etcd 3.6 lacks. Otherwise their metrics are read.</summary>
+    public bool UsesV2 { get; init; } = true;
 
     /// <summary>Additional flags for every member.</summary>
     public IReadOnlyList<string> ExtraFlags { get; init; } = [];

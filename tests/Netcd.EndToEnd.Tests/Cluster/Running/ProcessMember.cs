@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Running;
 
 /// <summary>One member: its name, ports and data directory, and its process if one is running.</summary>
-internal sealed class ProcessMember(ServerProgram program, ServerOptions options) : IDisposable
+internal sealed partial class ProcessMember(ServerProgram program, ServerOptions options) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly StringBuilder _earlierLogs = new();
@@ -17,6 +18,9 @@ internal sealed class ProcessMember(ServerProgram program, ServerOptions options
     public ServerOptions Options { get; set; } = options;
 
     public string Name => Options.Name;
+
+    /// <inheritdoc cref="ProcessClusterOptions.UsesV2"/>
+    public bool UsesV2 { get; init; } = true;
 
     /// <summary>The member ID, set once the member has been healthy.</summary>
     public string Id { get; set; } = "";
@@ -110,18 +114,21 @@ internal sealed class ProcessMember(ServerProgram program, ServerOptions options
 
     /// <summary>Returns the response's JSON, or null if the request fails.</summary>
     /// <exception cref="ServerExitedException">The process exited.</exception>
-    public async Task<JsonNode?> TryReadAsync(string target)
+    public async Task<JsonNode?> TryReadAsync(string target) =>
+        await TryReadTextAsync(target) is { } text ? JsonNode.Parse(Encoding.Latin1.GetBytes(text)) : null;
+
+    /// <summary>Returns the ID of this member's leader: empty if it knows none, and null if it follows one that it does not name.</summary>
+    public async Task<string?> TryReadLeaderAsync()
     {
-        await ThrowIfExitedAsync();
-        try
+        if (UsesV2)
         {
-            var response = await GetAsync(target);
-            return response.Status == 200 ? JsonNode.Parse(Encoding.Latin1.GetBytes(response.Body)) : null;
+            return $"{(await TryReadAsync("/v2/members/leader"))?["id"]}";
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
-        {
-            return null; // Not listening yet, not responding yet, or just exited.
-        }
+
+        var metrics = await TryReadTextAsync("/metrics") ?? "";
+        return metrics.Contains("\netcd_server_is_leader 1", StringComparison.Ordinal) ? Id
+            : metrics.Contains("\netcd_server_has_leader 1", StringComparison.Ordinal) ? null
+            : "";
     }
 
     /// <summary>Waits until the member serves quorum reads.</summary>
@@ -131,6 +138,13 @@ internal sealed class ProcessMember(ServerProgram program, ServerOptions options
     public async Task WaitUntilHealthyAsync(TimeSpan deadline)
     {
         await Poll.UntilAsync($"{Name} is healthy", () => TryReadAsync("/health"), explain: LogTail, deadline);
+        if (!UsesV2)
+        {
+            var metrics = await Poll.UntilAsync($"{Name} knows itself", () => TryReadTextAsync("/metrics"), explain: LogTail, deadline);
+            Id = ServerId().Match(metrics).Groups[1].Value;
+            return;
+        }
+
         var members = await Poll.UntilAsync($"{Name} knows itself", () => TryReadAsync("/v2/members"), explain: LogTail, deadline);
         Id = members["members"]?.AsArray().SingleOrDefault(member => $"{member?["name"]}" == Name)?["id"]?.GetValue<string>()
             ?? throw new InvalidOperationException($"{Name} is not in {members.ToJsonString()}.");
@@ -150,6 +164,22 @@ internal sealed class ProcessMember(ServerProgram program, ServerOptions options
     public void Dispose() => DisposeProcess();
 
     private ServerProcess Running => _process ?? throw new IOException($"{Name} was never started.");
+
+    [GeneratedRegex("etcd_server_id\\{server_id=\"([0-9a-f]+)\"")]
+    private static partial Regex ServerId();
+
+    private async Task<string?> TryReadTextAsync(string target)
+    {
+        await ThrowIfExitedAsync();
+        try
+        {
+            return await GetAsync(target) is { Status: 200 } response ? response.Body : null;
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            return null; // Not listening yet, not responding yet, or just exited.
+        }
+    }
 
     private async Task ThrowIfExitedAsync()
     {

@@ -48,7 +48,7 @@ public class DamagedFileTests
         var origin = new MemoryFileSystem();
         await history.RunAsync(origin, stopsCleanly);
         origin = origin.Crash(CrashKind.KillProcess, seed: 1);
-        foreach (var file in MemberFiles.All(origin))
+        foreach (var file in DirectoryFiles.All(origin))
         {
             var content = origin.ReadAll(file);
 

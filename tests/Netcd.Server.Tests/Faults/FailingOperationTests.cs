@@ -68,7 +68,7 @@ public class FailingOperationTests
                 await using var running = await TryToStartAsync(disk, history);
                 serves = running is not null;
                 disk = disk.Crash(CrashKind.KillProcess, seed: 1);
-                sizes.Add((MemberFiles.All(disk).Count(), MemberFiles.TotalBytes(disk)));
+                sizes.Add((DirectoryFiles.All(disk).Count(), DirectoryFiles.TotalBytes(disk)));
             }
 
             if (!serves)
@@ -111,7 +111,7 @@ public class FailingOperationTests
     private static async Task CheckAsync(MemoryFileSystem disk, MemberHistory history, CrashKind crash, ulong seed)
     {
         var crashed = disk.Crash(crash, seed);
-        var files = string.Join(", ", MemberFiles.All(crashed));
+        var files = string.Join(", ", DirectoryFiles.All(crashed));
         try
         {
             await using var restarted = await RunningMember.StartAsync(crashed, history.Options);

@@ -41,7 +41,7 @@ public sealed class Etcd35FormatTests
         Assert.Equal(isEtcd35 ? voters : null, meta.GetValueOrDefault("confState"));
         Assert.Equal(isEtcd35 ? "\0\0\0\0\0\0\0\u0002" : null, meta.GetValueOrDefault("term"));
         byte[] markerWithVoters = [0x08, 5, 0x10, 2, 0x1a];
-        var wal = disk.ReadAll(MemberFiles.All(disk).Single(static file => file.EndsWith(".wal", StringComparison.Ordinal)));
+        var wal = disk.ReadAll(DirectoryFiles.All(disk).Single(static file => file.EndsWith(".wal", StringComparison.Ordinal)));
         Assert.Equal(isEtcd35, wal.AsSpan().IndexOf(markerWithVoters) >= 0);
     }
 

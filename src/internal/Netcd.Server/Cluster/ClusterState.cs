@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Netcd.Disk.Backend;
 using Netcd.Raft.Membership;
 using Netcd.Store.V2;
 
@@ -89,6 +90,15 @@ internal sealed class ClusterState(V2Store store)
                 View = View with { Downgrade = set.Job };
                 break;
         }
+    }
+
+    /// <summary>Returns the state for <c>db</c>. A founder has no name until it publishes one, as after a snapshot.</summary>
+    /// <param name="term">The term of the last applied entry.</param>
+    public BackendMembership ToBackend(ulong term)
+    {
+        var unnamed = View.Members.Values.Where(member => store.Peek(ClusterKeys.Attributes(member.Id)) is null)
+            .Select(static member => KeyValuePair.Create(member.Id, member with { Name = "", ClientUrls = [] }));
+        return (View with { Members = View.Members.SetItems(unnamed) }).ToBackend(term);
     }
 
     /// <summary>Builds a v2 store that has only the copy of this state. It is the same on every member.</summary>

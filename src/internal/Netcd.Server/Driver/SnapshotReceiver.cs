@@ -98,7 +98,7 @@ internal sealed class SnapshotReceiver(
                 state.Attach(backend.Store, memory, logger);
                 if (!backend.Store.IsFromNetcd) // Add netcd's markers, or the next start would not enforce the users.
                 {
-                    var cluster = state.Cluster.View.ToBackend(snapshot.Term);
+                    var cluster = state.Cluster.ToBackend(snapshot.Term);
                     backend.Store.Commit(new BackendCommit(snapshot.Index, cluster, state.Freeze().Buckets));
                 }
             }

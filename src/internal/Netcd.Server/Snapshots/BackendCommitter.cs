@@ -103,7 +103,7 @@ internal sealed class BackendCommitter
 
     private Task<bool> Start(EntryId applied, FrozenState frozen, bool isFinal)
     {
-        var commit = new BackendCommit(applied.Index, _state.Cluster.View.ToBackend(applied.Term), frozen.Buckets)
+        var commit = new BackendCommit(applied.Index, _state.Cluster.ToBackend(applied.Term), frozen.Buckets)
         {
             Compaction = IsUpkeepPaused ? null : _compactions.Poll(),
             MayTidy = !IsUpkeepPaused && !isFinal,

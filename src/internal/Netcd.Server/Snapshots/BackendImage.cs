@@ -19,7 +19,7 @@ public sealed class BackendImage
 
     /// <summary>Captures the current state. Driver thread only.</summary>
     internal static BackendImage Capture(EntryId applied, AppliedState state) =>
-        new(applied.Index, state.Cluster.View.ToBackend(applied.Term), state.Freeze());
+        new(applied.Index, state.Cluster.ToBackend(applied.Term), state.Freeze());
 
     /// <summary>Without the tokens: a restore must not revive them.</summary>
     private BucketSource[] Buckets => [.. _state.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)];

@@ -38,7 +38,7 @@ internal sealed class SnapshotInstaller(
         Invariant.Holds(file.Metadata!.Id == metadata.Id); // Only finished files are offered.
         _isAccepted = true;
         directory.InstallSnapshot(
-            file, _offered.Backend, _offered.State.Cluster.View.ToBackend(metadata.Id.Term), state);
+            file, _offered.Backend, _offered.State.Cluster.ToBackend(metadata.Id.Term), state);
     }
 
     /// <summary>Switches to the saved snapshot: the store, the membership and the peers.</summary>

@@ -70,7 +70,7 @@ internal sealed class SnapshotTransfers(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        var cluster = state.Cluster.View.ToBackend(metadata.Id.Term);
+        var cluster = state.Cluster.ToBackend(metadata.Id.Term);
         var frozen = state.Freeze();
         _transfers.Add(new Transfer(message.To, index, DateTimeOffset.MaxValue, state.V3Store.HoldValues()));
         MemberLog.SendsSnapshot(logger, index, message.To);

@@ -77,7 +77,7 @@ internal sealed class Snapshotter(
             Voters = [.. node.Configuration.Voters],
             Learners = [.. node.Configuration.Learners],
         };
-        var cluster = state.Cluster.View.ToBackend(id.Term);
+        var cluster = state.Cluster.ToBackend(id.Term);
         if (!MarksLast(cluster))
         {
             directory.MarkSnapshot(id, cluster.Features.StoresRaftState ? metadata : null);

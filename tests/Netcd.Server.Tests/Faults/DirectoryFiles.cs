@@ -3,7 +3,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Server.Tests.Faults;
 
 /// <summary>Lists a member's files on an in-memory disk.</summary>
-internal static class MemberFiles
+internal static class DirectoryFiles
 {
     private static readonly string[] Folders = ["/data/member/wal", "/data/member/snap"];
 

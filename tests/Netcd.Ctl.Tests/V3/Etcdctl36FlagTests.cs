@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Client.V3.Messages;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.V3;
@@ -45,10 +46,10 @@ public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3Ctl
 
         using var mirror = server.Start($"make-mirror --prefix from/ --dest-prefix to/ --rev {start} --max-txn-ops 2 {server.Url}");
 
+        var mirrored = new RangeRequest { Key = Bytes("to/"), RangeEnd = Bytes("to0") };
         var keys = await Poll.UntilAsync(
             "all keys are mirrored",
-            async () => (await server.Client.Keys.RangeAsync(new() { Key = Bytes("to/"), RangeEnd = Bytes("to0") })).Kvs is
-                { Count: >= 3 } all ? all : null,
+            async () => (await server.Client.Keys.RangeAsync(mirrored)).Kvs is { Count: >= 3 } all ? all : null,
             () => mirror.Errors);
         Assert.Equal(["to/a", "to/b", "to/c"], keys.Select(key => key.Key.ToStringUtf8()));
         Assert.Equal([0, 0, 1], keys.Select(key => key.ModRevision - keys[0].ModRevision));

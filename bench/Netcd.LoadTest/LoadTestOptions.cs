@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using Netcd.LoadTest.Workloads.V3.Scale;
 
 namespace Netcd.LoadTest;
 
@@ -16,6 +17,12 @@ internal sealed record LoadTestOptions
           --netcd COMMAND    netcd to measure (default: published from this repository)
           --etcd COMMAND     etcd to compare with (default: Debian's 3.4 for v2 and 3.5 for v3, installed if need be)
           --tls              make the gRPC calls of the v3 workloads over TLS
+          --alone            measure only netcd
+          --heap N           heap limit of netcd in MiB (default: none)
+          --mb N             MB of values in "v3scale" (default 2000)
+          --value N          bytes of each value in "v3scale" and "v3trickle" (default 4000)
+          --steps NAMES      steps of "v3scale", separated by commas (default restart,serve,join,shrink,restore)
+          --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
         """;
 
     public string[] Only { get; init; } = ["*"];
@@ -38,12 +45,35 @@ internal sealed record LoadTestOptions
     /// <summary>Whether gRPC clients connect over TLS.</summary>
     public bool UsesTls { get; init; }
 
+    /// <summary>Whether etcd is left out.</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>The heap limit of netcd, or null for none.</summary>
+    public int? HeapMiB { get; init; }
+
+    public int Megabytes { get; init; } = 2000;
+
+    public int ValueBytes { get; init; } = 4000;
+
+    public string[] Steps { get; init; } = ScaleWorkload.Steps;
+
+    /// <summary>The command that has <c>snapshot restore</c>, or null for etcdutl.</summary>
+    public string? Ctl { get; init; }
+
+    /// <summary>The number of keys of <c>v3scale</c>.</summary>
+    public long ScaleKeyCount => Megabytes * 1_000_000L / ValueBytes;
+
     /// <exception cref="ArgumentException">The arguments are invalid.</exception>
     public static LoadTestOptions Parse(string[] arguments)
     {
-        const string List = "--list", Tls = "--tls";
-        var options = new LoadTestOptions { ListOnly = arguments.Contains(List), UsesTls = arguments.Contains(Tls) };
-        foreach (var pair in arguments.Where(argument => argument is not (List or Tls)).Chunk(2))
+        const string List = "--list", Tls = "--tls", Alone = "--alone";
+        var options = new LoadTestOptions
+        {
+            ListOnly = arguments.Contains(List),
+            UsesTls = arguments.Contains(Tls),
+            IsAlone = arguments.Contains(Alone),
+        };
+        foreach (var pair in arguments.Where(argument => argument is not (List or Tls or Alone)).Chunk(2))
         {
             if (pair.Length != 2)
             {
@@ -58,11 +88,23 @@ internal sealed record LoadTestOptions
                 "--keys" => options with { KeyCount = ParsePositiveInt(pair) },
                 "--netcd" => options with { Netcd = pair[1] },
                 "--etcd" => options with { Etcd = pair[1] },
+                "--heap" => options with { HeapMiB = ParsePositiveInt(pair) },
+                "--mb" => options with { Megabytes = ParsePositiveInt(pair) },
+                "--value" => options with { ValueBytes = ParsePositiveInt(pair) },
+                "--steps" => options with { Steps = pair[1].Split(',') },
+                "--ctl" => options with { Ctl = pair[1] },
                 _ => throw new ArgumentException($"{pair[0]} is unknown."),
             };
         }
 
-        return options;
+        if (options.Steps.Except(ScaleWorkload.Steps).FirstOrDefault() is { } step)
+        {
+            throw new ArgumentException($"--steps: no step is called {step}.");
+        }
+
+        return options.ScaleKeyCount is >= 100 and <= 10_000_000 // A key has seven digits.
+            ? options
+            : throw new ArgumentException($"--mb and --value must give 100 to 10,000,000 keys, not {options.ScaleKeyCount}.");
     }
 
     /// <summary>Returns the names in <paramref name="workloads"/> that match <c>--only</c>.</summary>

@@ -39,7 +39,8 @@ AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     }
 };
 
-using var netcd = new BenchTarget("netcd", options.Netcd ?? BenchBinaries.PublishNetcd(), workFolder, ServerWarmup.RunV2)
+var limit = options.HeapMiB is { } heap ? $"env DOTNET_GCHeapHardLimit={(long)heap << 20:X} " : "";
+using var netcd = new BenchTarget("netcd", limit + (options.Netcd ?? BenchBinaries.PublishNetcd()), workFolder, ServerWarmup.RunV2)
 {
     V3UsesTls = options.UsesTls,
 };
@@ -56,6 +57,12 @@ foreach (var workload in AllWorkloads.Create(options).Where(workload => names.Co
     for (var round = 0; round < options.Rounds; round++)
     {
         Console.Error.WriteLine($"{workload.Name}: round {round + 1} of {options.Rounds}");
+        if (options.IsAlone)
+        {
+            comparison.AddAlone(workload.Measure(netcd));
+            continue;
+        }
+
         var first = workload.Measure(round % 2 == 0 ? netcd : etcd);
         var second = workload.Measure(round % 2 == 0 ? etcd : netcd);
         comparison.Add(netcd: round % 2 == 0 ? first : second, etcd: round % 2 == 0 ? second : first);

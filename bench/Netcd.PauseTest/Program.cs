@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
 using Netcd.PauseTest;
 
@@ -32,10 +31,6 @@ var all = new RangeRequest(new KeyRange(Encoding.ASCII.GetBytes("k"), Encoding.A
     Revision = store.CurrentRevision,
 };
 Report("beside ranges of 100,000 keys at an old revision", writer.Run(seconds, background: () => store.Range(all)));
-
-var checkpointBytes = 0L;
-Report("beside checkpoints", writer.Run(seconds, background: () =>
-    store.Freeze().Read(MvccBuckets.Keys, (key, value) => checkpointBytes += key.Length + value.Length)));
 
 store.Compact(store.CurrentRevision - versions / 8);
 Report("beside a compaction", writer.Run(seconds, background: null));

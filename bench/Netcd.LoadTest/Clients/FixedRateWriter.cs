@@ -38,6 +38,10 @@ internal sealed class FixedRateWriter : IDisposable
     /// <summary>Starts writing v3 keys.</summary>
     public static FixedRateWriter ForV3(IPEndPoint server) => new(new BlockingGrpcClient(server, V3CallTemplates.Put(Prefix, ValueBytes)));
 
+    /// <summary>Starts reading, at the same rate, the keys that <see cref="ForV3"/> writes.</summary>
+    public static FixedRateWriter ForV3Reads(IPEndPoint server) =>
+        new(new BlockingGrpcClient(server, V3CallTemplates.Get(Prefix, isSerializable: false)));
+
     /// <summary>Valid after <see cref="Stop"/>.</summary>
     public Latencies Latencies { get; } = new();
 

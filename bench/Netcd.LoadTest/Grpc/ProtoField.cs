@@ -1,12 +1,29 @@
 namespace Netcd.LoadTest.Grpc;
 
-/// <summary>Encodes protobuf fields. Messages are built once, so this need not be fast.</summary>
+/// <summary>Encodes and finds protobuf fields. Messages are built once, so this need not be fast.</summary>
 internal static class ProtoField
 {
     public static byte[] Bytes(int field, ReadOnlySpan<byte> value) =>
         [.. Varint(((ulong)field << 3) | 2), .. Varint((ulong)value.Length), .. value];
 
     public static byte[] Number(int field, long value) => [.. Varint((ulong)field << 3), .. Varint((ulong)value)];
+
+    /// <summary>Returns the first field with a number, as a number or as bytes. It is zero and empty if the message lacks it.</summary>
+    public static (long Number, byte[] Bytes) Find(byte[] message, int field)
+    {
+        using var reader = new BinaryReader(new MemoryStream(message));
+        while (reader.BaseStream.Position < message.Length)
+        {
+            var (tag, number) = (reader.Read7BitEncodedInt(), reader.Read7BitEncodedInt64());
+            var bytes = (tag & 7) == 2 ? reader.ReadBytes((int)number) : [];
+            if (tag >> 3 == field)
+            {
+                return (number, bytes);
+            }
+        }
+
+        return (0, []);
+    }
 
     public static byte[] Varint(ulong number)
     {

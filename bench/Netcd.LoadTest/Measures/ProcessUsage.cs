@@ -20,5 +20,15 @@ internal static class ProcessUsage
     public static long RssBytes(int processId) =>
         Number(File.ReadAllText($"/proc/{processId}/statm").Split(' ')[1]) * Environment.SystemPageSize;
 
+    /// <summary>Returns the resident memory that is no file's: unlike the page cache, the kernel cannot drop it.</summary>
+    public static long OwnBytes(int processId) => Field($"/proc/{processId}/status", "RssAnon:") * 1024;
+
+    /// <summary>Returns the bytes that it has read from the disk, and written to it.</summary>
+    public static (long Read, long Written) DiskBytes(int processId) =>
+        (Field($"/proc/{processId}/io", "read_bytes:"), Field($"/proc/{processId}/io", "write_bytes:"));
+
+    private static long Field(string path, string name) =>
+        Number(File.ReadLines(path).First(line => line.StartsWith(name, StringComparison.Ordinal))[name.Length..].Trim().Split(' ')[0]);
+
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 }

@@ -17,6 +17,9 @@ internal sealed class WorkloadComparison(string workload)
 
     public void Add(Measurement netcd, Measurement etcd) => _rounds.Add((netcd, etcd));
 
+    public void AddAlone(Measurement netcd) =>
+        Add(netcd, new Measurement([.. netcd.Metrics.Select(static metric => metric with { Value = double.NaN })], ErrorCount: 0));
+
     /// <summary>Returns one row per metric: the medians and the median ratio, which is above 1 when netcd is better.</summary>
     public IEnumerable<string> Rows()
     {
@@ -54,6 +57,6 @@ internal sealed class WorkloadComparison(string workload)
     private static string RatioText(double ratio) =>
         double.IsNaN(ratio) ? "-" : ratio.ToString("0.00", CultureInfo.InvariantCulture);
 
-    private static string Text(double value) => value.ToString(
+    private static string Text(double value) => double.IsNaN(value) ? "-" : value.ToString(
         Math.Abs(value) < 100 && value != Math.Truncate(value) ? "0.0#" : "#,0", CultureInfo.InvariantCulture);
 }

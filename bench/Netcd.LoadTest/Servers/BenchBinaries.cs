@@ -42,7 +42,8 @@ internal static class BenchBinaries
     public static bool SupportsFlag(string command, string flag) =>
         Run("/bin/sh", "-c", $"{command} --help 2>&1").Contains(flag, StringComparison.Ordinal);
 
-    private static string Run(string program, params string[] arguments)
+    /// <summary>Runs a program that must succeed, and returns its output.</summary>
+    public static string Run(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };
         using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");

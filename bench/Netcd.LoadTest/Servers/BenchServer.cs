@@ -11,7 +11,7 @@ namespace Netcd.LoadTest.Servers;
 /// <summary>A running server with its own data directory and ports.</summary>
 internal sealed class BenchServer : IDisposable
 {
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly byte[] ProbePut = V2RequestTemplate.BuildPut("started", "1");
 
@@ -27,8 +27,10 @@ internal sealed class BenchServer : IDisposable
     /// <param name="folder">The folder for its data and log. Must not exist.</param>
     /// <param name="spec">The member's bootstrap settings.</param>
     /// <param name="usesTls">Whether it also has a TLS port, which all gRPC clients then use.</param>
-    public BenchServer(string command, string folder, MemberSpec spec, bool usesTls = false)
+    /// <param name="flags">The first <see cref="ExtraFlags"/>.</param>
+    public BenchServer(string command, string folder, MemberSpec spec, bool usesTls = false, string flags = "")
     {
+        ExtraFlags = flags;
         _spec = spec;
         _command = command;
         Folder = folder;
@@ -43,9 +45,19 @@ internal sealed class BenchServer : IDisposable
     public string Folder { get; }
 
     /// <summary>Additional flags for the next start.</summary>
-    public string ExtraFlags { get; set; } = "";
+    public string ExtraFlags { get; set; }
 
     public bool IsRunning { get; private set; } = true;
+
+    public MemberSpec Spec => _spec;
+
+    public int ProcessId => _process.Id;
+
+    /// <summary>The path of its <c>db</c> file.</summary>
+    public string BackendPath => $"{Folder}/data/member/snap/db";
+
+    /// <inheritdoc cref="ProcessUsage.OwnBytes"/>
+    public double OwnMB => ProcessUsage.OwnBytes(_process.Id) / 1e6;
 
     /// <summary>The user and system CPU time so far.</summary>
     public TimeSpan Cpu => ProcessUsage.Cpu(_process.Id);
@@ -160,7 +172,8 @@ internal sealed class BenchServer : IDisposable
         }
     }
 
-    private string LogText()
+    /// <summary>Returns the end of its log.</summary>
+    public string LogText()
     {
         var log = Path.Combine(Folder, "log");
         return File.Exists(log) ? string.Join('\n', File.ReadLines(log).TakeLast(10)) : "";

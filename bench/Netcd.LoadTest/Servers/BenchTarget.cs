@@ -53,7 +53,8 @@ internal sealed class BenchTarget(string name, string command, string workFolder
     }
 
     /// <summary>Starts a server on an empty data directory.</summary>
-    public BenchServer Start() => new(command, NewFolder(), MemberSpec.Standalone(), _usesTls);
+    public BenchServer Start(string flags = "", MemberSpec? spec = null) =>
+        new(command, NewFolder(), spec ?? MemberSpec.Standalone(), _usesTls, flags);
 
     /// <summary>Starts three members on empty data directories and waits until they accept writes.</summary>
     public ServerCluster StartCluster() => new(command, NewFolder(), _usesTls);

@@ -44,7 +44,6 @@ internal static class V3Workloads
         yield return new V3LoginWorkload(duration);
         yield return new LeaseWorkload(duration);
         yield return new CompactionWorkload(options.KeyCount);
-        yield return new CheckpointWorkload(api, options.KeyCount);
         yield return new FillWorkload("v3load", api, options.KeyCount);
         yield return new CatchUpWorkload("v3catchup", api, options.KeyCount);
 

@@ -11,9 +11,10 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     private const int MessageHeaderBytes = 5;
     private const int TxnOpsMax = 100;
     private const int TxnBytesMax = 1_000_000;
+    private const int TxnsInFlight = 4;
     private const int DeletedKeysMax = 20_000; // etcd times out on a million.
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(5) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(15) };
 
     /// <summary>Returns the key with a number, as the call templates write it.</summary>
     public static byte[] Key(string prefix, int number, string suffix = "") => Encoding.ASCII.GetBytes($"{prefix}/{number:D7}{suffix}");
@@ -29,8 +30,9 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     public void Fill(string prefix, int keyCount, int valueBytes, long lease = 0)
     {
         var value = new byte[valueBytes];
+        Random.Shared.NextBytes(value); // A disk may store zeros faster.
         var batches = Enumerable.Range(start: 0, keyCount).Chunk(Math.Clamp(TxnBytesMax / valueBytes, 1, TxnOpsMax));
-        Parallel.ForEach(batches, new ParallelOptions { MaxDegreeOfParallelism = 2 }, batch =>
+        Parallel.ForEach(batches, new ParallelOptions { MaxDegreeOfParallelism = TxnsInFlight }, batch =>
         {
             using var txn = new MemoryStream();
             foreach (var number in batch)
@@ -47,13 +49,31 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     public long Delete(byte[] key) => Call("KV/DeleteRange", ProtoField.Bytes(field: 1, key));
 
     /// <summary>Deletes numbered keys, range by range, and returns the last revision.</summary>
-    public long DeleteAll(string prefix, int keyCount) => Enumerable.Range(start: 0, keyCount).Chunk(DeletedKeysMax).Max(batch => Call(
-        "KV/DeleteRange",
-        [.. ProtoField.Bytes(field: 1, Key(prefix, batch[0])), .. ProtoField.Bytes(field: 2, Key(prefix, batch[^1] + 1))]));
+    public long DeleteAll(string prefix, int keyCount) => Enumerable.Range(start: 0, keyCount).Chunk(DeletedKeysMax).Max(
+        batch => Call("KV/DeleteRange", Between(prefix, batch[0], batch[^1])));
+
+    /// <summary>Deletes the numbered keys except every tenth, and returns the last revision.</summary>
+    public long DeleteNineTenths(string prefix, int keyCount) => Enumerable.Range(start: 0, (keyCount + 9) / 10).Chunk(TxnOpsMax).Max(
+        tens => Call("KV/Txn", [.. tens.SelectMany(ten =>
+            ProtoField.Bytes(field: 2, ProtoField.Bytes(field: 3, Between(prefix, (ten * 10) + 1, (ten * 10) + 9))))]));
+
+    /// <summary>Compacts, and waits until the member says that it has removed the revisions.</summary>
+    public void Compact(long revision) => Call("KV/Compact", [.. ProtoField.Number(field: 1, revision), .. ProtoField.Number(field: 2, 1)]);
+
+    public (long Revision, long Term, long AppliedIndex, long UsedBytes) ReadStatus()
+    {
+        var status = Send("Maintenance/Status", []);
+        return (
+            RevisionOf(status), ProtoField.Find(status, field: 6).Number, ProtoField.Find(status, field: 7).Number,
+            ProtoField.Find(status, field: 9).Number);
+    }
 
     /// <summary>Calls a method of <c>etcdserverpb</c>, and returns the revision in the header of its response.</summary>
+    public long Call(string method, byte[] message) => RevisionOf(Send(method, message));
+
+    /// <summary>Calls a method of <c>etcdserverpb</c>, and returns its response.</summary>
     /// <exception cref="InvalidOperationException">The call failed.</exception>
-    public long Call(string method, byte[] message)
+    public byte[] Send(string method, byte[] message)
     {
         var body = new byte[MessageHeaderBytes + message.Length];
         BinaryPrimitives.WriteInt32BigEndian(body.AsSpan(1), message.Length);
@@ -69,26 +89,18 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
         // Wait for the tasks instead of continuing on them, since continuations run on the one socket thread.
         using var response = _http.SendAsync(request).GetAwaiter().GetResult();
         var bytes = response.Content.ReadAsByteArrayAsync().GetAwaiter().GetResult();
-        return bytes.Length > MessageHeaderBytes
-            ? ReadRevision(bytes.AsSpan(MessageHeaderBytes))
+        return bytes.Length >= MessageHeaderBytes
+            ? bytes[MessageHeaderBytes..]
             : throw new InvalidOperationException($"{method} failed:\n{response.Headers}{response.TrailingHeaders}");
     }
 
     public void Dispose() => _http.Dispose();
 
+    private static long RevisionOf(byte[] response) => ProtoField.Find(ProtoField.Find(response, field: 1).Bytes, field: 3).Number;
+
+    private static byte[] Between(string prefix, int first, int last) =>
+        [.. ProtoField.Bytes(field: 1, Key(prefix, first)), .. ProtoField.Bytes(field: 2, Key(prefix, last, suffix: "\0"))];
+
     private static byte[] PutRequest(byte[] key, byte[] value, long lease) =>
         [.. ProtoField.Bytes(field: 1, key), .. ProtoField.Bytes(field: 2, value), .. ProtoField.Number(field: 3, lease)];
-
-    /// <summary>The header is the first field of a response, and has only varints.</summary>
-    private static long ReadRevision(ReadOnlySpan<byte> response)
-    {
-        const int RevisionTag = 3 << 3;
-        using var header = new BinaryReader(new MemoryStream(response.Slice(2, response[1]).ToArray()));
-        while (header.ReadByte() != RevisionTag)
-        {
-            header.Read7BitEncodedInt64();
-        }
-
-        return header.Read7BitEncodedInt64();
-    }
 }

@@ -1,6 +1,8 @@
+using Netcd.LoadTest.Workloads.V3.Scale;
+
 namespace Netcd.LoadTest.Workloads.V3.Store;
 
-/// <summary>Lists the workloads that measure the v3 store itself: pages, old revisions, large leases and memory.</summary>
+/// <summary>Lists the workloads that measure the v3 store itself: pages, old revisions, large leases, memory and size.</summary>
 internal static class StoreWorkloads
 {
     /// <summary>Scales the memory workloads with <c>--keys</c>, whose default gives 2 GB.</summary>
@@ -13,5 +15,7 @@ internal static class StoreWorkloads
         new RevokeWorkload(),
         new MemoryWorkload("v3memory1k", options.KeyCount / KeysPerMegabyte, valueBytes: 1_000),
         new MemoryWorkload("v3memory100k", options.KeyCount / KeysPerMegabyte, valueBytes: 100_000),
+        new TrickleWorkload(options.ValueBytes),
+        new ScaleWorkload(options),
     ];
 }

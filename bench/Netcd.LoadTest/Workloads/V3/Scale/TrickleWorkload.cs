@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.LoadTest.Measures;
 using Netcd.LoadTest.Servers;
 using Netcd.LoadTest.Workloads.V3.Store;
@@ -5,6 +6,9 @@ using Netcd.LoadTest.Workloads.V3.Store;
 namespace Netcd.LoadTest.Workloads.V3.Scale;
 
 /// <summary>Measures what a quiet cluster costs the disk: five puts a second into 20 MB.</summary>
+/// <remarks>
+/// The device's counter includes all other writers. That of the process charges a whole folio of the page cache for one changed block.
+/// </remarks>
 internal sealed class TrickleWorkload(int valueBytes) : BenchWorkload("v3trickle")
 {
     private const string Prefix = "quiet";
@@ -22,6 +26,7 @@ internal sealed class TrickleWorkload(int valueBytes) : BenchWorkload("v3trickle
         client.Fill(Prefix, keyCount, valueBytes);
         Thread.Sleep(SettleTime);
 
+        var deviceBefore = ReadDeviceBytes(server.Folder);
         var (before, puts, lag) = (ProcessUsage.DiskBytes(server.ProcessId).Written, 0, TimeSpan.Zero);
         Repeater.While(() => lag = BackendLag.MeasureLongest(server, client, Duration), PutInterval, () =>
         {
@@ -31,9 +36,19 @@ internal sealed class TrickleWorkload(int valueBytes) : BenchWorkload("v3trickle
         Thread.Sleep(SettleTime);
         return new Measurement(
             [
-                new("written KB/put", (ProcessUsage.DiskBytes(server.ProcessId).Written - before) / 1e3 / puts, Better.Lower),
+                new("device KB/put", (ReadDeviceBytes(server.Folder) - deviceBefore) / 1e3 / puts, Better.Lower),
+                new("write_bytes KB/put", (ProcessUsage.DiskBytes(server.ProcessId).Written - before) / 1e3 / puts, Better.Lower),
                 new("longest lag of db ms", lag.TotalMilliseconds, Better.Lower),
             ],
             ErrorCount: 0);
+    }
+
+    /// <summary>Returns the bytes written to the device of a folder; NaN if it has none.</summary>
+    private static double ReadDeviceBytes(string folder)
+    {
+        const int SectorBytes = 512, WrittenSectorsField = 6;
+        var path = $"/sys/dev/block/{BenchBinaries.Run("stat", "--format=%Hd:%Ld", folder).Trim()}/stat";
+        var fields = File.Exists(path) ? File.ReadAllText(path).Split(' ', StringSplitOptions.RemoveEmptyEntries) : null;
+        return fields is null ? double.NaN : double.Parse(fields[WrittenSectorsField], CultureInfo.InvariantCulture) * SectorBytes;
     }
 }

@@ -2,6 +2,7 @@
 # Runs a real Kubernetes control plane on netcd, with the commands of docs/kubernetes.md. Takes a few minutes.
 #   eng/kubernetes.sh [--etcd FOLDER] [stacked] [external] [replace] [kubeadm]      the scenarios to run; default: all
 # FOLDER has etcd and etcdctl of the release that "replace" and "kubeadm" begin with; default: Debian's 3.5.
+#   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 # NETCD_PROGRAM names the netcd to test; without it, one is built. Needs root, micromamba, Python 3.11, curl and ip.
 # Installs Kubernetes from conda-forge into artifacts/kubernetes, and leaves the logs in artifacts/kubernetes-run.
 set -eu
@@ -31,6 +32,11 @@ while [ "$left" -gt 0 ]; do
     shift
     left=$((left - 1))
 done
+
+if [ "${1:-}" = soak ]; then
+    KUBERNETES_SCRIPT=soak.py
+    shift
+fi
 
 [ "$(id -u)" = 0 ] || fail "run it as root: it creates network and mount namespaces"
 if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$version" ]; then

@@ -1,12 +1,12 @@
 #!/bin/bash
-# Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about an hour; needs root, Debian and micromamba.
-#   eng/release-check.sh [CHECK...]      default: all of packages random soak chaos replace upgrade client-runtimes kubernetes etcd-e2e wine
+# Runs what a release needs beyond eng/test.sh, and ends with one table. Takes about two hours; needs root, Debian and micromamba.
+#   eng/release-check.sh [CHECK...]      default: all, as listed below
 # It builds the packages first, and tests their native file. Each check has its log in artifacts/release-check.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade client-runtimes kubernetes etcd-e2e wine)
+all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -37,6 +37,7 @@ run_check() {
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;
+    kubernetes-soak) eng/kubernetes.sh soak ;;
     *) "eng/$1.sh" ;;
     esac
 }

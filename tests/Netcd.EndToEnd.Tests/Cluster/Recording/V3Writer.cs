@@ -57,10 +57,11 @@ internal sealed class V3Writer : IAsyncDisposable
         for (var number = 0; !_stop.IsCancellationRequested && await pace.WaitForNextTickAsync(); number++)
         {
             var (members, key) = (_cluster.Members, $"app/{number}");
+            var value = new string('v', number % 3 * 1000); // Short and long values are stored differently.
             var client = new V3GatewayClient(members[number % members.Count].Options, token);
             try
             {
-                var response = await client.SendAsync("kv/put", V3Json.Put(key, "v", lease: 0).ToJsonString());
+                var response = await client.SendAsync("kv/put", V3Json.Put(key, value, lease: 0).ToJsonString());
                 if (response.Status == 200)
                 {
                     written[key] = V3Json.RevisionOf(V3Json.Parse(response.Body));

@@ -7,7 +7,8 @@ namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 [Trait("Runs", "Release")]
 public sealed class ReleaseDowngradeTests
 {
-    private static readonly ServerProgram Older = TestReleases.Previous.Server;
+    // With --enable-v2, etcd 3.5 writes a v2 entry for each /health, at which 3.6 panics.
+    private static readonly ServerProgram Older = TestReleases.Previous.Server with { Arguments = [] };
     private static readonly int Low = TestReleases.Previous.Version.Minor;
     private static readonly int High = Low + 1;
     private static readonly EtcdRelease? Newer = TestReleases.Etcd.Version.Minor == High ? TestReleases.Etcd : null;

@@ -60,8 +60,8 @@ public sealed class EmbeddedMemberOptions
     public long RetentionRevisions { get; set; }
 
     /// <summary>
-    /// The limit for v3 keys with their old revisions (<c>--quota-backend-bytes</c>); negative for none. Zero, the default, means 2 GiB
-    /// or what fits into memory. Near the limit, the member compacts the oldest revisions, whatever the retention. Writes fail only if
+    /// The limit for v3 keys with their old revisions (<c>--quota-backend-bytes</c>); negative for none. Zero, the default, means 2 GiB.
+    /// Near that limit or that of its memory, the member compacts the oldest revisions, whatever the retention. Writes fail only if
     /// the current keys fill it.
     /// </summary>
     public long QuotaBytes { get; set; }

@@ -32,7 +32,8 @@ internal static class ResourceCheck
         var fits = (RevisionIndexBytes * revisions) + directory.SnapshotBytes + directory.LogBytes < memory.StoreBytesMax;
         return new(
             fits ? CheckLevel.Warning : CheckLevel.Stop,
-            $"{data} {(fits ? "leave too little room" : "do not fit")} in memory: {memory.Describe(need)}; or compact first");
+            $"{data} {(fits ? "leave too little room" : "do not fit")} in memory, where each revision has its index while values stay on "
+            + $"disk: {memory.Describe(need)}; or compact first");
     }
 
     /// <summary>A take-over needs no second copy. A snapshot that a leader sends later does, as in etcd.</summary>

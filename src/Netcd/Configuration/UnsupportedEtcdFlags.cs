@@ -9,10 +9,10 @@ namespace Netcd.Configuration;
 internal static class UnsupportedEtcdFlags
 {
     private const string V3Reason = "netcd's v3 API does not have this option yet";
-    private const string BackendReason = "it configures etcd's bbolt backend, and netcd keeps v3 keys in memory";
+    private const string BackendReason = "it tunes etcd's bbolt backend, and netcd has a writer of its own";
     private const string LimitsReason = "netcd has limits of its own";
     private const string SlowCallReason = "netcd does not log slow calls; see grpc_server_handling_seconds";
-    private const string DefragReason = "Skipping defragmentation: netcd writes its db without free pages";
+    private const string DefragReason = "Skipping defragmentation: netcd's db shrinks by itself";
     private const string MlockReason = "netcd does not lock its memory; turn swap off, or set MemorySwapMax=0 in its unit";
 
     public static readonly Flag<bool> SocketReusePort = Switch("socket-reuse-port");

@@ -22,7 +22,7 @@ internal static class V3Flags
 
     public static readonly Flag<long> Quota = V3FlagReaders.Late(
         "quota-backend-bytes", "0", V3FlagReaders.Quota, "a number of bytes",
-        "Space quota for v3 data, in bytes. 0 means 2 GiB, or less if memory is limited; a negative value disables it.");
+        "Space quota for v3 data, in bytes. 0 means 2 GiB; a negative value disables it.");
 
     public static readonly Flag<string> CompactionMode = Text(
         "auto-compaction-mode", "periodic",

@@ -11,7 +11,7 @@ namespace Netcd.Conformance.V3.Tests.Limits;
 [Trait("Takes", "Long")]
 public sealed partial class HeapLimitTests : IDisposable
 {
-    private const string Limit128MiB = "8000000";
+    private const string Limit64MiB = "4000000";
 
     private static readonly ServerProgram Program = ServerProgram.Netcd(typeof(HeapLimitTests).Assembly);
     private static readonly ByteString All = ByteString.CopyFrom(0);
@@ -35,22 +35,25 @@ public sealed partial class HeapLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_member_rejects_puts_restarts_and_makes_room()
+    public async Task Values_need_no_memory_and_a_member_full_of_keys_rejects_puts_restarts_and_makes_room()
     {
-        using (var server = await StartAsync(Limit128MiB))
+        using (var server = await StartAsync(Limit64MiB))
         {
-            var rejected = await Assert.ThrowsAsync<RpcException>(() => PutAsync(megabytes: 128));
+            await PutAsync(transactions: 100, keyBytes: 1, valueBytes: 10_000);
+            var rejected = await Assert.ThrowsAsync<RpcException>(() => PutAsync(transactions: 200, keyBytes: 2000, valueBytes: 1));
 
             Assert.Equal("etcdserver: mvcc: database space exceeded", rejected.Status.Detail);
-            Assert.Contains("lowered the default of --quota-backend-bytes to 32 MiB", server.Log, StringComparison.Ordinal);
+            Assert.Contains("the index of the v3 keys needs", server.Log, StringComparison.Ordinal);
             Assert.Equal(503, (await server.GetAsync("/health")).Status);
             await server.KillAsync();
         }
 
-        using var restarted = await StartAsync(Limit128MiB);
+        using var restarted = await StartAsync(Limit64MiB);
+        var first = await _keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("0") });
         var deleted = await _keys.DeleteRangeAsync(new DeleteRangeRequest { Key = All, RangeEnd = All });
         await _keys.CompactAsync(new CompactionRequest { Revision = deleted.Header.Revision });
         var maintenance = new Maintenance.MaintenanceClient(_channel);
+        await maintenance.DefragmentAsync(new DefragmentRequest());
         var status = await maintenance.StatusAsync(new StatusRequest());
         await maintenance.AlarmAsync(new AlarmRequest
         {
@@ -59,8 +62,9 @@ public sealed partial class HeapLimitTests : IDisposable
             Alarm = AlarmType.Nospace,
         });
 
-        Assert.Equal((20_480, 20_480), (status.DbSize, status.DbSizeInUse));
-        await PutAsync(megabytes: 30);
+        Assert.Equal(10_000, first.Kvs[0].Value.Length);
+        Assert.InRange(status.DbSizeInUse, 1, 30_000_000); // The tombstones stay until the next compaction.
+        await PutAsync(transactions: 1, keyBytes: 1, valueBytes: 1);
     }
 
     [Fact]
@@ -68,7 +72,7 @@ public sealed partial class HeapLimitTests : IDisposable
     {
         using (var server = await ServerProcess.StartAsync(Program, _options))
         {
-            await PutAsync(megabytes: 60);
+            await PutAsync(transactions: 60, keyBytes: 10_000, valueBytes: 1);
             await server.KillAsync();
         }
 
@@ -89,12 +93,13 @@ public sealed partial class HeapLimitTests : IDisposable
 
     private Task<ServerProcess> StartAsync(string limit) => ServerProcess.StartAsync(Program, WithLimit(limit));
 
-    private async Task PutAsync(int megabytes)
+    private async Task PutAsync(int transactions, int keyBytes, int valueBytes)
     {
-        var value = ByteString.CopyFrom(new byte[10_000]);
-        for (var i = 0; i < megabytes; i++)
+        var value = ByteString.CopyFrom(new byte[valueBytes]);
+        for (var i = 0; i < transactions; i++)
         {
-            var puts = Enumerable.Range(i * 100, 100).Select(n => new PutRequest { Key = ByteString.CopyFromUtf8($"{n}"), Value = value });
+            var puts = Enumerable.Range(i * 100, 100)
+                .Select(n => new PutRequest { Key = ByteString.CopyFromUtf8($"{n}".PadRight(keyBytes)), Value = value });
             await _keys.TxnAsync(new TxnRequest { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } });
         }
     }

@@ -28,6 +28,9 @@ internal sealed record MemberHealthMetrics
 
     public double? QuotaBytes { get; private init; }
 
+    /// <summary>The share of its memory limit that the index of the v3 keys needs; netcd only.</summary>
+    public double? IndexMemoryShare { get; private init; }
+
     public double? V3Keys { get; private init; }
 
     public double? Revision { get; private init; }
@@ -80,6 +83,7 @@ internal sealed record MemberHealthMetrics
             FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
             UsedBytes = used,
             V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),
+            IndexMemoryShare = Number("netcd_mvcc_index_memory_in_bytes") / Number("netcd_mvcc_index_memory_limit_in_bytes"),
             QuotaBytes = Number("etcd_server_quota_backend_bytes"),
             V3Keys = Number("etcd_debugging_mvcc_keys_total"),
             Revision = Number("etcd_debugging_mvcc_current_revision"),

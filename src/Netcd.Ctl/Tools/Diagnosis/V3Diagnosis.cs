@@ -68,6 +68,14 @@ internal static class V3Diagnosis
                 $"Member {member} uses {100 * used / quota:0} % of its v3 quota of {quota / 1e6:0.#} MB; at 100 % v3 puts are rejected",
                 "See what fills it (netcdctl du). Run netcdctl compaction REVISION and netcdctl defrag, or raise --quota-backend-bytes.");
         }
+
+        if (metrics.IndexMemoryShare is >= QuotaWarning and var share)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The v3 index of member {member} uses {100 * share:0} % of its memory; at 100 % v3 puts are rejected",
+                "Values stay on disk, so give each member 200 MiB of memory plus 500 bytes for each revision, or compact.");
+        }
     }
 
     public static IEnumerable<Finding> CheckCompaction(MemberHealthMetrics metrics)

@@ -29,6 +29,14 @@ internal static class SpaceInstruments
             "etcd_server_quota_backend_bytes",
             "Current backend storage quota size in bytes.",
             member.V3.IsServed ? () => member.V3.Quota.Bytes : () => SpaceOf(dataPath) is { } space ? space.Used + space.Free : null);
+        AddGauge(
+            "netcd_mvcc_index_memory_in_bytes",
+            "Memory that the index of the v3 keys needs, with its reserve.",
+            () => member.V3.IsServed ? member.V3.Store.ReadSize().MemoryBytes : null);
+        AddGauge(
+            "netcd_mvcc_index_memory_limit_in_bytes",
+            "Memory of the index at which NOSPACE is raised.",
+            () => member.V3.IsServed ? member.V3.Quota.MemoryBytesMax : null);
 
         void AddGauge(string name, string help, Func<long?> read) => meter.CreateObservableGauge(
             name, () => read() is { } bytes ? [new(bytes)] : Array.Empty<Measurement<long>>(), unit: "By", help);

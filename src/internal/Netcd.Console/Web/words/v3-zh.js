@@ -121,7 +121,7 @@ export default {
   oldSize: '旧版本大小',
   share: '占比',
   total: '合计',
-  usageHint: '大小指键和值的大小；配额还包含每个修订版本的头部。压缩会释放旧修订版本。',
+  usageHint: '大小指键和值的大小；配额还包含每个修订版本的头部。压缩会释放旧修订版本。值保存在磁盘上，因此每个成员需要 200 MiB 内存，外加每个修订版本 500 字节。',
   usageHintEtcd: '大小指键和值的大小。只有 netcd 才统计旧修订版本。',
   usageTruncated: '列出了最大的 {n} 项。',
   usageApproximate: '名称过多，无法全部跟踪：合计准确，但个别行可能缺失或偏低。',

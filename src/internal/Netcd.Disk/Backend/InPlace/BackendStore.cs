@@ -84,12 +84,13 @@ public sealed class BackendStore : IDisposable
         {
             while (!_isClosed && _current.Keys is var keys && keys.TryFind(id, out var stored, out var offset))
             {
-                if (!mayBlock && !_file.TryReadCached(offset, value))
+                var isRead = ReadAhead.OfThisThread.TryRead(_file, keys.Id, offset, value, mayBlock);
+                if (!isRead && !mayBlock)
                 {
                     return ValueRead.WouldBlock;
                 }
 
-                if ((!mayBlock || _file.Read(offset, value) == value.Length) && Crc32C.Update(0, value) == stored.Crc)
+                if (isRead && Crc32C.Update(0, value) == stored.Crc)
                 {
                     return ValueRead.Done;
                 }

@@ -4,7 +4,12 @@ namespace Netcd.Disk.Backend.InPlace;
 /// <param name="groups">In order; none is empty.</param>
 internal sealed class KeyTree(LeafGroup[] groups)
 {
+    private static long _lastId;
+
     private readonly StoredLeaf[] _firstLeaves = Array.ConvertAll(groups, static group => group.Leaves[0]);
+
+    /// <summary>Unique in the process.</summary>
+    public long Id { get; } = Interlocked.Increment(ref _lastId);
 
     public LeafGroup[] Groups => groups;
 

@@ -44,6 +44,9 @@ public sealed class StorageQuota
     /// <summary>The quota in effect; negative if there is none.</summary>
     public long Bytes { get; }
 
+    /// <summary>The limit for <see cref="MvccSize.MemoryBytes"/>.</summary>
+    public long MemoryBytesMax => _memory.StoreBytesMax;
+
     /// <summary>Whether any member has raised NOSPACE, as far as this one has applied the log.</summary>
     public bool IsAlarmActive => _store.Alarms.Has(AlarmKind.NoSpace);
 

@@ -17,7 +17,8 @@ export async function readStatus() {
   };
   const revision = metric('etcd_debugging_mvcc_current_revision');
   if (revision !== null) {
-    const [size, quota] = [metric('etcd_mvcc_db_total_size_in_bytes'), metric('etcd_server_quota_backend_bytes')];
+    const size = metric('netcd_mvcc_size_in_bytes') ?? metric('etcd_mvcc_db_total_size_in_bytes');
+    const quota = metric('etcd_server_quota_backend_bytes');
     return { size, quota, revision, compacted: metric('etcd_debugging_mvcc_compact_revision') };
   }
   try {

@@ -1,0 +1,50 @@
+using Netcd.Disk.Files;
+
+namespace Netcd.Disk.Backend.InPlace;
+
+/// <summary>Reads values for one thread. While they follow each other in the file, as for a hash, one system call serves many.</summary>
+internal sealed class ReadAhead
+{
+    private const int WindowBytesMin = 8 * 1024;
+    private const int WindowBytesMax = 64 * 1024;
+
+    /// <summary>The unused end of a leaf and the elements of the next lie between two values.</summary>
+    private const int GapBytesMax = 6 * 1024;
+
+    private byte[]? _window;
+    private long _tree;
+    private long _windowOffset;
+    private int _windowBytes;
+    private long _lastEnd;
+
+    [field: ThreadStatic]
+    public static ReadAhead OfThisThread => field ??= new ReadAhead();
+
+    /// <summary>Fills a buffer. Returns false at the end of the file, or if it would have to wait and may not.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="tree">The <see cref="KeyTree.Id"/> that has the offset. What was read for another may be stale.</param>
+    /// <param name="offset">The offset of the value.</param>
+    /// <param name="value">The destination.</param>
+    /// <param name="mayBlock">Whether to wait for the disk.</param>
+    public bool TryRead(IFile file, long tree, long offset, Span<byte> value, bool mayBlock)
+    {
+        var (isNext, start) = (tree == _tree && offset - _lastEnd is >= 0 and <= GapBytesMax, offset - _windowOffset);
+        (_windowBytes, _tree, _lastEnd) = (tree == _tree ? _windowBytes : 0, tree, offset + value.Length);
+        if (start < 0 || start + value.Length > _windowBytes)
+        {
+            var bytes = Math.Clamp(2 * Math.Max(_windowBytes, value.Length), WindowBytesMin, WindowBytesMax);
+            (_windowBytes, start) = (0, 0);
+
+            // Only from the page cache: the kernel does its own reading ahead on the disk.
+            if (!isNext || value.Length > bytes / 2 || !file.TryReadCached(offset, (_window ??= new byte[WindowBytesMax]).AsSpan(0, bytes)))
+            {
+                return mayBlock ? file.Read(offset, value) == value.Length : file.TryReadCached(offset, value);
+            }
+
+            (_windowOffset, _windowBytes) = (offset, bytes);
+        }
+
+        _window.AsSpan((int)start, value.Length).CopyTo(value);
+        return true;
+    }
+}

@@ -103,9 +103,6 @@ public sealed class Wal : IDisposable
         Sync();
     }
 
-    /// <summary>Makes the last saved commit index durable.</summary>
-    public void SyncCommitIndex() => SaveSynced(_state);
-
     /// <summary>Durably records that the log up to an entry is, or is about to be, covered by a snapshot.</summary>
     /// <param name="id">The term and index of the snapshot.</param>
     /// <param name="isApplied">

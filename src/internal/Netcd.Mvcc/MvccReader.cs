@@ -67,17 +67,16 @@ public class MvccReader
     }
 
     /// <inheritdoc cref="ValuePrefetch"/>
-    /// <returns>False if it would have to wait for the disk, and may not.</returns>
-    public bool TryPrefetch(MvccRequest request, bool mayBlock)
+    public PrefetchResult Prefetch(MvccRequest request, bool mayBlock)
     {
         var data = Data;
         if (data.Log.Values.Recent.EvictedRevision == 0 || !ValuePrefetch.IsNeeded(request))
         {
-            return true;
+            return PrefetchResult.Done;
         }
 
         using var reading = data.Reads.Enter();
-        return new ValuePrefetch(MvccView.Of(data), mayBlock).TryRun(request);
+        return new ValuePrefetch(MvccView.Of(data), mayBlock).Run(request);
     }
 
     /// <summary>Estimates the number of keys that a range read scans. Much faster than a long read.</summary>

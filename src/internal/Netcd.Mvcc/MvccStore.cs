@@ -68,8 +68,8 @@ public sealed class MvccStore : MvccReader
         return () => (data.Log.Values.Recent.SavedRevision, data.SavedBytes) = (revision, bytes);
     }
 
-    /// <summary>Frees the memory of saved values that the cache has no room for.</summary>
-    public void TrimValues() => Data.Log.Values.Recent.Trim();
+    /// <summary>Frees the memory of saved values that the cache has no room for, or that are mostly compacted.</summary>
+    public void TrimValues() => Data.Log.Values.Recent.Trim((4 * Data.Log.UncompactedBytes) + (4 << 20));
 
     /// <summary>Captures what the last compaction has left, so that the rest can be removed from the file.</summary>
     public CompactedHistory FreezeCompaction() => new(Data.Log.Blocks, CompactedRevision, CloseHolds());

@@ -3,6 +3,7 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
+using Netcd.Mvcc.Values;
 using Netcd.Server.Scheduling;
 using Netcd.Wire;
 using Member = Netcd.Server.Member;
@@ -68,7 +69,11 @@ internal sealed class KvCalls(
 
             await AuthorizeAsync(request, isCurrent: isOnlyCheck, call);
             using var space = await quota.ReserveAsync(request, call.CancellationToken);
-            await PrefetchAsync(request);
+            if (await PrefetchAsync(request) == PrefetchResult.TooLarge)
+            {
+                throw RpcErrors.TxnScansTooMuch();
+            }
+
             if (request.ReadsAtRevision)
             {
                 await CheckRevisionsAsync(request, call);
@@ -128,14 +133,15 @@ internal sealed class KvCalls(
     }
 
     /// <summary>Reads the values that decide a request on a thread of its own, so that neither the driver nor the pool waits for them.</summary>
-    private ValueTask PrefetchAsync(MvccRequest request)
+    private ValueTask<PrefetchResult> PrefetchAsync(MvccRequest request)
     {
-        return member.V3.Store.TryPrefetch(request, mayBlock: false) ? default : ReadFromDiskAsync();
+        var result = member.V3.Store.Prefetch(request, mayBlock: false);
+        return result == PrefetchResult.WouldBlock ? ReadFromDiskAsync() : new(result);
 
-        async ValueTask ReadFromDiskAsync()
+        async ValueTask<PrefetchResult> ReadFromDiskAsync()
         {
             await LongWork.ForDisk;
-            member.V3.Store.TryPrefetch(request, mayBlock: true);
+            return member.V3.Store.Prefetch(request, mayBlock: true);
         }
     }
 

@@ -206,7 +206,16 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             return;
         }
 
-        var value = Messages.KeyValue.Parser.ParseFrom(leader.ReadStored());
+        Messages.KeyValue value;
+        try
+        {
+            value = Messages.KeyValue.Parser.ParseFrom(leader.ReadStored());
+        }
+        catch (Server.State.ValueUnavailableException)
+        {
+            return; // It is logged. The queue must go on, so that the next leader is announced.
+        }
+
         var response = new Messages.LeaderResponse { Header = headers.At(_revision), Kv = value };
         foreach (var observer in observers)
         {

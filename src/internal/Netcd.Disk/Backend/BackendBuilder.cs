@@ -20,25 +20,29 @@ internal static class BackendBuilder
     public static byte[] Build(IReadOnlyList<BackendBucket> buckets, ulong consistentIndex)
     {
         var output = new ArrayBufferWriter<byte>();
-        Write([.. buckets.Select(BucketSource.Of)], consistentIndex, output);
+        Write([.. buckets.Select(BucketSource.Of)], consistentIndex, output, hasChecksums: false);
         return output.WrittenSpan.ToArray();
     }
 
     /// <summary>Streams a file of any size. Reads the buckets twice, because the meta pages at the start hold the page count.</summary>
-    public static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
+    /// <param name="buckets">The content.</param>
+    /// <param name="consistentIndex">The last entry that it includes.</param>
+    /// <param name="output">The destination.</param>
+    /// <param name="hasChecksums">False for a file whose index may be raised in place.</param>
+    public static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output, bool hasChecksums)
     {
         var all = WithRequiredBuckets(buckets, consistentIndex);
         var counted = new BoltPageWriter(output: null);
-        var root = WriteBuckets(all, counted);
+        var root = WriteBuckets(all, counted, hasChecksums);
         WriteHeaderPages(output, root, counted.Count);
-        WriteBuckets(all, new BoltPageWriter(output));
+        WriteBuckets(all, new BoltPageWriter(output), hasChecksums);
     }
 
-    /// <summary>Returns the size of the pages that <see cref="Write"/> writes.</summary>
+    /// <summary>Returns the size of the pages that <see cref="Write"/> writes with checksums.</summary>
     public static long Measure(IReadOnlyList<BucketSource> buckets)
     {
         var counted = new BoltPageWriter(output: null);
-        WriteBuckets(WithRequiredBuckets(buckets, consistentIndex: 0), counted);
+        WriteBuckets(WithRequiredBuckets(buckets, consistentIndex: 0), counted, hasChecksums: true);
         return (long)counted.Count * BoltLayout.PageBytes;
     }
 
@@ -73,16 +77,16 @@ internal static class BackendBuilder
     /// <summary>Writes buckets, and the tree that holds them.</summary>
     /// <param name="buckets">All buckets in order.</param>
     /// <param name="pages">The destination.</param>
-    /// <param name="addKeys">In a commit, adds the subtrees of the keys. Without it the file is new, and only the keys need checksums.</param>
+    /// <param name="hasChecksums">Whether each node gets its checksum.</param>
+    /// <param name="addKeys">In a commit, adds the subtrees of the keys.</param>
     /// <returns>The root page.</returns>
-    public static ulong WriteBuckets(List<BucketSource> buckets, IBoltPages pages, Action<BoltTreeBuilder>? addKeys = null)
+    public static ulong WriteBuckets(List<BucketSource> buckets, IBoltPages pages, bool hasChecksums, Action<BoltTreeBuilder>? addKeys = null)
     {
-        var root = new BoltTreeBuilder(pages, hasChecksums: addKeys is not null);
+        var root = new BoltTreeBuilder(pages, hasChecksums);
         foreach (var bucket in buckets)
         {
-            var isKeys = bucket.Name == BoltLayout.KeyBucket;
-            var tree = new BoltTreeBuilder(pages, hasChecksums: isKeys || addKeys is not null);
-            if (isKeys && addKeys is not null)
+            var tree = new BoltTreeBuilder(pages, hasChecksums);
+            if (bucket.Name == BoltLayout.KeyBucket && addKeys is not null)
             {
                 addKeys(tree);
             }

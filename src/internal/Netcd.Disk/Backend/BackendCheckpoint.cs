@@ -54,7 +54,7 @@ public static class BackendCheckpoint
     internal static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
     {
         var pages = new ChecksumWriter(output);
-        BackendBuilder.Write(buckets, consistentIndex, pages);
+        BackendBuilder.Write(buckets, consistentIndex, pages, hasChecksums: true);
         BackendChecksums.Write(output, pages.Finish());
     }
 

@@ -53,7 +53,7 @@ public sealed class BoltFile
         {
             using var file = fileSystem.Open(temporary, FileOpenMode.CreatePrivate);
             var output = new FileBufferWriter(file, offset: 0);
-            BackendBuilder.Write(Buckets, consistentIndex, output);
+            BackendBuilder.Write(Buckets, consistentIndex, output, hasChecksums: false);
             output.Flush();
 
             // Raise the transaction ID, or netcd would take the file for its own, and not enforce the users in it.

@@ -6,8 +6,9 @@ namespace Netcd.Mvcc.Requests;
 /// <summary>Filters, sorts and limits the result of a range request.</summary>
 internal static class RangeOrder
 {
-    /// <summary>A sort by value holds this much. It reads the other values again for each comparison.</summary>
+    /// <summary>A sort by value holds about this much: the start of each value. It reads two again if their starts are equal.</summary>
     private const long SortedValueBytesMax = 32 << 20;
+    private const int PrefixBytesMin = 64;
 
     /// <summary>Returns how many keys, in key order, decide the response. One more than the limit shows that there are more.</summary>
     public static long KeysNeeded(RangeRequest request)
@@ -53,12 +54,12 @@ internal static class RangeOrder
     {
         var unsorted = keys.ToArray();
         var sortKeys = new RecordSortKey[unsorted.Length];
-        var bytesLeft = SortedValueBytesMax;
+        var prefixBytes = (int)Math.Max(SortedValueBytesMax / Math.Max(keys.Count, 1), PrefixBytesMin);
         for (var index = 0; index < sortKeys.Length; index++)
         {
             var record = unsorted[index];
-            var value = target == SortTarget.Value && (bytesLeft -= record.FileBytes) > 0 ? record.ReadFields().Value.ToArray() : null;
-            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, value);
+            var value = target == SortTarget.Value ? record.ReadFields().Value : default;
+            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, value[..Math.Min(value.Length, prefixBytes)].ToArray());
         }
 
         try
@@ -77,11 +78,14 @@ internal static class RangeOrder
 
         int Compare(RecordSortKey left, RecordSortKey right)
         {
-            var order = target == SortTarget.Value ? ValueOf(left).SequenceCompareTo(ValueOf(right)) : left.Number.CompareTo(right.Number);
+            var order = target == SortTarget.Value ? left.Prefix.SequenceCompareTo(right.Prefix) : left.Number.CompareTo(right.Number);
+            if (order == 0 && left.Prefix.Length == prefixBytes && left.Index != right.Index)
+            {
+                order = unsorted[left.Index].ReadFields().Value.SequenceCompareTo(unsorted[right.Index].ReadFields().Value);
+            }
+
             return order == 0 ? left.Index - right.Index : order * sign;
         }
-
-        ReadOnlySpan<byte> ValueOf(RecordSortKey sortKey) => sortKey.Value ?? unsorted[sortKey.Index].ReadFields().Value;
     }
 
     private static long NumberOf(in KeyValueFields fields, SortTarget target) => target switch
@@ -92,5 +96,5 @@ internal static class RangeOrder
         _ => 0,
     };
 
-    private readonly record struct RecordSortKey(long Number, int Index, byte[]? Value);
+    private readonly record struct RecordSortKey(long Number, int Index, byte[] Prefix);
 }

@@ -7,17 +7,10 @@ namespace Netcd.Mvcc.Values;
 /// <summary>Brings the values that decide a request into the page cache, so that executing it does not wait for the disk.</summary>
 internal sealed class ValuePrefetch(MvccView view, bool mayBlock)
 {
-    private long _bytesLeft = 64 << 20; // More could push the first values out of the cache again.
+    private long _bytesLeft = 256 << 20; // Takes the driver about a tenth of a second.
 
-    /// <returns>False if it would have to wait for the disk.</returns>
-    public bool TryRun(MvccRequest request) => request switch
-    {
-        PutRequest { IgnoreValue: true } put => TryRead(KeyRange.Of(put.Key)),
-        RangeRequest { Target: SortTarget.Value } range => TryRead(range.Keys),
-        TxnRequest txn => txn.Compares.All(compare => compare.Target != CompareTarget.Value || TryRead(compare.Keys))
-            && txn.Operations.All(TryRun),
-        _ => true,
-    };
+    public PrefetchResult Run(MvccRequest request) =>
+        !TryRun(request) ? PrefetchResult.WouldBlock : _bytesLeft < 0 ? PrefetchResult.TooLarge : PrefetchResult.Done;
 
     /// <summary>Whether executing a request reads a value, apart from those that only its response has.</summary>
     public static bool IsNeeded(MvccRequest request) => request switch
@@ -29,6 +22,15 @@ internal sealed class ValuePrefetch(MvccView view, bool mayBlock)
         _ => false,
     };
 
+    private bool TryRun(MvccRequest request) => request switch
+    {
+        PutRequest { IgnoreValue: true } put => TryRead(KeyRange.Of(put.Key)),
+        RangeRequest { Target: SortTarget.Value } range => TryRead(range.Keys),
+        TxnRequest txn => txn.Compares.All(compare => compare.Target != CompareTarget.Value || TryRead(compare.Keys))
+            && txn.Operations.All(TryRun),
+        _ => true,
+    };
+
     private bool TryRead(KeyRange keys)
     {
         if (!keys.IsOneKey && !mayBlock)
@@ -37,9 +39,14 @@ internal sealed class ValuePrefetch(MvccView view, bool mayBlock)
         }
 
         var walk = new KeyCursor(view.Data.Index, keys.Key.Span);
-        while (_bytesLeft > 0 && walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
+        while (_bytesLeft >= 0 && walk.MoveNext() && walk.Current is var newest && keys.EndsAfter(newest.Key))
         {
-            _bytesLeft -= newest.FileBytes;
+            if (!newest.IsExternal)
+            {
+                continue;
+            }
+
+            _bytesLeft -= newest.StoredBytes;
             var buffer = ArrayPool<byte>.Shared.Rent(newest.StoredBytes);
             var isRead = newest.TryCopyTo(buffer.AsSpan(0, newest.StoredBytes), mayBlock);
             ArrayPool<byte>.Shared.Return(buffer);

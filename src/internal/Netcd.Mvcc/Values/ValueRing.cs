@@ -63,10 +63,10 @@ internal sealed class ValueRing
     /// <summary>Notes that a value which is loaded from the file is not kept here, and so no earlier one either.</summary>
     public void Skip(long revision) => Volatile.Write(ref _evictedRevision, revision);
 
-    /// <summary>Frees the chunks beyond <see cref="CacheBytes"/> whose values are saved.</summary>
-    public void Trim()
+    /// <summary>Frees the chunks beyond <see cref="CacheBytes"/>, or beyond a lower limit, whose values are saved.</summary>
+    public void Trim(long bytesMax)
     {
-        while (MemoryBytes > CacheBytes && TryEvict() is not null)
+        while (MemoryBytes > Math.Min(CacheBytes, bytesMax) && TryEvict() is not null)
         {
         }
     }

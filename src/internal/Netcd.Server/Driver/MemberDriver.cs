@@ -1,6 +1,7 @@
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
+using Netcd.Raft.Messages;
 using Netcd.Server.Counters;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
@@ -78,7 +79,11 @@ internal sealed class MemberDriver(
         foreach (var message in batch.Messages)
         {
             inFlight.OnMessageFrom(message.From);
-            duties.Step(message);
+            // Backpressure: the leader sends the entries again.
+            if (message is not { Type: MessageType.Append, Entries.Count: > 0 } || !snapshots.IsBackendFarBehind)
+            {
+                duties.Step(message);
+            }
         }
 
         if (batch.Tick)

@@ -42,7 +42,7 @@ public readonly record struct LongWork : INotifyCompletion
 
     private int CostClass { get; init; }
 
-    public bool IsCompleted => CostClass <= _threadCostClass;
+    public bool IsCompleted => CostClass == Inline || (_threadCostClass == Disk ? CostClass == Disk : CostClass <= _threadCostClass);
 
     /// <summary>
     /// Estimates the work to build and encode a message with this many keys, events or leases, and this many bytes in total.

@@ -4,6 +4,7 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc.Values;
 using Netcd.Raft.Log;
 using Netcd.Server.Logging;
+using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.State;
 
@@ -16,7 +17,7 @@ internal sealed class BackendCommitter
     /// <summary>With a tick and the commit itself, <c>db</c> lags by less than a second. More commits would only write more.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>A commit reads all leases. With very many, the delay grows so that it takes a small share of a processor.</summary>
+    /// <summary>A commit reads all leases. With very many, commits get rarer, so that they take a small share of a processor.</summary>
     private static readonly TimeSpan DelayPerLease = TimeSpan.FromMicroseconds(5);
 
     /// <summary>After a failure, commits only append for this long. An old page that cannot be read must not stop them.</summary>
@@ -27,6 +28,7 @@ internal sealed class BackendCommitter
     private readonly MemberOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly IdleCollector? _collector;
     private BackendStore _file;
     private CompactionRelease _compactions;
     private (ValueHolders?[] Readers, long Since)? _replaced;
@@ -34,17 +36,22 @@ internal sealed class BackendCommitter
     private ulong _lastV3Index;
     private long? _dirtySince;
     private long? _failedAt;
+    private long _startedAt;
     private bool _isRetrying;
 
     public BackendCommitter(DataDirectory directory, AppliedState state, MemberOptions options, TimeProvider time, ILogger logger)
     {
         (_directory, _state, _options, _time, _logger) = (directory, state, options, time, logger);
         (_file, _compactions) = (directory.Backend, new CompactionRelease(state.V3Store, directory.Backend, time, logger));
+        _collector = options.CollectsWhenIdle ? IdleCollector.ForThisProcess() : null;
         state.Attach(_file, options.Memory, logger);
     }
 
     /// <summary>Completes when no commit runs.</summary>
     public Task Running => _running;
+
+    /// <summary>Whether so much is unsaved that a follower should take no more entries.</summary>
+    public bool IsFarBehind => _state.V3Store.ReadSize().UnsavedBytes > 2 * _options.Memory.UnsavedBytesMax;
 
     /// <summary>Records that a v3 entry was applied.</summary>
     public void OnV3Entry(ulong index)
@@ -78,16 +85,18 @@ internal sealed class BackendCommitter
             _dirtySince = _failedAt;
         }
 
+        var size = isTick || _dirtySince is not null ? _state.V3Store.ReadSize() : default;
         if (!isTick)
         {
-            return _dirtySince is not null && !_isRetrying && _state.V3Store.ReadSize().UnsavedBytes >= _options.Memory.CommitBytes;
+            return !_isRetrying && size.UnsavedBytes >= _options.Memory.CommitBytes;
         }
 
         _state.V3Store.TrimValues();
+        _collector?.Tick(size.Bytes + size.MemoryBytes);
         CloseReplaced();
-        var delay = TimeSpan.FromTicks(Math.Max(Delay.Ticks, DelayPerLease.Ticks * _state.V3Store.Leases.Count));
-        return (_dirtySince is { } since && _time.GetElapsedTime(since) >= delay)
+        var isWanted = (_dirtySince is { } since && _time.GetElapsedTime(since) >= Delay)
             || (!IsUpkeepPaused && (_compactions.Poll() is not null || _file.IsUntidy));
+        return isWanted && _time.GetElapsedTime(_startedAt) >= DelayPerLease * _state.V3Store.Leases.Count;
     }
 
     /// <summary>Commits the present state, after the commit that may be running.</summary>
@@ -110,7 +119,7 @@ internal sealed class BackendCommitter
         };
         var (file, neededIndex, isQuiet) = (_file, isFinal ? _lastV3Index : ulong.MaxValue, IsUpkeepPaused);
         var markSaved = _state.V3Store.PrepareToMarkSaved();
-        (_dirtySince, _isRetrying) = (null, false);
+        (_dirtySince, _isRetrying, _startedAt) = (null, false, _time.GetTimestamp());
         return _running = RunAfterAsync(_running);
 
         async Task<bool> RunAfterAsync(Task previous)

@@ -14,12 +14,12 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Time
 {
     public static readonly TimeSpan HoldTimeMax = TimeSpan.FromMinutes(15);
 
-    /// <summary>Readers may let the file grow by this much, or by half.</summary>
+    /// <summary>Readers may let the used pages grow by this much, or by half.</summary>
     private const long GrowthBytesMin = 64 * MemoryBudget.MiB;
 
     private CompactedHistory? _history;
     private KeyCompaction? _released;
-    private (long At, long FileBytes) _heldSince;
+    private (long At, long UsedBytes) _heldSince;
 
     /// <summary>The readers that it waits for, if any.</summary>
     public ValueHolders? Readers => _released is null ? _history?.Readers : null;
@@ -34,7 +34,7 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Time
 
         if (_history is null && store.CompactedRevision > file.CompactedRevision)
         {
-            (_history, _heldSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.Bytes));
+            (_history, _heldSince) = (store.FreezeCompaction(), (time.GetTimestamp(), file.UsedBytes));
         }
 
         if (_released is null && _history is { } history && (history.Readers.AreGone || HasWaitedEnough(history.Revision)))
@@ -48,8 +48,8 @@ internal sealed class CompactionRelease(MvccStore store, BackendStore file, Time
 
     private bool HasWaitedEnough(long revision)
     {
-        var grownBytes = file.Bytes - _heldSince.FileBytes;
-        if (grownBytes <= Math.Max(GrowthBytesMin, _heldSince.FileBytes / 2) && time.GetElapsedTime(_heldSince.At) < HoldTimeMax)
+        var grownBytes = file.UsedBytes - _heldSince.UsedBytes;
+        if (grownBytes <= Math.Max(GrowthBytesMin, _heldSince.UsedBytes / 2) && time.GetElapsedTime(_heldSince.At) < HoldTimeMax)
         {
             return false;
         }

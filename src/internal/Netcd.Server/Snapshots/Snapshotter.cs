@@ -60,6 +60,9 @@ internal sealed class Snapshotter(
         && (node.AppliedIndex - _lastSnapshot.Index > options.SnapshotCount || _appliedBytes > Math.Max(options.LogBytesMax, _lastBytes)
             || IsRequired);
 
+    /// <inheritdoc cref="BackendCommitter.IsFarBehind"/>
+    public bool IsBackendFarBehind => backend is { IsFarBehind: true };
+
     /// <summary>Whether a snapshot or <c>db</c> is being written. Any thread.</summary>
     public bool IsSaving => !_saving.IsCompleted || backend?.Running.IsCompleted == false;
 

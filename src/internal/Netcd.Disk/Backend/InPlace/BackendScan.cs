@@ -18,7 +18,11 @@ internal sealed class BackendScan
     public BackendScan(IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {
         (_file, _reader) = (file, new BoltReader(file));
-        BackendChecksums.Verify(file, _reader);
+        if (!HasNodeChecksums())
+        {
+            BackendChecksums.Verify(file, _reader);
+        }
+
         Walk(_reader.RootOffset, static (_, _) => { });
         var (wanted, hasUsers) = (buckets.ToList(), UsersMarker.IsSet(_reader));
         foreach (var name in wanted.Union(_reader.Buckets))
@@ -45,6 +49,14 @@ internal sealed class BackendScan
 
     /// <summary>The last compaction that is finished in the file; -1 for none.</summary>
     public long CompactedRevision { get; private set; } = -1;
+
+    /// <summary>In a file that netcd wrote whole, either all nodes have a checksum or none.</summary>
+    private bool HasNodeChecksums()
+    {
+        var hasChecksum = false;
+        new BoltTreeWalker(_reader, _file, static (_, _) => { }) { OnNode = node => hasChecksum = node.HasChecksum }.Read(_reader.RootOffset);
+        return hasChecksum;
+    }
 
     private void ReadBucket(string name, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
     {

@@ -12,11 +12,14 @@ namespace Netcd.Disk.Backend.InPlace;
 public sealed class BackendStore : IDisposable
 {
     /// <summary>What a commit rewrites for a compaction or to shrink the file, besides as much as it appends.</summary>
-    private const long StepBytes = 8 << 20;
+    private const long StepBytesMin = 8 << 20;
+
+    /// <summary>A step grows to one part in this many of the file, so that a pass takes seconds at any size.</summary>
+    private const int StepsPerFile = 512;
 
     /// <summary>Freeing more at once stalls the WAL's fsync.</summary>
     private const long TruncatedBytesMax = 4 << 20;
-    private const int TruncationsPerCommitMax = 8;
+    private const int TruncatedSteps = 4;
 
     /// <summary>The file is shrunk once it has more free pages than these and one in <see cref="FreeShare"/> of the used ones.</summary>
     private const int FreePagesMin = 64;
@@ -135,7 +138,8 @@ public sealed class BackendStore : IDisposable
             }
         }
 
-        for (var i = 0; commit.MayTidy && i < TruncationsPerCommitMax && _current.HasTail; i++)
+        var length = _current.FileBytes - (TruncatedSteps * _current.StepBytes);
+        while (commit.MayTidy && _current.HasTail && _current.FileBytes > length)
         {
             Truncate(Math.Max(_current.Bytes, _current.FileBytes - TruncatedBytesMax));
         }
@@ -155,13 +159,14 @@ public sealed class BackendStore : IDisposable
         var readKeys = commit.Buckets.FirstOrDefault(static bucket => bucket.Name == BoltLayout.KeyBucket)?.ReadAfter;
         editor.Append(visit => readKeys?.Invoke(last.LastMain, visit));
         var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
-        var next = TakeStep(commit, last, editor, pageLimit, StepBytes + batch.WrittenBytes);
+        var next = TakeStep(commit, last, editor, pageLimit, last.StepBytes + batch.WrittenBytes);
         var (keys, nodes) = (editor.Finish(), new ReusedNodes(batch, _nodes, pageLimit));
         var root = BackendBuilder.WriteBuckets(
             BackendBuilder.WithRequiredBuckets(
                 [.. BackendCheckpoint.BucketsOf(commit.Index, commit.Cluster, commit.Buckets).Select(b => WithCompaction(b, next.Compacted))],
                 commit.Index),
             nodes,
+            hasChecksums: true,
             tree => AddKeys(keys, tree, batch.PageBytes));
         nodes.FreeUnused();
         _otherPages.ForEach(pages => batch.Free(pages.First, pages.Pages));
@@ -197,7 +202,7 @@ public sealed class BackendStore : IDisposable
         }
 
         // Adding checksums rewrites a whole file and is not urgent, so it takes smaller steps.
-        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? StepBytes / 4 : bytesMax);
+        var from = editor.Tidy(pageLimit, last.TidyFrom, pageLimit == long.MaxValue ? StepBytesMin / 4 : bytesMax);
         return last with { TidyFrom = from ?? default, HasMoved = editor.HasMoved || (last.HasMoved && last.TidyFrom != default) };
     }
 
@@ -275,6 +280,8 @@ public sealed class BackendStore : IDisposable
         public long StuckPages { get; init; }
 
         public long Bytes => (long)Meta.Pages * Meta.PageBytes;
+
+        public long StepBytes => Math.Max(StepBytesMin, FileBytes / StepsPerFile);
 
         public long FreePages => (long)Meta.Pages - UsedPages;
 

@@ -1,0 +1,61 @@
+namespace Netcd.Server.Memory;
+
+/// <summary>Returns the garbage of a burst of v3 writes, or of a compaction, once the member is quiet. Driver thread only.</summary>
+/// <remarks>The runtime never collects in an idle process. All collections here run in the background, so nothing waits for them.</remarks>
+/// <param name="readHeap">Reads the state of the heap.</param>
+/// <param name="collect">Starts a background collection, unless one runs.</param>
+internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
+{
+    /// <summary>Less is not worth a collection.</summary>
+    private const long SlackBytesMin = 24 * MemoryBudget.MiB;
+
+    /// <summary>A process that allocates more per tick is about to use its free memory again.</summary>
+    private const long QuietBytesPerTick = MemoryBudget.MiB;
+    private const int QuietTicksMin = 10;
+
+    /// <summary>The runtime returns free memory after up to 20 collections in which it was not needed.</summary>
+    private const int CollectionsMax = 30;
+
+    private long _changedBytes;
+    private long _storeBytes;
+    private long _allocatedBytes;
+    private int _quietTicks;
+    private long? _firstCollection;
+
+    public static IdleCollector ForThisProcess() =>
+        new(HeapState.OfThisProcess, static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
+
+    /// <summary>Call it on each tick.</summary>
+    /// <param name="storeBytes">The size of the v3 store with its index.</param>
+    public void Tick(long storeBytes)
+    {
+        (_changedBytes, _storeBytes) = (_changedBytes + Math.Abs(storeBytes - _storeBytes), storeBytes);
+        if (_changedBytes < SlackBytesMin && _firstCollection is null)
+        {
+            return;
+        }
+
+        var heap = readHeap();
+        (_quietTicks, _allocatedBytes) = (heap.AllocatedBytes - _allocatedBytes < QuietBytesPerTick ? _quietTicks + 1 : 0, heap.AllocatedBytes);
+        if (_quietTicks < QuietTicksMin)
+        {
+            return;
+        }
+
+        if (_changedBytes >= SlackBytesMin)
+        {
+            (_changedBytes, _firstCollection) = (0, heap.Collections);
+        }
+
+        // With many small objects a collection takes long, so it must free more.
+        var done = heap.Collections - _firstCollection;
+        if (done == 0 || (done < CollectionsMax && heap.FreeBytes > SlackBytesMin + (heap.SmallObjectBytes / 2)))
+        {
+            collect();
+        }
+        else
+        {
+            _firstCollection = null;
+        }
+    }
+}

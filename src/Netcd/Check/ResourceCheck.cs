@@ -8,7 +8,7 @@ internal static class ResourceCheck
     /// <summary>The index of a revision with a key of up to 50 bytes. Values stay on disk.</summary>
     private const long RevisionIndexBytes = 160;
 
-    /// <summary>The same with its reserve for deletions and snapshots. With the heap's other shares, it is the rule of docs/sizing.md.</summary>
+    /// <summary>The same with its reserve for deletions and snapshots. The rule in docs/sizing.md adds the other shares.</summary>
     private const long RevisionBytes = 280;
 
     /// <summary>Two WAL segments.</summary>

@@ -95,8 +95,8 @@ public sealed class DataDirectory : IDisposable
     public string BackendPath => _backend.FilePath;
 
     /// <summary>
-    /// The open file with the v3 data, if <see cref="KeepsV3Data"/>. Final once <see cref="Wal"/> is available. <see cref="InstallSnapshot"/>
-    /// replaces it, and leaves the old one open for its readers: see <see cref="TakeReplacedBackend"/>.
+    /// The open file with the v3 data, if <see cref="KeepsV3Data"/>. Final once <see cref="Wal"/> is available.
+    /// <see cref="InstallSnapshot"/> replaces it, and leaves the old one open for its readers (<see cref="TakeReplacedBackend"/>).
     /// </summary>
     public BackendStore Backend => _store ??= OpenBackend([], static (_, _, _) => { });
 

@@ -17,6 +17,8 @@ public sealed class Wal : IDisposable
 {
     private const long SlowSyncLimitMs = 1000;
     private const long RetryCutAfterBytes = 1024 * 1024;
+    private const int PageBytes = 4096;
+    private const int SmallWriteBytesMax = 2 * PageBytes;
 
     private readonly SegmentSet _segments;
     private readonly DataDirectoryOptions _options;
@@ -165,7 +167,7 @@ public sealed class Wal : IDisposable
             _records.AddZeros(zeros);
             try
             {
-                _tail.Write(_offset, _records.Frames);
+                _tail.WriteAhead(_offset, _records.Frames, singlePages: bytes <= SmallWriteBytesMax ? zeros / PageBytes : 0);
             }
             catch (DiskFailedException full) when (full.Error == DiskError.Full && zeros != 0)
             {
@@ -192,7 +194,6 @@ public sealed class Wal : IDisposable
     /// </remarks>
     private int ZerosAfter(long end)
     {
-        const int PageBytes = 4096;
         return _zeroFillBytes == 0 || end <= _preallocatedEnd
             ? 0
             : (int)(((end + _zeroFillBytes) / PageBytes * PageBytes) - end);

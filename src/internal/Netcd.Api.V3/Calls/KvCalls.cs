@@ -132,7 +132,7 @@ internal sealed class KvCalls(
         return result;
     }
 
-    /// <summary>Reads the values that decide a request on a thread of its own, so that neither the driver nor the pool waits for them.</summary>
+    /// <summary>Reads the values that decide a request on a thread of its own, so that no shared thread waits for them.</summary>
     private ValueTask<PrefetchResult> PrefetchAsync(MvccRequest request)
     {
         var result = member.V3.Store.Prefetch(request, mayBlock: false);

@@ -91,7 +91,8 @@ internal sealed class WebSocketCall(
     public async ValueTask SendAsync(V3Response response, CancellationToken cancellationToken)
     {
         var output = new ArrayBufferWriter<byte>();
-        await JsonResponseWriter.WriteAsync(method, response, output, () => _isInResponse = true, () => SendFrameAsync(endOfMessage: false));
+        await JsonResponseWriter.WriteAsync(
+            method, response, output, () => _isInResponse = true, () => SendFrameAsync(endOfMessage: false));
         await SendFrameAsync(endOfMessage: true);
         _isInResponse = false;
         await SocketThread.LeaveAsync();

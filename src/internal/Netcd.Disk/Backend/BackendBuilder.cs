@@ -80,7 +80,8 @@ internal static class BackendBuilder
     /// <param name="hasChecksums">Whether each node gets its checksum.</param>
     /// <param name="addKeys">In a commit, adds the subtrees of the keys.</param>
     /// <returns>The root page.</returns>
-    public static ulong WriteBuckets(List<BucketSource> buckets, IBoltPages pages, bool hasChecksums, Action<BoltTreeBuilder>? addKeys = null)
+    public static ulong WriteBuckets(
+        List<BucketSource> buckets, IBoltPages pages, bool hasChecksums, Action<BoltTreeBuilder>? addKeys = null)
     {
         var root = new BoltTreeBuilder(pages, hasChecksums);
         foreach (var bucket in buckets)

@@ -105,8 +105,8 @@ internal sealed class BoltTreeWalker(BoltReader reader, IFile file, Action<ReadO
             : throw BackendChecksums.Mismatch(file, nodeOffset, nodeOffset + end);
     }
 
-    private static long StartOfKey(ReadOnlySpan<byte> node, int element, bool isLeaf) =>
-        BoltLayout.StartOf(element) + (long)BinaryPrimitives.ReadUInt32LittleEndian(node[(BoltLayout.StartOf(element) + (isLeaf ? 4 : 0))..]);
+    private static long StartOfKey(ReadOnlySpan<byte> node, int element, bool isLeaf) => BoltLayout.StartOf(element)
+        + (long)BinaryPrimitives.ReadUInt32LittleEndian(node[(BoltLayout.StartOf(element) + (isLeaf ? 4 : 0))..]);
 
     private List<ulong> ChildrenOf(ReadOnlySpan<byte> node)
     {

@@ -3,8 +3,8 @@ using Netcd.Disk.Segments;
 
 namespace Netcd.Disk.Backend;
 
-/// <summary>The CRC-32C that netcd puts between the elements of a node and its first key, where bbolt leaves no gap and reads none.</summary>
-/// <remarks>It covers the header, the elements, and each key with the CRC of its value. So a value can be checked without its node.</remarks>
+/// <summary>The CRC-32C between the elements of a node and its first key, where bbolt leaves no gap and reads none.</summary>
+/// <remarks>It covers the header, the elements, and each key with the CRC of its value. So a value can be checked alone.</remarks>
 internal struct NodeChecksum(ReadOnlySpan<byte> node, int count)
 {
     public const int Bytes = sizeof(uint);

@@ -18,6 +18,9 @@ public interface IFile : IDisposable
     /// <summary>Writes all data in one system call, extending the file as needed.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);
 
+    /// <summary>Writes data whose last pages of 4 KiB will be overwritten in small pieces.</summary>
+    void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages) => Write(offset, data);
+
     /// <summary>Truncates the file, or extends it with zeros.</summary>
     void SetLength(long length);
 

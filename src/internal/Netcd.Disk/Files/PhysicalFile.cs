@@ -50,6 +50,18 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
         }
     }
 
+    /// <remarks>Linux caches one large write as one folio, all of which each small write into it would make dirty again.</remarks>
+    public void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages)
+    {
+        const int PageBytes = 4096;
+        var start = data.Length - (singlePages * PageBytes);
+        Write(offset, data[..start]);
+        for (; start < data.Length; start += PageBytes)
+        {
+            Write(offset + start, data.Slice(start, PageBytes));
+        }
+    }
+
     public void SetLength(long length) => SystemErrors.Guard(Path, "resize", () =>
     {
         RandomAccess.SetLength(_handle, length);

@@ -59,7 +59,8 @@ internal static class RangeOrder
         {
             var record = unsorted[index];
             var value = target == SortTarget.Value ? record.ReadFields().Value : default;
-            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, value[..Math.Min(value.Length, prefixBytes)].ToArray());
+            var prefix = value[..Math.Min(value.Length, prefixBytes)].ToArray();
+            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, prefix);
         }
 
         try

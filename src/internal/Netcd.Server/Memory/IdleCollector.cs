@@ -36,7 +36,8 @@ internal sealed class IdleCollector(Func<HeapState> readHeap, Action collect)
         }
 
         var heap = readHeap();
-        (_quietTicks, _allocatedBytes) = (heap.AllocatedBytes - _allocatedBytes < QuietBytesPerTick ? _quietTicks + 1 : 0, heap.AllocatedBytes);
+        _quietTicks = heap.AllocatedBytes - _allocatedBytes < QuietBytesPerTick ? _quietTicks + 1 : 0;
+        _allocatedBytes = heap.AllocatedBytes;
         if (_quietTicks < QuietTicksMin)
         {
             return;

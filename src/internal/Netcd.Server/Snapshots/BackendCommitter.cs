@@ -10,8 +10,8 @@ using Netcd.Server.State;
 
 namespace Netcd.Server.Snapshots;
 
-/// <summary>Keeps <c>db</c> current, compacted and small. The driver freezes the state, and one background job at a time commits it.</summary>
-/// <remarks>Driver thread only.</remarks>
+/// <summary>Keeps <c>db</c> current, compacted and small.</summary>
+/// <remarks>Driver thread only. It freezes the state, and one background job at a time commits it.</remarks>
 internal sealed class BackendCommitter
 {
     /// <summary>With a tick and the commit itself, <c>db</c> lags by less than a second. More commits would only write more.</summary>

@@ -18,7 +18,8 @@ public sealed class BackendStoreTests
         using var model = new ModelBackend(seed);
         for (var step = 0; step < 30; step++)
         {
-            model.Append(random.Next(3) == 0 ? random.Next(4) : random.Next(Math.Min(600, 1_000_000 / valueBytesMax)), r => r.Next(valueBytesMax));
+            var revisions = random.Next(3) == 0 ? random.Next(4) : random.Next(Math.Min(600, 1_000_000 / valueBytesMax));
+            model.Append(revisions, r => r.Next(valueBytesMax));
             model.Grant(random.Next(50));
             if (random.Next(4) == 0 && model.Store.CompactedRevision == model.State.Compacted)
             {

@@ -48,7 +48,8 @@ internal sealed class ModelBackend : IDisposable
     /// <summary>Discards a share of the records before the last revision.</summary>
     public void Compact(double share) => State = State with
     {
-        Dead = State.Dead.Union(State.Records.Select(static record => record.Id).Where(id => id.Main < _main && _random.NextDouble() < share)),
+        Dead = State.Dead.Union(
+            State.Records.Select(static record => record.Id).Where(id => id.Main < _main && _random.NextDouble() < share)),
         Compacted = _main,
     };
 
@@ -125,7 +126,7 @@ internal sealed class ModelBackend : IDisposable
         return key;
     }
 
-    /// <summary>Checks what bbolt relies on when it writes: two children in each branch, of one height, and under their first key.</summary>
+    /// <summary>Checks what bbolt relies on: two children in each branch, of one height, and under their first key.</summary>
     private static (byte[] FirstKey, int Height) CheckTree(byte[] file, BoltReader reader, long offset)
     {
         Assert.InRange(offset, 0, reader.EndOffset - 1);
@@ -134,7 +135,8 @@ internal sealed class ModelBackend : IDisposable
         var heights = new HashSet<int>();
         for (var i = 0; !isLeaf && i < count; i++)
         {
-            var child = CheckTree(file, reader, reader.Offset(BinaryPrimitives.ReadUInt64LittleEndian(node[(BoltLayout.StartOf(i) + 8)..])));
+            var page = BinaryPrimitives.ReadUInt64LittleEndian(node[(BoltLayout.StartOf(i) + 8)..]);
+            var child = CheckTree(file, reader, reader.Offset(page));
             Assert.Equal(KeyAt(node, i, isLeaf), child.FirstKey);
             heights.Add(child.Height);
         }

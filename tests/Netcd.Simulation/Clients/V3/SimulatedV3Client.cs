@@ -244,7 +244,7 @@ internal sealed class SimulatedV3Client(Simulation simulation, SimulationRandom 
     private PutRequest NewPut(string key, long lease) => new()
     {
         Key = Text(key),
-        Value = Text(string.Create(CultureInfo.InvariantCulture, $"{number}-{++_count}").PadRight(_count % 2 * 70, '.')), // Every other on disk.
+        Value = Text(string.Create(CultureInfo.InvariantCulture, $"{number}-{++_count}").PadRight(_count % 2 * 70, '.')), // Some on disk.
         Lease = lease,
         PrevKv = true,
     };

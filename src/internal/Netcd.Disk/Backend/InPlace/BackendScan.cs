@@ -54,7 +54,8 @@ internal sealed class BackendScan
     private bool HasNodeChecksums()
     {
         var hasChecksum = false;
-        new BoltTreeWalker(_reader, _file, static (_, _) => { }) { OnNode = node => hasChecksum = node.HasChecksum }.Read(_reader.RootOffset);
+        var walker = new BoltTreeWalker(_reader, _file, static (_, _) => { }) { OnNode = node => hasChecksum = node.HasChecksum };
+        walker.Read(_reader.RootOffset);
         return hasChecksum;
     }
 

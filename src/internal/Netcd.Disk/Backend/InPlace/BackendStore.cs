@@ -161,10 +161,9 @@ public sealed class BackendStore : IDisposable
         var pageLimit = commit.MayTidy && last.IsSparse ? last.UsedPages + (last.UsedPages / FreeShare / 4) : long.MaxValue;
         var next = TakeStep(commit, last, editor, pageLimit, last.StepBytes + batch.WrittenBytes);
         var (keys, nodes) = (editor.Finish(), new ReusedNodes(batch, _nodes, pageLimit));
+        var buckets = BackendCheckpoint.BucketsOf(commit.Index, commit.Cluster, commit.Buckets);
         var root = BackendBuilder.WriteBuckets(
-            BackendBuilder.WithRequiredBuckets(
-                [.. BackendCheckpoint.BucketsOf(commit.Index, commit.Cluster, commit.Buckets).Select(b => WithCompaction(b, next.Compacted))],
-                commit.Index),
+            BackendBuilder.WithRequiredBuckets([.. buckets.Select(bucket => WithCompaction(bucket, next.Compacted))], commit.Index),
             nodes,
             hasChecksums: true,
             tree => AddKeys(keys, tree, batch.PageBytes));

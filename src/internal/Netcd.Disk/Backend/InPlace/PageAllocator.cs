@@ -78,7 +78,7 @@ internal sealed class PageAllocator
 
     private static ulong BitOf(long page) => 1UL << (int)(page % WordBits);
 
-    /// <summary>Returns the first page from one on that is used, or free. If no later page is used, that is a page far beyond the end.</summary>
+    /// <summary>Returns the first page from one on that is used, or free. The greatest number stands for none.</summary>
     private long FindNext(long page, bool isUsed)
     {
         var (word, skipped) = ((int)(page / WordBits), isUsed ? 0 : ulong.MaxValue);

@@ -118,8 +118,8 @@ public sealed class StorageQuota
 
     /// <summary>A compaction frees quota at once, but memory only after its sweep.</summary>
     private bool TryCompact(long bytes, double share) => _compaction is { } compaction
-        && compaction.TryCompact(isNeeded: () =>
-            _store.ReadSize() is var size && (!FitsQuota(size, bytes, share) || !(compaction.IsSweeping || FitsMemory(size, bytes, share))));
+        && compaction.TryCompact(isNeeded: () => _store.ReadSize() is var size
+            && (!FitsQuota(size, bytes, share) || !(compaction.IsSweeping || FitsMemory(size, bytes, share))));
 
     private async Task ProposeAlarmAsync(long bytes)
     {

@@ -23,14 +23,14 @@ internal sealed class BusyCluster : IAsyncDisposable
 
     private readonly CertificateFolder _tls;
     private readonly V3Writer _writer;
-    private readonly ResumingWatch[] _watches;
+    private readonly GaplessWatch[] _watches;
     private int _lease;
 
     private BusyCluster(CertificateFolder tls, ProcessCluster cluster)
     {
         (_tls, Processes) = (tls, cluster);
         _writer = new V3Writer(cluster, "app");
-        _watches = [.. cluster.Members.Select((_, number) => new ResumingWatch(cluster, number))];
+        _watches = [.. cluster.Members.Select((_, number) => new GaplessWatch(cluster, number))];
     }
 
     public ProcessCluster Processes { get; }

@@ -10,7 +10,7 @@ namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 /// Watches all keys as root from the first revision on. When its member goes away it resumes at the next one, as etcd's client does.
 /// It fails if a revision is missing or repeated, or if it would have to list again.
 /// </summary>
-internal sealed class ResumingWatch : IAsyncDisposable
+internal sealed class GaplessWatch : IAsyncDisposable
 {
     private readonly ProcessCluster _cluster;
     private readonly CancellationTokenSource _stop = new();
@@ -18,7 +18,7 @@ internal sealed class ResumingWatch : IAsyncDisposable
     private readonly Task _watching;
     private ulong _revision = 1;
 
-    public ResumingWatch(ProcessCluster cluster, int firstMember)
+    public GaplessWatch(ProcessCluster cluster, int firstMember)
     {
         _cluster = cluster;
         _watching = Task.Run(() => WatchAsync(firstMember));

@@ -1,8 +1,10 @@
 """Tests the Windows build. eng/wine.sh runs this in namespaces of its own, with the names of scenarios as arguments."""
 
 import gzip
+import json
 import os
 import pty
+import random
 import re
 import select
 import signal
@@ -15,7 +17,7 @@ import traceback
 from http.client import HTTPException
 
 import windows
-from windows import DRIVE, IN_PROCESS, NETCD, NETCDCTL, TIMEOUT_SECONDS, Member, cluster, expect, expect_in, run, wait_until
+from windows import DRIVE, IN_PROCESS, NETCD, NETCDCTL, TIMEOUT_SECONDS, Member, cluster, decode, encode, expect, expect_in, run, wait_until
 
 CTRL_C_EXIT_CODE = 130
 
@@ -102,6 +104,47 @@ def snapshots() -> None:
         member.stop(signal.SIGKILL)
         member.start().ready().expect_keys(keys)
         assert "failed to purge" not in member.log.read_text()
+
+
+def store() -> None:
+    """Reads values from db, replaces the open db with a received one, and shrinks it."""
+    heap = f"{256 << 20:X}"  # Memory then keeps 16 MB of values, and 8 MB of log.
+    members = cluster("store", "--election-timeout=10000", DOTNET_GCHeapHardLimit=heap)  # Requests time out later too.
+    first, _, behind = members
+    values = {f"key{number:03}": random.Random(number).randbytes(50_000).hex() for number in range(300)}
+
+    def size(member: Member) -> int:
+        return (member.path / "member/snap/db").stat().st_size
+
+    def put(keys: list[str]) -> None:
+        for key in keys:
+            first.call("/v3/kv/put", json.dumps({"key": encode(key), "value": encode(values[key])}))
+
+    def expect_values(member: Member) -> None:
+        for key, value in values.items():
+            expect(decode(member.call("/v3/kv/range", json.dumps({"key": encode(key)}))["kvs"][0]["value"]), value)
+
+    put(list(values)[:50])
+    wait_until("db has the first values", lambda: size(behind) > 5_000_000)
+    behind.stop(signal.SIGKILL)
+    first.ready()
+    put(list(values)[50:])
+    expect_values(first)
+    expect_values(behind.start().ready())
+    expect_in("snapshot at index", behind.log.read_text())
+    wait_until("the replaced db is gone", lambda: not behind.files("snap/tmp*") + behind.files("snap/*.snap.db"))
+
+    assert min(map(size, members)) > 30_000_000
+    for key in [key for key in values if not key.endswith("0")]:
+        revision = first.call("/v3/kv/deleterange", json.dumps({"key": encode(key)}))["header"]["revision"]
+        del values[key]
+    first.call("/v3/kv/compaction", json.dumps({"revision": revision}))
+    wait_until("each db has shrunk to 1.5 times its content", lambda: max(map(size, members)) < 4_500_000)
+    expect_values(behind)
+    behind.stop(signal.SIGKILL)
+    expect_values(behind.start().ready())
+    hashes = [member.call("/v3/maintenance/hash", "{}")["hash"] for member in members]
+    expect(hashes, hashes[:1] * len(members))
 
 
 def backups() -> None:
@@ -267,7 +310,8 @@ def service() -> None:
 
 
 def main() -> int:
-    scenarios = {one.__name__: one for one in (start, kills, snapshots, backups, commands, prompt, logs, tls, libraries, linux, service)}
+    functions = (start, kills, snapshots, store, backups, commands, prompt, logs, tls, libraries, linux, service)
+    scenarios = {one.__name__: one for one in functions}
     if unknown := set(sys.argv[1:]) - set(scenarios):
         sys.exit(f"wine: no scenario {', '.join(unknown)}; there are {', '.join(scenarios)}")
 

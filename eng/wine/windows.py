@@ -110,6 +110,7 @@ class Member:
         self.path = DRIVE / directory.replace("\\", "/")
         self.log = WORK / f"{self.path.parent.name}-{self.path.name}.log"
         self.extra: list[str] = []
+        self.variables: dict[str, str] = {}
         self.process: subprocess.Popen[bytes] | None = None
 
     def flags(self, directory: str | None = None) -> list[str]:
@@ -120,7 +121,7 @@ class Member:
 
     def start(self, *flags: str) -> "Member":
         with open(self.log, "ab") as log:
-            self.process = start(NETCD, *self.flags(), *flags, stdout=log, stderr=log)
+            self.process = start(NETCD, *self.flags(), *flags, variables=self.variables, stdout=log, stderr=log)
         return self
 
     def start_on_linux(self) -> "Member":
@@ -175,10 +176,11 @@ class Member:
         return sorted(file.name for file in self.path.glob(f"member/{pattern}"))
 
 
-def cluster(folder: str, *flags: str, tls: ssl.SSLContext | None = None) -> list[Member]:
+def cluster(folder: str, *flags: str, tls: ssl.SSLContext | None = None, **variables: str) -> list[Member]:
     members = [Member(f"{folder}\\m{number}", number, tls) for number in (1, 2, 3)]
     for member in members:
         member.extra = ["--initial-cluster=" + ",".join(f"{one.name}={one.peer_url}" for one in members), *flags]
+        member.variables = variables
         member.start()
     return [member.ready() for member in members]
 

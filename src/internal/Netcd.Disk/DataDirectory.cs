@@ -510,7 +510,11 @@ public sealed class DataDirectory : IDisposable
             _backend.Rewind(_backendIndex);
         }
 
-        _backend.RaiseConsistentIndex(snapshotIndex);
+        if (_store is null) // A file with keys has reached the snapshot, and Windows allows it no second writer.
+        {
+            _backend.RaiseConsistentIndex(snapshotIndex);
+        }
+
         MarkIfHasV3Data();
         if (KeepsV3Data && _backend.IsModified() && (_backend.HasV3Keys(hasLog: false) || (IsFromEtcd && _backend.HasUsersOfEtcd())))
         {

@@ -50,6 +50,19 @@ groups:
     annotations:
       summary: 'An fsync of {{ $labels.instance }} takes up to {{ $value | humanizeDuration }}.'
       description: 'Give the WAL its own disk with --wal-dir.'
+  - alert: NetcdSlowDiskHandover
+    expr: netcd_server_slow_disk == 1
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} has handed the leadership over because its disk was slow.'
+      description: 'Check the disk of its WAL. Its own clients still wait for that disk.'
+  - alert: NetcdV2MemoryAlmostUsed
+    expr: netcd_v2_memory_bytes / netcd_v2_memory_limit_bytes > 0.8
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The v2 keys of {{ $labels.instance }} take {{ $value | humanizePercentage }} of their memory.'
+      description: 'Delete keys, or give the members more memory, before writes are refused.'
   - alert: NetcdSlowNetwork
     expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
     for: 10m

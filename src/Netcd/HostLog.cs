@@ -37,6 +37,12 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5028, Level = LogLevel.Information, Message = "listening for the console on {Url}")]
     public static partial void ListeningForConsole(ILogger logger, HostUrl url);
 
+    [LoggerMessage(EventId = 5190, Level = LogLevel.Information, Message = "client limits from {Path}: {Count} rules, {Mode}")]
+    public static partial void LimitsApplied(ILogger logger, string path, int count, string mode);
+
+    [LoggerMessage(EventId = 5191, Level = LogLevel.Error, Message = "{Problem}. The previous limits stay in force")]
+    public static partial void LimitsRefused(ILogger logger, string problem);
+
     [LoggerMessage(EventId = 5170, Level = LogLevel.Warning, Message = "{Remedy}")]
     public static partial void ConsoleLocked(ILogger logger, string remedy);
 

@@ -42,6 +42,7 @@ internal sealed class NetcdProcess : IDisposable
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
     private AuditFile? _audit;
+    private LimitsFileReloader? _limits;
     private TelemetryExport? _telemetry;
 
     /// <param name="settings">The server's settings.</param>
@@ -79,6 +80,7 @@ internal sealed class NetcdProcess : IDisposable
     public void Dispose()
     {
         _audit?.Dispose();
+        _limits?.Dispose();
         _telemetry?.Dispose();
         _meters.Dispose();
         _time.Dispose();
@@ -128,6 +130,9 @@ internal sealed class NetcdProcess : IDisposable
                     : await ServeAsProxyAsync(await finding, ports, clientTls, peerTls);
             }
 
+            _limits = _settings.ClientLimitsFile is { } limits
+                ? new LimitsFileReloader(_settings.NameOf(EtcdFlags.ClientLimitsFile), limits, TimeProvider.System, _serverLogger)
+                : null;
             StartupLog.WriteSettings(_settings, isNew, _serverLogger);
 
             // Exiting during startup is as safe as a crash, and nothing has been acknowledged yet.
@@ -238,6 +243,7 @@ internal sealed class NetcdProcess : IDisposable
     {
         await using var host = started;
         var member = host.Member;
+        _limits?.Start(member.Clients.Limits.Apply);
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
             _settings, ForAllowedHosts(host.ClientApi), _meters, _time,

@@ -90,6 +90,9 @@ internal sealed class Simulation
     /// <summary>Whether the fault phase has ended. Clients then stop sending requests.</summary>
     public bool IsQuiet { get; private set; }
 
+    /// <summary>When the fault phase ends.</summary>
+    public TimeSpan FaultsUntil => _faultsUntil;
+
     public ImmutableArray<PlannedFault> Faults => _faults;
 
     /// <summary>Runs the whole simulation. Throws <see cref="SimulationFailedException"/> if an invariant is violated.</summary>

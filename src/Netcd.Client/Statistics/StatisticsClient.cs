@@ -77,6 +77,22 @@ public sealed class StatisticsClient
             json, root => root.EnumerateObject().ToDictionary(counter => counter.Name, counter => counter.Value.GetUInt64()));
     }
 
+    /// <summary>Gets the clients of the netcd that responds. With authentication on, only root may. An etcd responds with 404.</summary>
+    public async Task<IReadOnlyList<ClientActivity>> GetClientsAsync(CancellationToken cancellationToken = default)
+    {
+        using var json = await GetJsonAsync("/netcd/clients", cancellationToken).ConfigureAwait(false);
+        return JsonRequests.Read(json, root => root.GetProperty("clients").EnumerateArray().Select(client => new ClientActivity(
+            JsonRequests.Text(client, "name"), [.. client.GetProperty("prefixes").EnumerateArray().Select(prefix => prefix.ToString())])
+        {
+            Requests = client.GetProperty("requests").GetInt64(),
+            Bytes = client.GetProperty("bytes").GetInt64(),
+            Time = TimeSpan.FromMilliseconds(client.GetProperty("timeMs").GetDouble()),
+            Watches = client.GetProperty("watches").GetInt64(),
+            Held = client.GetProperty("held").GetInt64(),
+            OverLimit = client.GetProperty("overLimit").GetInt64(),
+        }).ToArray());
+    }
+
     /// <summary>Gets a member's metrics in the Prometheus text format.</summary>
     public async Task<string> GetMetricsAsync(CancellationToken cancellationToken = default)
     {

@@ -151,6 +151,10 @@ internal static class EtcdFlags
     public static readonly Flag<string> LogPackageLevels = new(
         "log-package-levels", "", FlagReaders.Text, "Levels by package, such as 'etcdserver=DEBUG,wal=WARNING'.");
 
+    public static readonly Flag<string> ClientLimitsFile = new(
+        "client-limits-file", "", FlagReaders.Text,
+        "File with the requests, bytes, watches and leases that users, certificates and networks may use. Reloaded when it changes.");
+
     public static readonly Flag<string> AuditLog = new(
         "audit-log", "", FlagReaders.Text,
         "Audit log file, with one JSON line per request: user, operation and result. Default: no audit log.");
@@ -179,7 +183,8 @@ internal static class EtcdFlags
         new("Member", [
             Name, DataDir, WalDir, SnapshotCount, SnapshotCatchUpEntries, MaxSnapshots, MaxWals, HeartbeatInterval, ElectionTimeout,
             InitialElectionTickAdvance, ListenClientUrls, ListenClientHttpUrls, ListenPeerUrls, ListenMetricsUrls, ConsoleUrls,
-            ConsoleWithoutClientCert, EnableConsole, Cors, HostWhitelist, EnableV2, V2Deprecation.Stage, FeatureGates.List]),
+            ConsoleWithoutClientCert, EnableConsole, Cors, HostWhitelist, ClientLimitsFile, EnableV2,
+            V2Deprecation.Stage, FeatureGates.List]),
         new("v3 API", V3Flags.All),
         new("Clustering", [
             AdvertiseClientUrls, InitialAdvertisePeerUrls, InitialCluster, InitialClusterState, InitialClusterToken,

@@ -108,6 +108,9 @@ internal sealed record NetcdSettings
     /// <summary>The audit log's path; null if it is disabled.</summary>
     public required string? AuditLog { get; init; }
 
+    /// <summary>The path of the limits for clients; null if there are none.</summary>
+    public required string? ClientLimitsFile { get; init; }
+
     public required TelemetrySettings Telemetry { get; init; }
 
     /// <summary>Returns the name under which the user set a flag: its own or its environment variable's.</summary>
@@ -154,6 +157,7 @@ internal sealed record NetcdSettings
             LogLevel = debug ? EtcdLevel.Debug : LevelOf(flags.Get(EtcdFlags.LogLevel)),
             LogPackageLevels = flags.Get(EtcdFlags.LogPackageLevels),
             AuditLog = flags.Get(EtcdFlags.AuditLog) is { Length: > 0 } auditLog ? auditLog : null,
+            ClientLimitsFile = flags.Get(EtcdFlags.ClientLimitsFile) is { Length: > 0 } limits ? limits : null,
             Telemetry = TelemetrySettings.From(flags),
             NameOf = flags.NameOf,
             Gates = FeatureGates.Read(flags),

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Api.Audit;
+using Netcd.Api.Clients;
 using Netcd.Api.Debug;
 using Netcd.Api.Errors;
 using Netcd.Api.Health;
@@ -66,6 +67,7 @@ public sealed class ClientApi : IHttpHandler
             ("/health"u8.ToArray(), health.HandleAsync),
             ("/version"u8.ToArray(), Sync(new VersionEndpoint(member, isForPeers: false).Handle)),
             (ClusterStatusEndpoint.Path.ToArray(), new ClusterStatusEndpoint(member).HandleAsync),
+            (ClientsEndpoint.Path.ToArray(), new ClientsEndpoint(member, access, guard).HandleAsync),
             ("/v2/machines"u8.ToArray(), Sync(new MachinesEndpoint(member).Handle)),
             ("/v2/stats/self"u8.ToArray(), Sync(stats.HandleSelf)),
             ("/v2/stats/leader"u8.ToArray(), Sync(stats.HandleLeader)),

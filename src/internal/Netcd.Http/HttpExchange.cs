@@ -79,6 +79,12 @@ public sealed class HttpExchange
     /// <summary>Per-request state for the handler. Null at the start of each request.</summary>
     public object? Tag { get; set; }
 
+    /// <summary>The user that a handler has verified for this request, or null.</summary>
+    public string? User { get; set; }
+
+    /// <summary>The size of the response body so far.</summary>
+    public long ResponseBytes => _response.BodyBytes;
+
     /// <summary>Cancelled when the client disconnects or half-closes, and when the server stops.</summary>
     /// <remarks>For long-running requests. As in Go, a client that half-closes counts as disconnected.</remarks>
     public CancellationToken Aborted => _connection.Aborted;
@@ -198,6 +204,7 @@ public sealed class HttpExchange
     {
         var facts = _head.Summary;
         Tag = null;
+        User = null;
         Method = ParseMethod(MethodText);
         _requestBody.Start(facts);
         _response.Start(_head.Line.Minor, Method, facts, _connection.IsClosing);

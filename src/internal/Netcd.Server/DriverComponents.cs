@@ -60,10 +60,13 @@ internal sealed class DriverComponents
             shared.Leaders,
             new TickMonitor(options, directory.Dialect, peers, shared.Delays, shared.Time, logger),
             new LeaderFailureDetector(node, peers, shared.PeerCapabilities, inFlight, logger),
+            shared.SlowDisk,
+            shared.Writes,
             shared.Delays,
             shared.Clock);
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
-            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger));
+            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger),
+            shared.SlowDisk);
     }
 
     public MemberDriver Driver { get; }

@@ -42,6 +42,7 @@ public sealed class Member : IAsyncDisposable
     {
         (_parts, _describeShortage) = (parts, describeShortage);
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
+        parts.State.V2Store.LimitHistory(Memory.V2HistoryBytesMax);
         V2AuthRecords = new V2AuthRecords(V2Store);
         _passwords = new(() => new PasswordAuthenticator(V2AuthRecords, Clock));
         _handover = new(RunHandoverAsync);
@@ -94,6 +95,18 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Verifies passwords. Created on the first login, because loading OpenSSL takes time and memory.</summary>
     public PasswordAuthenticator Passwords => _passwords.Value;
+
+    /// <summary>Who sends requests, and within which limits.</summary>
+    public ClientTable Clients => _parts.Clients;
+
+    /// <summary>The shares of this member's memory.</summary>
+    public MemoryBudget Memory => _parts.Options.Memory;
+
+    /// <summary>Whether the v2 keys have almost used up their share of memory.</summary>
+    public bool IsV2NearlyFull => _parts.V2Quota.IsNearlyFull;
+
+    /// <summary>Whether this member has recently handed the leadership over because its disk was slow.</summary>
+    public bool HasSlowDisk => _parts.SlowDisk.IsDiskSlow;
 
     public RaftProgress Progress => _parts.Progress;
 
@@ -207,6 +220,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             instruments?.Observe(member, parts.Delays);
+            instruments?.ObserveAdmission(parts);
             member.Run();
             return member;
         }
@@ -398,6 +412,7 @@ public sealed class Member : IAsyncDisposable
     private void Release()
     {
         _parts.Ticker.Dispose();
+        _parts.SlowDisk.Dispose();
         _parts.Pending.Stop();
         _parts.Lifetime.BeginStop();
         _parts.Directory.Dispose();

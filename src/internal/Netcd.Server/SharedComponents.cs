@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Counters;
 using Netcd.Server.Driver;
@@ -67,9 +68,13 @@ internal sealed class SharedComponents
         PeerCapabilities = new PeerCapabilities(
             Membership, State.V3Store, Peers, inquiry, directory, EtcdReleases, Played, Node, Inbox, Clock, logger, Lifetime.Stopping);
         V2Gate = new V2Gate(Membership, Played, EtcdReleases, PeerCapabilities, State.V2Store);
+        SlowDisk = new SlowDiskHandover(Id, options, directory.Dialect, Peers, time, logger);
+        V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, logger);
+        Clients = new ClientTable(options.ElectionTicks, time, logger);
+        Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time, logger);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities,
-            V2Gate);
+            V2Gate, V2Quota, Writes);
     }
 
     public MemberId Id => Membership.Id;
@@ -140,6 +145,14 @@ internal sealed class SharedComponents
     public RequestIdSequence RequestIds { get; }
 
     public PeerCapabilities PeerCapabilities { get; }
+
+    public SlowDiskHandover SlowDisk { get; }
+
+    public V2Quota V2Quota { get; }
+
+    public ClientTable Clients { get; }
+
+    public WriteScheduler Writes { get; }
 
     public Proposer Proposals { get; }
 }

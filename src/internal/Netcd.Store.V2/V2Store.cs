@@ -36,6 +36,15 @@ public sealed class V2Store : V2ExpiryReader
     /// </summary>
     public void SetHistorySize(int eventCount) => Hub.ExtendedHistory.CountMax = Math.Max(0, eventCount - EventHistory.DefaultCapacity);
 
+    /// <summary>The memory of a key besides its name and value.</summary>
+    public static int NodeOverheadBytes => Node.OverheadBytes;
+
+    /// <summary>The approximate memory of all keys, without the event history. Any thread.</summary>
+    public long MemoryBytes => State.Root.Bytes + Expiries.Bytes;
+
+    /// <summary>Lowers the byte limit of the event history, for a member with little memory. Call before the first write.</summary>
+    public void LimitHistory(long bytesMax) => Hub.HistoryBytesMax = Math.Min(bytesMax, EventHistory.BytesMax);
+
     /// <summary>Loads a store that <see cref="V2StoreSnapshot.WriteTo"/> or etcd wrote.</summary>
     /// <exception cref="V2StoreFormatException">The data is not a valid v2 store.</exception>
     public static V2Store Load(IEnumerable<ReadOnlyMemory<byte>> chunks)
@@ -141,7 +150,7 @@ public sealed class V2Store : V2ExpiryReader
         // As in etcd, the event has the new index, but the directory keeps its modified index.
         var changed = new DirectoryNode(
             directory.Name, directory.Children, expiration.ExpirationNs,
-            directory.CreatedIndex, directory.ModifiedIndex);
+            directory.CreatedIndex, directory.ModifiedIndex, directory.Bytes);
         return ApplyChange(StoreAction.Update, path, directory, changed, expiration, nowNs);
     }
 
@@ -337,7 +346,7 @@ public sealed class V2Store : V2ExpiryReader
             Refresh = expiration.Refresh,
         };
         Expiries.Update(path, fromNs: before?.ExpirationNs ?? 0, toNs: after.ExpirationNs);
-        State = new StoreState(TreeEdit.Put(State.Root, path, after, index), index);
+        State = new StoreState(TreeEdit.Put(State.Root, path, after, before, index), index);
         Hub.Publish(change, removed: null);
         return new V2WriteResult.Done(change);
     }
@@ -358,7 +367,7 @@ public sealed class V2Store : V2ExpiryReader
             PrevNode = NodeView.Of(path, node, nowNs),
         };
         Expiries.RemoveSubtree(path, node);
-        State = new StoreState(TreeEdit.Remove(State.Root, path), index);
+        State = new StoreState(TreeEdit.Remove(State.Root, path, node), index);
         Hub.Publish(removal, removed: node as DirectoryNode);
         return new V2WriteResult.Done(removal);
     }

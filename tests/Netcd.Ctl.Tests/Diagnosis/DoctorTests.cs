@@ -220,6 +220,8 @@ public sealed class DoctorTests
         "netcd_server_refuses_writes 0\nnetcd_data_size_in_bytes 9e+09\nnetcd_data_free_in_bytes 1e+09\netcd_server_quota_backend_bytes "
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
+    [InlineData("netcd_server_slow_disk 1", "Member one has handed the leadership over")]
+    [InlineData("netcd_v2_memory_bytes 90\nnetcd_v2_memory_limit_bytes 100", "The v2 keys take 90 % of the memory")]
     public async Task A_slow_or_nearly_full_disk_is_a_warning(string metrics, string text)
     {
         using var member = new MockMember { Metrics = metrics };

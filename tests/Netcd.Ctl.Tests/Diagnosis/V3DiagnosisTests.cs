@@ -34,6 +34,8 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         await Poll.UntilAsync("top shows both", () => Regex.IsMatch(
             top.Output, "(?s)\"v3WritesPerSecond\":[1-9].*\"v3ReadsPerSecond\":[1-9]"));
         Assert.Equal(server == "netcd", top.Output.Contains("\"writesPerSecond\"", StringComparison.Ordinal));
+        Assert.Equal(server == "netcd", Regex.IsMatch(
+            top.Output, "\"address 127.0.0.1\"[^}]*\"requestsPerSecond\":[1-9][^}]*/netcdctl-bench"));
     }
 
     [Theory]

@@ -9,6 +9,9 @@ tests:
   - {series: 'up{job="netcd"}', values: '1x30'}
   - {series: 'netcd_server_refuses_writes', values: '0x30'}
   - {series: 'netcd_hash_mismatch', values: '0x30'}
+  - {series: 'netcd_server_slow_disk', values: '0x30'}
+  - {series: 'netcd_v2_memory_bytes', values: '10x30'}
+  - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '1x30'}
   - {series: 'netcd_data_size_in_bytes', values: '10x30'}
   - {series: 'netcd_data_free_in_bytes', values: '90x30'}
@@ -35,6 +38,9 @@ tests:
   - {series: 'up{job="netcd"}', values: '0x30'}
   - {series: 'netcd_server_refuses_writes', values: '1x30'}
   - {series: 'netcd_hash_mismatch', values: '1x30'}
+  - {series: 'netcd_server_slow_disk', values: '1x30'}
+  - {series: 'netcd_v2_memory_bytes', values: '90x30'}
+  - {series: 'netcd_v2_memory_limit_bytes', values: '100x30'}
   - {series: 'etcd_server_has_leader', values: '0x30'}
   - {series: 'netcd_data_size_in_bytes', values: '90x30'}
   - {series: 'netcd_data_free_in_bytes', values: '10x30'}
@@ -75,9 +81,11 @@ tests:
     - {labels: '{alertname="NetcdQuotaFillsSoon"}', value: 1}
     - {labels: '{alertname="NetcdRefusesWrites"}', value: 1}
     - {labels: '{alertname="NetcdSlowDisk"}', value: 1}
+    - {labels: '{alertname="NetcdSlowDiskHandover"}', value: 1}
     - {labels: '{alertname="NetcdSlowNetwork"}', value: 1}
     - {labels: '{alertname="NetcdSlowV3Requests"}', value: 1}
     - {labels: '{alertname="NetcdSlowWatchers"}', value: 1}
+    - {labels: '{alertname="NetcdV2MemoryAlmostUsed"}', value: 1}
 - name: a member is down under any job name
   interval: 1m
   input_series:

@@ -66,6 +66,10 @@ internal sealed class SimulatedProcess : SynchronizationContext, IMemberThreads
                 done.SetException(failure);
                 return;
             }
+            finally
+            {
+                DiskTime = TimeSpan.Zero; // It is another thread's wait, so it delays no message of a timer.
+            }
 
             done.SetResult();
         }));

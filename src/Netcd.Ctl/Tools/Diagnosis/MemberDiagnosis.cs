@@ -7,6 +7,7 @@ internal static class MemberDiagnosis
 {
     private const double SlowSyncSeconds = 0.05;
     private const double DiskUsageWarning = 0.8;
+    private const double V2MemoryWarning = 0.8;
 
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromSeconds(1);
 
@@ -76,6 +77,22 @@ internal static class MemberDiagnosis
                 FindingLevel.Warning,
                 $"The disk of member {NameOf(member)} needs {seconds * 1000:0} ms per fsync on average",
                 "Each write waits for it. Move the WAL to a faster or dedicated disk with --wal-dir.");
+        }
+
+        if (probe.Metrics.HasSlowDisk == true)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"Member {NameOf(member)} has handed the leadership over, because its disk was much slower than the others'",
+                "Check the disk of its WAL. Its own clients still wait for that disk.");
+        }
+
+        if (probe.Metrics.V2MemoryShare is > V2MemoryWarning and var share)
+        {
+            yield return new(
+                FindingLevel.Warning,
+                $"The v2 keys take {share * 100:0} % of the memory that member {NameOf(member)} has for them",
+                "At 100 % it refuses v2 writes that add data. Delete keys (netcdctl du), or give the members more memory.");
         }
 
         if (probe.Metrics is { IsDiskFull: false, UsedBytes: { } used, FreeBytes: { } free } && used / (used + free) > DiskUsageWarning)

@@ -17,6 +17,12 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether its disk is full. Only netcd reports this, and it resumes when there is space.</summary>
     public bool? IsDiskFull { get; private init; }
 
+    /// <summary>Whether it has recently handed the leadership over because its disk was slow; netcd only.</summary>
+    public bool? HasSlowDisk { get; private init; }
+
+    /// <summary>The share of their memory that the v2 keys take; netcd only.</summary>
+    public double? V2MemoryShare { get; private init; }
+
     /// <summary>The free space on its disk; netcd only.</summary>
     public double? FreeBytes { get; private init; }
 
@@ -80,6 +86,8 @@ internal sealed record MemberHealthMetrics
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,
+            HasSlowDisk = Flag("netcd_server_slow_disk"),
+            V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),
             FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
             UsedBytes = used,
             V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),

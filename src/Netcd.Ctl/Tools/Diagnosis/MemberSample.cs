@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Net;
 using Netcd.Client;
 using Netcd.Client.Members;
+using Netcd.Client.Statistics;
 using Netcd.Ctl.Connections;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
@@ -13,6 +15,12 @@ internal sealed record MemberSample(
     [
         "setsSuccess", "createSuccess", "updateSuccess", "deleteSuccess", "compareAndSwapSuccess", "compareAndDeleteSuccess",
     ];
+
+    /// <summary>Empty for an etcd.</summary>
+    public IReadOnlyList<ClientActivity> Clients { get; private init; } = [];
+
+    /// <summary>Whether the member shows its clients only to root, which the caller is not.</summary>
+    public bool HidesClients { get; private init; }
 
     /// <summary>Takes a sample. Returns null if the member does not respond.</summary>
     public static async Task<MemberSample?> ReadAsync(NetcdClientOptions options, ClusterMember member)
@@ -69,12 +77,30 @@ internal sealed record MemberSample(
             await client.Statistics.GetVersionAsync(); // Throws if the port serves no HTTP at all.
         }
 
+        var clients = await ReadClientsAsync(client);
         return new MemberSample(
             DateTimeOffset.UtcNow,
             counters is not null ? await LeaderAsync(client) : LeaderOf(member, metrics),
-            Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics);
+            Sum(WriteCounters), Sum("getsSuccess", "getsFail"), Sum("watchers"), time, metrics)
+        {
+            Clients = clients ?? [],
+            HidesClients = clients is null,
+        };
 
         double? Sum(params string[] names) => counters is null ? null : names.Sum(name => (double)counters.GetValueOrDefault(name));
+    }
+
+    /// <summary>Returns null if the caller may not see them.</summary>
+    private static async Task<IReadOnlyList<ClientActivity>?> ReadClientsAsync(NetcdClient client)
+    {
+        try
+        {
+            return await client.Statistics.GetClientsAsync();
+        }
+        catch (NetcdException refused)
+        {
+            return refused.StatusCode == HttpStatusCode.Unauthorized ? null : [];
+        }
     }
 
     private static string? LeaderOf(ClusterMember member, MemberHealthMetrics metrics) =>

@@ -11,7 +11,7 @@ internal static class TopCommand
 {
     private const string ClearScreen = "\u001b[H\u001b[J";
 
-    public static Command Command { get; } = new("top", "show members, rates and watchers live, until CTRL+C")
+    public static Command Command { get; } = new("top", "show members, rates and the busiest clients live, until CTRL+C")
     {
         Arguments = " ",
         IsEtcdctlCommand = false,
@@ -19,6 +19,7 @@ internal static class TopCommand
         [
             new(FlagKind.Number, "interval", "seconds between refreshes", "2"),
             new(FlagKind.Number, "count", "number of refreshes; 0 for no limit", "0"),
+            new(FlagKind.Number, "clients", "number of clients to show", "10"),
         ],
         Run = RunAsync,
     };
@@ -77,9 +78,15 @@ internal static class TopCommand
 
     private static void Print(Invocation call, MemberActivity[] states)
     {
+        var clientsMax = (int)Math.Clamp(call.Flags.Number("clients"), 0, int.MaxValue);
+        ClientRow[] clients = [.. ClientRow.Of(states).Take(clientsMax)];
         if (call.WantsJson)
         {
-            JsonLine.Print(call.Console.Output, json => json.WriteObjects("members", states, state => state.Write(json)));
+            JsonLine.Print(call.Console.Output, json =>
+            {
+                json.WriteObjects("members", states, state => state.Write(json));
+                json.WriteObjects("clients", clients, client => client.Write(json));
+            });
             return;
         }
 
@@ -88,6 +95,18 @@ internal static class TopCommand
         foreach (var state in states)
         {
             call.Console.Output.WriteLine(state.ToString());
+        }
+
+        if (clients.Length > 0)
+        {
+            call.Console.Output.WriteLine();
+            call.Console.Output.WriteLine(ClientRow.Heading);
+            Array.ForEach(clients, client => call.Console.Output.WriteLine(client.ToString()));
+        }
+        else if (clientsMax > 0 && states.Any(state => state.Now is { HidesClients: true }))
+        {
+            call.Console.Output.WriteLine();
+            call.Console.Output.WriteLine("Only root may see the clients: give --username.");
         }
     }
 }

@@ -50,16 +50,16 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
     public async ValueTask RequireAsync(V3Call call, PermissionCheck check, bool isCurrent)
     {
         call.Check = check;
-        if (await FindDenialAsync(call, check) is not { } denial)
+        if (await FindDenialAsync(call, check) is { } denial)
         {
-            return;
+            var isConfirmed = !isCurrent && await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is null;
+            if ((isConfirmed ? await FindDenialAsync(call, check) : denial) is { } error)
+            {
+                throw RpcErrors.Of(error);
+            }
         }
 
-        var isConfirmed = !isCurrent && await member.Proposals.ConfirmLeadershipAsync(call.CancellationToken) is null;
-        if ((isConfirmed ? await FindDenialAsync(call, check) : denial) is { } error)
-        {
-            throw RpcErrors.Of(error);
-        }
+        CallAdmission.Admit(member, call);
     }
 
     /// <summary>Repeats the last check of a call, after users or roles have changed.</summary>

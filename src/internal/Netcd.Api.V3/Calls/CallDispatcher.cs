@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Netcd.Api.V3.Auth;
+using Netcd.Api.V3.Methods;
 using Netcd.Raft;
 using Netcd.Server.State;
 using Member = Netcd.Server.Member;
@@ -50,6 +51,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         finally
         {
             var duration = member.Clock.GetElapsedTime(startedAt);
+            CallAdmission.End(member, call, duration);
             member.V3.CallCounters.End(method.Metrics, (int)code, duration);
             if (method.RequestTypeOf(call.Request) is { } type)
             {
@@ -77,6 +79,11 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         }
 
         await authorizer.AdmitAsync(call, access);
+        if (access.Right != V3Right.Keys || !member.V3.Store.Auth.IsEnabled)
+        {
+            CallAdmission.Admit(member, call); // Otherwise the user is known only when the handler checks its keys.
+        }
+
         if (call.Origin.IsPastDeadline)
         {
             throw new OperationCanceledException();

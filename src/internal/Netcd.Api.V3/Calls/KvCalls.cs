@@ -113,7 +113,7 @@ internal sealed class KvCalls(
         var auth = store.Auth;
         await AuthorizeAsync(request, isCurrent: true, call);
         await PrefetchAsync(request);
-        await KvWorkEstimate.ForRead(store, request);
+        await call.Requester.Schedule(KvWorkEstimate.ForRead(store, request));
         call.CancellationToken.ThrowIfCancellationRequested();
         var startedAt = member.Clock.GetTimestamp();
         var read = request is TxnRequest txn ? store.Read(txn) : store.Range((RangeRequest)request);

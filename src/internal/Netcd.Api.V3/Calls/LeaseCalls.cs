@@ -23,14 +23,26 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
             request = new LeaseGrantRequest { ID = Random.Shared.NextInt64(1, long.MaxValue), TTL = request.TTL };
         }
 
-        using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
-        var granted = await raft.ProposeAsync<V3Result.Granted>(EntryKind.LeaseGrant, request, call);
-        return new LeaseGrantResponse
+        if (call.Requester.AdmitGrant(lease => member.V3.Store.Leases.TryFind(lease, out _)) is { } refusal)
         {
-            Header = headers.At(granted.Revision),
-            ID = granted.Lease.Id,
-            TTL = granted.Lease.TtlSeconds,
-        };
+            throw RpcErrors.OverLimit(refusal);
+        }
+
+        try
+        {
+            using var space = await quota.ReserveLeaseAsync(call.CancellationToken);
+            var granted = await raft.ProposeAsync<V3Result.Granted>(EntryKind.LeaseGrant, request, call);
+            return new LeaseGrantResponse
+            {
+                Header = headers.At(granted.Revision),
+                ID = granted.Lease.Id,
+                TTL = granted.Lease.TtlSeconds,
+            };
+        }
+        finally
+        {
+            call.Requester.EndGrant(request.ID);
+        }
     }
 
     public async ValueTask<IMessage> RevokeAsync(LeaseRevokeRequest request, V3Call call)
@@ -58,6 +70,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
                 var check = CanWrite(request.ID);
                 await (isFirst ? authorizer.RequireAsync(call, check, isCurrent: false) : authorizer.RequireAgainAsync(call, check));
                 isFirst = false;
+                member.Clients.ReportContention(); // A renewal waits for a read index, and so for the writes in flight.
                 yield return request.ID;
             }
         }

@@ -47,7 +47,7 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         {
             var (caller, auth) = (call.Identity, member.V3.Store.Auth);
             var result = ResultOf(await member.Proposals.ProposeRequestAsync(
-                body, caller, options.RequestBytesMax, completeInline, call.CancellationToken));
+                body, caller, call.Requester, options.RequestBytesMax, completeInline, call.CancellationToken));
             if (result is V3Result.Rejected { Error: V3Error.AuthRevisionOld or V3Error.UserNameEmpty })
             {
                 await authorizer.RecheckAsync(call);

@@ -1,3 +1,5 @@
+using Netcd.Server.Memory;
+
 namespace Netcd.Api.V3.Calls;
 
 /// <summary>Limits the total memory of large requests while they are received, decoded and executed. Thread-safe.</summary>
@@ -13,9 +15,9 @@ internal sealed class RequestMemory(long limitBytes)
     private readonly Lock _lock = new();
     private long _reservedBytes;
 
-    /// <summary>Sets the limit to a quarter of the heap, but at least enough for one maximum-size JSON put.</summary>
-    public static RequestMemory For(V3Options options) =>
-        new(Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, 6L * options.MessageBytesMax));
+    /// <summary>Sets the limit to its share of the heap, but at least enough for one maximum-size JSON put.</summary>
+    public static RequestMemory For(MemoryBudget memory, V3Options options) =>
+        new(Math.Max(memory.RequestBytesMax, 6L * options.MessageBytesMax));
 
     public Reservation Reserve() => new(this);
 

@@ -101,6 +101,9 @@ internal static class RpcErrors
     /// <summary>Creates the error for an invalid or expired token. Clients then request a new one.</summary>
     public static RpcException InvalidToken() => New(StatusCode.Unauthenticated, "invalid auth token");
 
+    /// <summary>Creates the error for a client beyond its limit. etcd's clients report this code; they would retry 14 at once.</summary>
+    public static RpcException OverLimit(string refusal) => new(new Status(StatusCode.ResourceExhausted, refusal));
+
     public static RpcException TooManyLogins() => New(StatusCode.ResourceExhausted, "too many requests");
 
     public static RpcException PasswordTooLong() => new(new Status(StatusCode.Unknown, "bcrypt: password length exceeds 72 bytes"));

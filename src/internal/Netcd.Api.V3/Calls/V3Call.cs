@@ -4,6 +4,7 @@ using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
 using Netcd.Mvcc.Auth;
+using Netcd.Server.Admission;
 using Netcd.Wire;
 
 namespace Netcd.Api.V3.Calls;
@@ -27,6 +28,12 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
 
     /// <summary>The last request that was received, decoded.</summary>
     public object? Request { get; private set; }
+
+    /// <summary>The size of <see cref="Request"/> as protobuf.</summary>
+    public int RequestBytes { get; private set; }
+
+    /// <summary>The client to which the call counts. <see cref="CallAdmission"/> sets it.</summary>
+    public Requester Requester { get; set; }
 
     /// <summary>The user whose password, token or certificate was verified, root or not.</summary>
     public string? User { get; set; }
@@ -53,6 +60,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
         }
 
         method.Metrics.CountReceived();
+        RequestBytes = bytes.Length;
         try
         {
             var items = WireTypeCheck.Check(method.Descriptor.InputType, bytes.Span, depth: 0);
@@ -84,6 +92,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
         }
 
         method.Metrics.CountSent();
+        Requester.CountResponse(response.Length);
         return transport.SendAsync(response, CancellationToken);
     }
 

@@ -37,7 +37,8 @@ internal sealed class V3Handlers
         Elections = new ElectionCalls(headers, raft, Keys, contenders, queues, options);
         Methods = new MethodTable(this, member.V3.Store, headers, member.V3.CallCounters, options);
         Dispatcher = new CallDispatcher(
-            member, authorizer, RequestMemory.For(options), writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
+            member, authorizer, RequestMemory.For(member.Memory, options),
+            writeAudit is null ? null : new V3AuditLog(member.Clock, writeAudit));
     }
 
     public CallAuthenticator Authenticator { get; }

@@ -35,6 +35,12 @@ internal sealed record V3Method(
     /// <summary>Whether a call may last without limit, so that the transport must watch for its deadline and its client's close.</summary>
     public bool IsLongLived { get; init; } = Descriptor.IsServerStreaming;
 
+    /// <summary>Whether it keeps or frees what others wait for, so that it must not wait behind a flood.</summary>
+    public bool IsUrgent { get; } = Descriptor.Name is "LeaseKeepAlive" or "LeaseRevoke" or "Compact" or "Unlock" or "Resign";
+
+    /// <summary>Whether it takes its turn and counts toward rate limits, unless it is urgent. An operator's calls do not.</summary>
+    public bool IsMetered { get; } = Descriptor.Service.Name is "KV" or "Lease" or "Lock" or "Election";
+
     /// <summary>Whether the operator has opened it to anybody.</summary>
     public bool IsOpen { get; init; }
 

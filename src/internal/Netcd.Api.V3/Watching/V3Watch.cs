@@ -3,6 +3,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Admission;
 
 namespace Netcd.Api.V3.Watching;
 
@@ -18,6 +19,9 @@ internal sealed class V3Watch(long id, KeyRange keys, WatchCreateRequest request
     public long Id => id;
 
     public KeyRange Keys => keys;
+
+    /// <summary>The client to which it counts.</summary>
+    public Requester Requester { get; init; }
 
     /// <summary>
     /// The lowest revision that may still be sent. Advances only while the watch is unsynced: synced watches share their stream's

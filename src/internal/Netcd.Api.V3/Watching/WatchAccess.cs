@@ -4,6 +4,7 @@ using Netcd.Api.V3.Calls;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Admission;
 
 namespace Netcd.Api.V3.Watching;
 
@@ -14,6 +15,8 @@ internal sealed class WatchAccess(V3Call call, CallAuthorizer authorizer, MvccRe
 
     /// <summary>The user whom the last successful <see cref="FindDenialAsync"/> identified; null while authentication is off.</summary>
     public string? User => call.Identity.User;
+
+    public Requester Requester => call.Requester;
 
     /// <summary>The cancel reason for a status, as Go prints one. Go clients compare it to decide whether to log in again.</summary>
     public static string ReasonOf(Status status) => $"rpc error: code = {status.StatusCode} desc = {status.Detail}";

@@ -77,6 +77,7 @@ internal sealed class WatchSet : IDisposable
         }
 
         _counters.AddWatches(-1);
+        watch.Requester.EndWatch();
         MarkSynced(watch); // Stop reading history for it.
         if (_byKeys.Remove(watch.Keys, watch))
         {

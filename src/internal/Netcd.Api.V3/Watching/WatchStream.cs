@@ -155,10 +155,17 @@ internal sealed class WatchStream(
             return;
         }
 
+        var requester = access.Requester;
+        if (requester.AdmitWatch() is { } refusal)
+        {
+            await sender.SendRejectedAsync(refusal, current);
+            return;
+        }
+
         var id = request.WatchId == 0 ? watches.AllocateId() : request.WatchId;
         var isFromNow = request.StartRevision == 0
             || (request.StartRevision == NoCompaction && revisions.CompactedRevision == NoCompaction);
-        var watch = new V3Watch(id, keys, request) { User = access.User };
+        var watch = new V3Watch(id, keys, request) { User = access.User, Requester = requester };
         watches.Add(watch);
         current = revisions.CurrentRevision; // Read it again: only later revisions are guaranteed to be queued.
         watch.NextRevision = isFromNow ? current + 1 : request.StartRevision;

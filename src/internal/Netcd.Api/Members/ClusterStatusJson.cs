@@ -83,6 +83,7 @@ internal static class ClusterStatusJson
         json.Raw(",\"commit\":"u8);
         json.Text(member.Build.Commit);
         json.Raw(member.V3.IsAuthEnabled ? ",\"v3Auth\":true"u8 : default);
+        json.Raw(member.HasSlowDisk ? ",\"slowDisk\":true"u8 : default);
         json.Raw(",\"servesV3\":"u8);
         json.Raw(member.V3.IsServed ? "true}}\n"u8 : "false}}\n"u8);
         json.Flush();

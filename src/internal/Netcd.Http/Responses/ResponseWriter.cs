@@ -20,6 +20,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
     private readonly HeaderLines _headers = new();
     private readonly PooledBuffer _body = new();
     private HeaderLines? _trailers; // Few responses have any.
+    private long _flushedBytes;
     private bool _isHttp11;
     private bool _isHead;
     private bool _wantsKeepAlive10;
@@ -41,10 +42,14 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     public IBufferWriter<byte> Body => _body;
 
+    /// <summary>The size of the body so far, until the response is finished.</summary>
+    public long BodyBytes => _flushedBytes + _body.Written.Length;
+
     public void Start(int minorVersion, RequestMethod method, HeaderSummary facts, bool isClosing)
     {
         StatusCode = 200;
         HasStarted = false;
+        _flushedBytes = 0;
         _willClose = isClosing || facts.HasAmbiguousLength;
         _hasOwnLength = _hasConnection = _isSniffedText = false;
         _isHttp11 = minorVersion >= 1;
@@ -99,6 +104,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
             return new ValueTask<bool>(result: false);
         }
 
+        _flushedBytes += _body.Written.Length;
         WriteBuffered();
         var flush = output.FlushAsync();
         if (!flush.IsCompletedSuccessfully)

@@ -1,6 +1,8 @@
+using Netcd.Server.Scheduling;
+
 namespace Netcd.Server.Admission;
 
-/// <summary>A fair queue of attempts: round-robin across origins, and FIFO within each. Not thread-safe.</summary>
+/// <summary>A bounded queue of attempts: round-robin across origins, and FIFO within each. Not thread-safe.</summary>
 internal sealed class LoginLane
 {
     private const int WaitingMax = 1024;
@@ -11,52 +13,22 @@ internal sealed class LoginLane
     /// </summary>
     private const int ShareOfFree = 3;
 
-    private readonly Dictionary<LoginOrigin, Queue<LoginAttempt>> _waitingByOrigin = [];
-    private readonly Queue<LoginOrigin> _roundRobin = new(); // The origins that have queued attempts.
-    private int _waiting;
+    private readonly FairQueue<LoginOrigin, LoginAttempt> _waiting = new();
 
-    public bool IsEmpty => _waiting == 0;
+    public bool IsEmpty => _waiting.Count == 0;
 
     /// <summary>Returns false if this origin's share is full.</summary>
     public bool TryAdd(LoginOrigin origin, LoginAttempt attempt)
     {
-        _waitingByOrigin.TryGetValue(origin, out var waiting);
-        if ((waiting?.Count ?? 0) >= ShareOfFree * (WaitingMax - _waiting))
+        if (_waiting.CountOf(origin) >= ShareOfFree * (WaitingMax - _waiting.Count))
         {
             return false;
         }
 
-        if (waiting is null)
-        {
-            _waitingByOrigin.Add(origin, waiting = new Queue<LoginAttempt>());
-            _roundRobin.Enqueue(origin);
-        }
-
-        waiting.Enqueue(attempt);
-        _waiting++;
+        _waiting.Enqueue(origin, attempt, cost: 1);
         return true;
     }
 
     /// <summary>Dequeues the next attempt, even if it has no waiters left.</summary>
-    public LoginAttempt? Take()
-    {
-        if (!_roundRobin.TryDequeue(out var origin))
-        {
-            return null;
-        }
-
-        var waiting = _waitingByOrigin[origin];
-        var attempt = waiting.Dequeue();
-        _waiting--;
-        if (waiting.Count > 0)
-        {
-            _roundRobin.Enqueue(origin);
-        }
-        else
-        {
-            _waitingByOrigin.Remove(origin);
-        }
-
-        return attempt;
-    }
+    public LoginAttempt? Take() => _waiting.TryDequeue(out var attempt) ? attempt : null;
 }

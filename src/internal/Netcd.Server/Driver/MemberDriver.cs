@@ -32,6 +32,8 @@ internal sealed class MemberDriver(
     LeaderObserver leaders,
     TickMonitor ticks,
     LeaderFailureDetector failures,
+    SlowDiskHandover slowDisk,
+    WriteScheduler writes,
     DelayCounters delays,
     TimeProvider time)
 {
@@ -91,6 +93,7 @@ internal sealed class MemberDriver(
             Tick(); // Tick before proposing, since the tick may end the leader's term.
         }
 
+        slowDisk.Observe(node);
         inFlight.Observe();
         Propose(batch.Proposals);
         duties.Propose(AcceptsProposals);
@@ -223,6 +226,7 @@ internal sealed class MemberDriver(
         duties.Tick();
         reads.Tick();
         inFlight.Tick();
+        writes.Tick();
         if (!AcceptsProposals)
         {
             inbox.DropAbandoned(proposal => pending.IsWaiting(proposal.RequestId));
@@ -255,13 +259,20 @@ internal sealed class MemberDriver(
     private bool HandleReady(Ready ready)
     {
         reads.OnReadStates(ready.ReadStates);
+        if (ready.Entries.Count > 0)
+        {
+            slowDisk.BeginSave(node);
+        }
+
         sender.Send(ready.SendBeforeSync); // A leader replicates while it writes (thesis §10.2.1).
         if (ready.Snapshot is { } snapshot && !log.TryWrite(() => installer.Save(snapshot, ready.HardState)))
         {
             return false;
         }
 
-        if (!log.TrySave(ready.HardState, ready.Entries))
+        var isSaved = log.TrySave(ready.HardState, ready.Entries);
+        slowDisk.EndSave();
+        if (!isSaved)
         {
             return false;
         }

@@ -13,20 +13,30 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
 {
     private MemberDriver? _driver;
     private SnapshotReceiver? _snapshots;
+    private SlowDiskHandover? _slowDisk;
 
     /// <summary>Call it before any message can arrive.</summary>
-    public void Connect(MemberDriver driver, SnapshotReceiver snapshots)
+    public void Connect(MemberDriver driver, SnapshotReceiver snapshots, SlowDiskHandover slowDisk)
     {
         _driver = driver;
         _snapshots = snapshots;
+        _slowDisk = slowDisk;
     }
 
     /// <summary>
     /// Drops messages addressed to a former member at the same URL, whose removal others have yet to learn of. They assume entries on
     /// disk that this member lacks. etcd accepts such messages and panics.
     /// </summary>
-    public bool TryReceive(Message message) =>
-        (message.To != self && message.To != MemberId.None) || IsMalformed(message) || inbox.TryReceive(Canonical(message));
+    public bool TryReceive(Message message)
+    {
+        if ((message.To != self && message.To != MemberId.None) || IsMalformed(message))
+        {
+            return true;
+        }
+
+        _slowDisk?.OnReceived(message);
+        return inbox.TryReceive(Canonical(message));
+    }
 
     public Task ReceiveSnapshotAsync(
         Stream data,

@@ -379,6 +379,21 @@ internal static partial class MemberLog
         Message = "member {Member} is etcd {Release}, which crashes at a v2 request. netcd rejects v2 writes while it is a member")]
     public static partial void PeerLacksV2(ILogger logger, MemberId member, Version release);
 
+    [LoggerMessage(EventId = 3900, Level = LogLevel.Warning, Message = "v2 writes are refused: {Reason}")]
+    public static partial void V2KeysFull(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3901, Level = LogLevel.Information,
+        Message = "{Client} is held back so that other clients are served: {Count} of its writes wait. 'netcdctl top' shows more")]
+    public static partial void HeldBack(ILogger logger, string client, int count);
+
+    [LoggerMessage(EventId = 3902, Level = LogLevel.Warning, Message = "{Client} is {Outcome}: {Limit}")]
+    public static partial void OverLimit(ILogger logger, string client, string outcome, string limit);
+
+    [LoggerMessage(EventId = 3903, Level = LogLevel.Warning,
+        Message = "this member's disk is slow: a sync has taken {OwnMs} ms, and a quorum of the others needed {QuorumMs} ms. "
+            + "Handing the leadership to {Successor}. Check the disk of the WAL")]
+    public static partial void SlowDisk(ILogger logger, long ownMs, long quorumMs, MemberId successor);
+
     [LoggerMessage(EventId = 3600, Level = LogLevel.Warning,
         Message = "the way back to etcd is closed, because v2 is in use: etcd 3.6 does not start on this data directory, and etcd 3.7 "
             + "crashes or drops the v2 data. To open it again, {Advice}")]

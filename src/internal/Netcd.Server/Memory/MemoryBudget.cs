@@ -30,6 +30,16 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The limit for log entries in memory, and between two snapshots.</summary>
     public long LogBytesMax => LimitBytes / 32;
 
+    /// <summary>The limit for the v2 event history.</summary>
+    public long V2HistoryBytesMax => LimitBytes / 8;
+
+    /// <summary>The limit for large v3 requests while they are received, decoded and executed.</summary>
+    public long RequestBytesMax => LimitBytes / 4;
+
+    /// <summary>Returns the limit for v2 keys: half of what v3 leaves, since a member that installs a snapshot holds two trees.</summary>
+    /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
+    public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / 2, LimitBytes / 16);
+
     /// <summary>Returns the heap that a member needs.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of its v3 store.</param>
     /// <param name="loadedBytes">The size of its v2 snapshot and of the log after it.</param>

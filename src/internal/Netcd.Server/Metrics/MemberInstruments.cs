@@ -12,6 +12,8 @@ internal sealed class MemberInstruments(Meter meter, string dataPath)
 
     public PeerInstruments Peers { get; } = new(meter);
 
+    public void ObserveAdmission(SharedComponents parts) => AdmissionInstruments.Add(meter, parts.Clients, parts.Writes, parts.V2Quota);
+
     /// <summary>Adds the observable instruments, which read the member on each scrape.</summary>
     public void Observe(Member member, DelayCounters delays)
     {

@@ -22,6 +22,9 @@ internal static class ServerInstruments
         meter.CreateObservableGauge(
             "netcd_server_refuses_writes", () => OneIf(member.RejectsWrites),
             unit: null, "Whether or not writes are refused, since the disk is full. 1 if they are, 0 otherwise.");
+        meter.CreateObservableGauge(
+            "netcd_server_slow_disk", () => OneIf(member.HasSlowDisk),
+            unit: null, "1 for ten minutes after this member has handed the leadership over because its disk was slow.");
     }
 
     private static void AddIdentity(Meter meter, Member member)

@@ -122,7 +122,7 @@ public sealed record MemberOptions
     public long QuotaBytes { get; init; }
 
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
-    internal MemoryBudget Memory { get; init; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    internal MemoryBudget Memory { get; init; } = MemoryBudget.OfThisProcess;
 
     /// <summary>Whether the member starts garbage collections when it is quiet. Only for a member that owns its process.</summary>
     public bool CollectsWhenIdle { get; init; }

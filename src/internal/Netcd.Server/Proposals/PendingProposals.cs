@@ -22,6 +22,7 @@ internal sealed class PendingProposals : IDisposable
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<ProposalResult>> _waiters = new();
     private readonly ConcurrentQueue<(ulong RequestId, long StartedAt)> _oldestFirst = new();
     private long _failures;
+    private long _foreignResults;
     private int _count; // The dictionary's Count would take all of its locks.
     // Consecutive requests that waited alone. A race may miscount, which only affects the choice of thread.
     private volatile int _sequentialRequests;
@@ -56,6 +57,9 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>The number of failed requests.</summary>
     public long Failures => Interlocked.Read(ref _failures);
+
+    /// <summary>The number of applied writes for which nobody waited here: those of other members, and the few that timed out.</summary>
+    public long ForeignResults => Volatile.Read(ref _foreignResults);
 
     /// <summary>Counts a request that is rejected before it waits.</summary>
     public ProposalResult.Failed Reject(ProposalResult.Failed result)
@@ -104,6 +108,10 @@ internal sealed class PendingProposals : IDisposable
             }
 
             waiter.SetResult(result);
+        }
+        else if (requestId != 0 && result is ProposalResult.V2Applied or ProposalResult.V3Applied)
+        {
+            Interlocked.Increment(ref _foreignResults);
         }
     }
 

@@ -1,6 +1,7 @@
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Roles;
+using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
@@ -23,6 +24,8 @@ public sealed class Proposer
     private readonly Func<bool> _isDiskFull;
     private readonly PeerCapabilities _capabilities;
     private readonly V2Gate _v2;
+    private readonly V2Quota _v2Quota;
+    private readonly WriteScheduler _writes;
 
     /// <param name="inbox">Queues proposals for the driver.</param>
     /// <param name="pending">The proposals that wait for a result.</param>
@@ -34,6 +37,8 @@ public sealed class Proposer
     /// <param name="isDiskFull">Reports whether the disk is full.</param>
     /// <param name="capabilities">Checks that all members support v3 requests.</param>
     /// <param name="v2">Checks that all members support v2 requests.</param>
+    /// <param name="v2Quota">Checks that a v2 write fits into memory.</param>
+    /// <param name="writes">Decides when a proposal enters the inbox.</param>
     internal Proposer(
         DriverInbox inbox,
         PendingProposals pending,
@@ -44,11 +49,13 @@ public sealed class Proposer
         Task clockSynchronized,
         Func<bool> isDiskFull,
         PeerCapabilities capabilities,
-        V2Gate v2)
+        V2Gate v2,
+        V2Quota v2Quota,
+        WriteScheduler writes)
     {
         (_inbox, _pending, _requestIds, _membership) = (inbox, pending, requestIds, membership);
         (_progress, _clock, _clockSynchronized, _isDiskFull) = (progress, clock, clockSynchronized, isDiskFull);
-        (_capabilities, _v2) = (capabilities, v2);
+        (_capabilities, _v2, _v2Quota, _writes) = (capabilities, v2, v2Quota, writes);
     }
 
     /// <summary>Whether an etcd among the members may apply a transaction without checking all of its permissions.</summary>
@@ -73,7 +80,13 @@ public sealed class Proposer
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public ValueTask<ProposalResult> ProposeAsync(V2Command command, bool completeInline, CancellationToken cancellationToken) =>
-        _v2.IsActive ? AdmitAsync(command, completeInline, cancellationToken) : SubmitAsync(command, completeInline, cancellationToken);
+        ProposeAsync(command, from: default, completeInline, cancellationToken);
+
+    /// <summary>Like <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>, in a client's turn.</summary>
+    public ValueTask<ProposalResult> ProposeAsync(
+        V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken) => _v2.IsActive
+        ? AdmitAsync(command, from, completeInline, cancellationToken)
+        : SubmitAsync(command, from, completeInline, cancellationToken);
 
     /// <summary>Proposes a change of the cluster's state and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <param name="command">The change.</param>
@@ -83,7 +96,7 @@ public sealed class Proposer
     {
         if (asV2Put)
         {
-            return await SubmitAsync(ClusterCommandCodec.ToV2Put(command), completeInline: false, cancellationToken);
+            return await SubmitAsync(ClusterCommandCodec.ToV2Put(command), from: default, completeInline: false, cancellationToken);
         }
 
         if (_isDiskFull())
@@ -93,7 +106,7 @@ public sealed class Proposer
 
         var requestId = _requestIds.Next();
         var result = _pending.Add(requestId); // Register before posting, or the result could be missed.
-        Post(requestId, ClusterCommandCodec.Encode(command, requestId));
+        using var turn = _writes.Submit(new Proposal(requestId, ClusterCommandCodec.Encode(command, requestId)), from: default);
         return await result.WaitAsync(cancellationToken);
     }
 
@@ -106,16 +119,17 @@ public sealed class Proposer
     public ValueTask<ProposalResult> ProposeRequestAsync(
         EntryKind field, ReadOnlyMemory<byte> request, V3Identity caller, int bytesMax, bool completeInline,
         CancellationToken cancellationToken) =>
-        ProposeRequestAsync(ProposalBody.Decode(field, request), caller, bytesMax, completeInline, cancellationToken);
+        ProposeRequestAsync(ProposalBody.Decode(field, request), caller, from: default, bytesMax, completeInline, cancellationToken);
 
     /// <summary>Proposes a v3 request and waits until it is applied. Failures are returned, not thrown.</summary>
     /// <param name="body">The request.</param>
     /// <param name="caller">Whose permissions count when the entry is applied.</param>
+    /// <param name="from">In whose turn it is proposed.</param>
     /// <param name="bytesMax">The maximum size of the log entry.</param>
     /// <param name="completeInline">See <see cref="ProposeAsync(V2Command, bool, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<ProposalResult> ProposeRequestAsync(
-        ProposalBody body, V3Identity caller, int bytesMax, bool completeInline, CancellationToken cancellationToken)
+        ProposalBody body, V3Identity caller, Requester from, int bytesMax, bool completeInline, CancellationToken cancellationToken)
     {
         // Every v3 request passes here, so the log gets none that the applier cannot decode.
         if (body.Defect is { } defect)
@@ -144,7 +158,7 @@ public sealed class Proposer
 
         using var span = ServerActivitySource.Source.StartActivity("propose");
         var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
-        Post(requestId, data);
+        using var turn = _writes.Submit(new Proposal(requestId, data), from);
         return await result.WaitAsync(cancellationToken);
     }
 
@@ -175,7 +189,8 @@ public sealed class Proposer
     }
 
     /// <summary>Proposes a v2 command unless an etcd would stop at it. The first one records that the way back is closed.</summary>
-    private async ValueTask<ProposalResult> AdmitAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    private async ValueTask<ProposalResult> AdmitAsync(
+        V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken)
     {
         if (await _v2.FindRefusalAsync(cancellationToken) is { } refusal)
         {
@@ -183,38 +198,43 @@ public sealed class Proposer
         }
 
         return _v2.FindMissingRecord() is { } record
-            && await SubmitAsync(record, completeInline: false, cancellationToken) is ProposalResult.Failed failed
+            && await SubmitAsync(record, from: default, completeInline: false, cancellationToken) is ProposalResult.Failed failed
             ? failed
-            : await SubmitAsync(command, completeInline, cancellationToken);
+            : await SubmitAsync(command, from, completeInline, cancellationToken);
     }
 
-    private async ValueTask<ProposalResult> SubmitAsync(V2Command command, bool completeInline, CancellationToken cancellationToken)
+    private async ValueTask<ProposalResult> SubmitAsync(
+        V2Command command, Requester from, bool completeInline, CancellationToken cancellationToken)
     {
         if (_isDiskFull())
         {
             return _pending.Reject(ProposalResult.NoSpace);
         }
 
-        using var span = ServerActivitySource.Source.StartActivity("propose");
-        var requestId = _requestIds.Next();
-        var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
-        if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
+        if (_v2Quota.Reserve(command, out var reservedBytes) is { } refusal)
         {
-            // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
-            var stepped = _clock.SteppedNs;
-            await Task.WhenAny(_clockSynchronized, result);
-            command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
+            return _pending.Reject(refusal);
         }
 
-        Post(requestId, V2CommandCodec.Encode(command with { RequestId = requestId }));
-        return await result.WaitAsync(cancellationToken);
-    }
-
-    private void Post(ulong requestId, ReadOnlyMemory<byte> data)
-    {
-        if (!_inbox.TryPropose(new Proposal(requestId, data)))
+        try
         {
-            _pending.Complete(requestId, ProposalResult.TooManyRequests);
+            using var span = ServerActivitySource.Source.StartActivity("propose");
+            var requestId = _requestIds.Next();
+            var result = _pending.Add(requestId, completeInline); // Register before posting, or the result could be missed.
+            if (command.ExpirationNs != 0 && !_clockSynchronized.IsCompleted)
+            {
+                // The system clock may be hours off the cluster's. Wait for the synchronization, then correct the expiration time.
+                var stepped = _clock.SteppedNs;
+                await Task.WhenAny(_clockSynchronized, result);
+                command = command with { ExpirationNs = command.ExpirationNs + (_clock.SteppedNs - stepped) };
+            }
+
+            using var turn = _writes.Submit(new Proposal(requestId, V2CommandCodec.Encode(command with { RequestId = requestId })), from);
+            return await result.WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            _v2Quota.Release(reservedBytes);
         }
     }
 }

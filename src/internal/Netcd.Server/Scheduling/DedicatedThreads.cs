@@ -12,6 +12,8 @@ internal sealed class DedicatedThreads : IMemberThreads
     /// <summary>The driver must not run a waiter's continuation, which would put HTTP work on its thread.</summary>
     public TaskCreationOptions CompletionOptions => TaskCreationOptions.RunContinuationsAsynchronously;
 
+    public TimeSpan DiskTime => TimeSpan.Zero;
+
     public void Start(IDriverLoop driver) =>
         new Thread(driver.Run) { Name = "netcd driver", IsBackground = true }.Start();
 

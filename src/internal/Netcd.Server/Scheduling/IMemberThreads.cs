@@ -9,6 +9,9 @@ internal interface IMemberThreads
     /// </summary>
     TaskCreationOptions CompletionOptions { get; }
 
+    /// <summary>The time that this iteration has waited for the disk without the clock advancing. Zero outside a simulator.</summary>
+    TimeSpan DiskTime { get; }
+
     /// <summary>Starts running the driver's iterations.</summary>
     void Start(IDriverLoop driver);
 

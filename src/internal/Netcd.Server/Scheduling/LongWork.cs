@@ -22,25 +22,31 @@ public readonly record struct LongWork : INotifyCompletion
     /// </summary>
     public static readonly int ThreadsPerClassMax = Math.Max(2, Environment.ProcessorCount);
 
-    private static readonly SemaphoreSlim[] Slots =
-        [new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(ThreadsPerClassMax), new(DiskThreadsMax)];
+    private static readonly Lane[] Lanes =
+        [new(1, ThreadsPerClassMax), new(2, ThreadsPerClassMax), new(3, ThreadsPerClassMax), new(Disk, DiskThreadsMax)];
 
     [ThreadStatic]
     private static int _threadCostClass;
 
     /// <param name="estimateNs">The estimated duration. The order of magnitude is enough.</param>
-    public LongWork(long estimateNs) => CostClass = estimateNs switch
+    public LongWork(long estimateNs) => (EstimateNs, CostClass) = (estimateNs, estimateNs switch
     {
         <= 2 * NsPerMs => Inline,
         <= 20 * NsPerMs => 1,
         <= 200 * NsPerMs => 2,
         _ => 3,
-    };
+    });
 
     /// <summary>For work that waits for the disk.</summary>
     public static LongWork ForDisk => new() { CostClass = Disk };
 
     private int CostClass { get; init; }
+
+    private long EstimateNs { get; }
+
+    private object? Client { get; init; }
+
+    private int Connection { get; init; }
 
     public bool IsCompleted => CostClass == Inline || (_threadCostClass == Disk ? CostClass == Disk : CostClass <= _threadCostClass);
 
@@ -49,33 +55,70 @@ public readonly record struct LongWork : INotifyCompletion
     /// </summary>
     public static LongWork ForResponse(long items, long bytes) => new((items * 2000) + (bytes * 3));
 
+    /// <summary>Names whose work it is. Clients, and the connections of each, share the threads equally.</summary>
+    public LongWork For(object? client, int connection) => this with { Client = client, Connection = connection };
+
     public LongWork GetAwaiter() => this;
 
-    public void OnCompleted(Action continuation) => _ = RunAsync(CostClass, continuation);
+    public void OnCompleted(Action continuation) => Lanes[CostClass - 1].Start(this, continuation);
 
     public void GetResult()
     {
     }
 
-    private static async Task RunAsync(int costClass, Action continuation)
+    /// <summary>The threads of one cost class, and the work that waits for them.</summary>
+    private sealed class Lane(int costClass, int threadsMax)
     {
-        var slots = Slots[costClass - 1];
-        await slots.WaitAsync();
-        try
+        private readonly Lock _gate = new();
+        private readonly ClientQueue<Action> _waiting = new();
+        private int _threads;
+
+        public void Start(LongWork work, Action continuation)
         {
-            new Thread(Run) { IsBackground = true, Name = "netcd long call" }.Start();
-        }
-        catch (OutOfMemoryException)
-        {
-            slots.Release(); // The process cannot start more threads. Run the call on the pool instead.
-            await Task.Run(continuation);
+            lock (_gate)
+            {
+                if (_threads == threadsMax)
+                {
+                    _waiting.Enqueue(work.Client ?? this, work.Connection, continuation, Math.Clamp(work.EstimateNs, 1, int.MaxValue));
+                    return;
+                }
+
+                _threads++;
+            }
+
+            try
+            {
+                new Thread(() => Run(continuation)) { IsBackground = true, Name = "netcd long call" }.UnsafeStart();
+            }
+            catch (OutOfMemoryException)
+            {
+                _ = Task.Run(() => Run(continuation)); // The process cannot start more threads.
+            }
         }
 
-        void Run()
+        private void Run(Action first)
         {
             _threadCostClass = costClass;
-            continuation(); // The continuation of an async method, which stores any exception in its task.
-            slots.Release();
+            for (var next = first; next is not null; next = TakeNext())
+            {
+                next(); // The continuation of an async method, which stores any exception in its task.
+            }
+
+            _threadCostClass = Inline;
+        }
+
+        private Action? TakeNext()
+        {
+            lock (_gate)
+            {
+                if (_waiting.TryDequeue(out var next))
+                {
+                    return next;
+                }
+
+                _threads--;
+                return null;
+            }
         }
     }
 }

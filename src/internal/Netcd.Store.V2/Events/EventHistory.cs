@@ -59,9 +59,9 @@ internal sealed class EventHistory
     public ReadOnlySpan<StoreEvent?> Slots => _events;
 
     /// <summary>Evicts and returns the oldest event if the next one does not fit yet. Returns null once it fits.</summary>
-    public StoreEvent? EvictFor(StoreEvent next)
+    public StoreEvent? EvictFor(StoreEvent next, long bytesMax = BytesMax)
     {
-        if (Count == 0 || (Count < Capacity && _bytes + next.Bytes <= BytesMax))
+        if (Count == 0 || (Count < Capacity && _bytes + next.Bytes <= bytesMax))
         {
             return null;
         }

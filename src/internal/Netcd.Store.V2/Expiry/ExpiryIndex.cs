@@ -8,9 +8,19 @@ namespace Netcd.Store.V2.Expiry;
 /// </summary>
 internal sealed class ExpiryIndex
 {
-    private readonly SortedSet<ExpiringKey> _keys;
+    private const int OverheadBytes = 80;
 
-    public ExpiryIndex(IEnumerable<ExpiringKey> keys) => _keys = new SortedSet<ExpiringKey>(keys);
+    private readonly SortedSet<ExpiringKey> _keys;
+    private long _bytes;
+
+    public ExpiryIndex(IEnumerable<ExpiringKey> keys)
+    {
+        _keys = new SortedSet<ExpiringKey>(keys);
+        _bytes = _keys.Sum(BytesOf);
+    }
+
+    /// <summary>The approximate memory of the index, which holds each key's whole path. Any thread.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>The next key to expire; null if no key has a TTL.</summary>
     public ExpiringKey? First => _keys.Count == 0 ? null : _keys.Min;
@@ -25,12 +35,12 @@ internal sealed class ExpiryIndex
 
         if (fromNs != 0)
         {
-            _keys.Remove(new ExpiringKey(fromNs, key));
+            Remove(new ExpiringKey(fromNs, key));
         }
 
-        if (toNs != 0)
+        if (toNs != 0 && new ExpiringKey(toNs, key) is var added && _keys.Add(added))
         {
-            _keys.Add(new ExpiringKey(toNs, key));
+            Volatile.Write(ref _bytes, _bytes + BytesOf(added));
         }
     }
 
@@ -48,7 +58,7 @@ internal sealed class ExpiryIndex
         {
             if (walk.Node.ExpirationNs != 0 && !walk.Leaving)
             {
-                _keys.Remove(new ExpiringKey(walk.Node.ExpirationNs, KeyPath.FromNormalized(walk.Path)));
+                Remove(new ExpiringKey(walk.Node.ExpirationNs, KeyPath.FromNormalized(walk.Path)));
             }
         }
     }
@@ -74,5 +84,15 @@ internal sealed class ExpiryIndex
         }
 
         return nowNs;
+    }
+
+    private static long BytesOf(ExpiringKey key) => OverheadBytes + key.Key.Span.Length;
+
+    private void Remove(ExpiringKey key)
+    {
+        if (_keys.Remove(key))
+        {
+            Volatile.Write(ref _bytes, _bytes - BytesOf(key));
+        }
     }
 }

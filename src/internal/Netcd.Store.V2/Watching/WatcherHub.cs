@@ -20,6 +20,9 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     /// <summary>The number of active watchers.</summary>
     public int Count => Volatile.Read(ref _count);
 
+    /// <summary>The byte limit of the main history. Configure it before the first event.</summary>
+    public long HistoryBytesMax { get; set; } = EventHistory.BytesMax;
+
     /// <summary>Returns a copy of the history. Driver thread only.</summary>
     public EventHistory CopyHistory() => _history.Copy();
 
@@ -78,7 +81,7 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     {
         lock (_lock)
         {
-            while (_history.EvictFor(published) is { } oldest)
+            while (_history.EvictFor(published, HistoryBytesMax) is { } oldest)
             {
                 ExtendedHistory.Add(oldest);
             }

@@ -67,7 +67,7 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
 
     private static AccessDecision RootAccess(HttpExchange exchange, Caller caller)
     {
-        AuditUser(exchange, caller);
+        RecordUser(exchange, caller);
         return caller.Status == LoginStatus.TooMany ? AccessDecision.Busy
             : caller.User is { IsRoot: true } ? AccessDecision.Granted
             : AccessDecision.Denied;
@@ -75,7 +75,7 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
 
     private AccessDecision KeyAccess(HttpExchange exchange, bool recursive, Caller caller)
     {
-        AuditUser(exchange, caller);
+        RecordUser(exchange, caller);
         if (caller.Status == LoginStatus.TooMany)
         {
             return AccessDecision.Busy;
@@ -118,8 +118,9 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
                 : Caller.Anonymous)
         : basic.IdentifyAsync(exchange, member.Passwords);
 
-    private static void AuditUser(HttpExchange exchange, Caller caller)
+    private static void RecordUser(HttpExchange exchange, Caller caller)
     {
+        exchange.User = caller.User?.Name;
         if (AuditEntry.Of(exchange) is { } entry && caller.User is { } user)
         {
             entry.User = user.Name;

@@ -67,6 +67,9 @@ internal static class V2Errors
         "Invalid field",
         $"the key is too long for so many levels: its length times its levels may be {lengthTimesDepthMax}");
 
+    /// <summary>Creates the error for a client beyond its limit. Send it with status 429, which etcd's clients report.</summary>
+    public static V2Error OverLimit(string refusal) => new(RaftInternal, "Too Many Requests", refusal);
+
     /// <summary>Creates the error for a query or body that is not a valid form. The cause is the parser's message.</summary>
     public static V2Error MalformedForm(string cause) => new(InvalidForm, "Invalid POST form", cause);
 

@@ -1,9 +1,11 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Netcd.Api.Audit;
 using Netcd.Api.V2.Auth;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
+using Netcd.Server.Admission;
 using Netcd.Server.Proposals;
 using Netcd.Server.Time;
 using Netcd.Server.V2.Auth;
@@ -78,7 +80,7 @@ internal sealed class V2KeysEndpoint(
         var authVersion = request.Quorum ? member.V2AuthRecords.Version : null;
         if (!access.IsAuthEnabled)
         {
-            return Dispatch(exchange, request, authVersion);
+            return Admit(exchange, request, authVersion);
         }
 
         authVersion ??= member.V2AuthRecords.Version;
@@ -96,7 +98,7 @@ internal sealed class V2KeysEndpoint(
     {
         if (decision == AccessDecision.Granted)
         {
-            return Dispatch(exchange, request, authVersion);
+            return Admit(exchange, request, authVersion);
         }
 
         WriteError(exchange, decision);
@@ -112,16 +114,73 @@ internal sealed class V2KeysEndpoint(
         _ => V2Errors.AuthRequired,
     });
 
-    /// <summary>Executes an authorized request. <c>authVersion</c> identifies the users and roles that it was authorized against.</summary>
-    private ValueTask Dispatch(HttpExchange exchange, V2Request request, StoreNode? authVersion)
+    /// <summary>The one place where a request is attributed to its client, and checked against that client's limits.</summary>
+    private ValueTask Admit(HttpExchange exchange, V2Request request, StoreNode? authVersion)
     {
-        var path = KeySpaces.Client.Append(exchange.Path[Prefix.Length..]);
-        var isGet = exchange.Method == RequestMethod.Get;
-        if (isGet && request.Wait && !request.Quorum)
+        var isUrgent = request.Refresh == true || (exchange.Method == RequestMethod.Delete && member.IsV2NearlyFull);
+        if (isUrgent)
         {
-            return _watch.WatchAsync(exchange, path, request);
+            member.Clients.ReportContention();
         }
 
+        var certificate = exchange.ClientCommonName is { } name && !exchange.IsRelayed ? name : null;
+        var requester = member.Clients.Identify(exchange.User, certificate, exchange.RemoteEndPoint, isMetered: !isUrgent);
+        var key = exchange.Path[Prefix.Length..];
+        var path = KeySpaces.Client.Append(key);
+        var isWatch = exchange.Method == RequestMethod.Get && request.Wait && !request.Quorum;
+        if ((requester.Admit(key, key.Length + request.Value.Length) ?? (isWatch ? requester.AdmitWatch() : null)) is { } refusal)
+        {
+            V2ResponseWriter.WriteError(exchange, V2Errors.OverLimit(refusal));
+            exchange.StatusCode = 429;
+            exchange.AddHeader("Retry-After"u8, "1"u8);
+            return ValueTask.CompletedTask;
+        }
+
+        if (isWatch)
+        {
+            return WatchAsync(exchange, path, request, requester with { IsMetered = false }); // Others cause its events.
+        }
+
+        var started = Stopwatch.GetTimestamp();
+        var executing = Dispatch(exchange, path, request, authVersion, requester);
+        if (!executing.IsCompletedSuccessfully)
+        {
+            return CountWhenDoneAsync(executing, exchange, requester, started);
+        }
+
+        Count(exchange, requester, started);
+        return executing;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private static async ValueTask CountWhenDoneAsync(ValueTask executing, HttpExchange exchange, Requester requester, long started)
+    {
+        await executing;
+        Count(exchange, requester, started);
+    }
+
+    private static void Count(HttpExchange exchange, Requester requester, long started)
+    {
+        requester.CountResponse(exchange.ResponseBytes);
+        requester.CountTime(Stopwatch.GetElapsedTime(started));
+    }
+
+    private async ValueTask WatchAsync(HttpExchange exchange, KeyPath path, V2Request request, Requester requester)
+    {
+        try
+        {
+            await _watch.WatchAsync(exchange, path, request);
+        }
+        finally
+        {
+            requester.CountResponse(exchange.ResponseBytes);
+            requester.EndWatch();
+        }
+    }
+
+    /// <summary>Executes an admitted request. <c>authVersion</c> identifies the users and roles that it was authorized against.</summary>
+    private ValueTask Dispatch(HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
+    {
         var kind = KindOf(exchange.Method, request.Quorum);
         metrics.Received(kind);
         switch (kind)
@@ -134,7 +193,7 @@ internal sealed class V2KeysEndpoint(
                 V2ResponseWriter.WriteError(exchange, V2Errors.KeyTooDeep(LengthTimesDepthMax));
                 return ValueTask.CompletedTask;
             default:
-                return WriteAsync(exchange, kind, path, request, authVersion);
+                return WriteAsync(exchange, kind, path, request, authVersion, requester);
         }
     }
 
@@ -198,7 +257,8 @@ internal sealed class V2KeysEndpoint(
         return true;
     }
 
-    private async ValueTask WriteAsync(HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request, StoreNode? authVersion)
+    private async ValueTask WriteAsync(
+        HttpExchange exchange, V2RequestKind kind, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
     {
         var started = Stopwatch.GetTimestamp();
 
@@ -218,7 +278,7 @@ internal sealed class V2KeysEndpoint(
 
         var command = V2CommandFactory.Of(kind, path, request, member.Clock);
         // No cancellation token is needed: the proposal times out.
-        switch (await member.Proposals.ProposeAsync(command, completeInline: true, CancellationToken.None))
+        switch (await member.Proposals.ProposeAsync(command, requester, completeInline: true, CancellationToken.None))
         {
             case ProposalResult.V2Applied { Result: V2WriteResult.Done done }:
                 _responseWriter.WriteSuccess(exchange, done.Event, request.NoValueOnSuccess);

@@ -5,6 +5,7 @@ import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { fill, h, named, refill } from '../parts/element.js';
 import { bytes, number, t } from '../parts/words.js';
 import { averages, Chart, rates } from './chart.js';
+import { showClients } from './clients-dialog.js';
 import { ofAdding, ofMoving, ofRemoving } from './consequences.js';
 
 const refreshMs = 5000;
@@ -23,9 +24,10 @@ export function membersView(page) {
   let isRefreshing = false;
   let samples = [];
   let places = null;
+  const clients = h('button', { type: 'button', hidden: true, onclick: showClients }, t('clients'));
   const element = h('section', { class: 'members' },
     quorum,
-    h('div', { class: 'toolbar' }, h('h2', null, t('members')), h('button', { type: 'button', class: 'writes', onclick: add }, t('addMember'))),
+    h('div', { class: 'toolbar' }, h('h2', null, t('members')), clients, h('button', { type: 'button', class: 'writes', onclick: add }, t('addMember'))),
     table,
     hour);
   const timer = setInterval(refresh, refreshMs);
@@ -41,6 +43,7 @@ export function membersView(page) {
       fill(quorum, h('p', null, page.clusterProblem ? explain(page.clusterProblem) : t('loading')));
       return;
     }
+    clients.hidden = !cluster.isNetcd;
     const canWrite = cluster.leader !== '';
     quorum.className = `quorum ${!canWrite ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
     fill(quorum,

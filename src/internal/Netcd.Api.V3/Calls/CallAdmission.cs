@@ -1,0 +1,63 @@
+using Netcd.Mvcc.Requests;
+using Member = Netcd.Server.Member;
+
+namespace Netcd.Api.V3.Calls;
+
+/// <summary>The one place where a v3 call is attributed to its client, and checked against that client's rate limits.</summary>
+internal static class CallAdmission
+{
+    /// <summary>Admits a call, as soon as its user is known. Further calls do nothing.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The client is beyond a limit.</exception>
+    public static void Admit(Member member, V3Call call)
+    {
+        if (call.Requester.IsClient)
+        {
+            return;
+        }
+
+        var isUrgent = call.Method.IsUrgent || (call.Method.IsMetered && member.V3.Quota.IsAlarmActive && OnlyDeletes(call.Request));
+        if (isUrgent)
+        {
+            member.Clients.ReportContention();
+        }
+
+        if (Attribute(member, call, call.Method.IsMetered && !isUrgent) is { } refusal)
+        {
+            throw RpcErrors.OverLimit(refusal);
+        }
+    }
+
+    /// <summary>Counts a call that has ended. One that was rejected before its admission counts too.</summary>
+    public static void End(Member member, V3Call call, TimeSpan duration)
+    {
+        if (!call.Requester.IsClient)
+        {
+            Attribute(member, call, isMetered: false);
+        }
+
+        if (!call.Method.IsLongLived)
+        {
+            call.Requester.CountTime(duration);
+        }
+    }
+
+    private static string? Attribute(Member member, V3Call call, bool isMetered)
+    {
+        var origin = call.Origin;
+        call.Requester = member.Clients.Identify(call.User, origin.IsRelayed ? null : origin.CommonName, origin.Remote, isMetered);
+        return call.Requester.Admit(KeyOf(call.Request).Span, call.RequestBytes);
+    }
+
+    private static bool OnlyDeletes(object? request) => request is DeleteRangeRequest
+        || (request is TxnRequest { IsReadOnly: false } txn && txn.Operations.All(static step => step is not (PutRequest or TxnRequest)));
+
+    private static ReadOnlyMemory<byte> KeyOf(object? request) => request switch
+    {
+        PutRequest put => put.Key,
+        RangeRequest range => range.Keys.Key,
+        DeleteRangeRequest delete => delete.Keys.Key,
+        TxnRequest { Compares: [var first, ..] } => first.Keys.Key,
+        TxnRequest { Success: [var first, ..] } => KeyOf(first),
+        _ => default,
+    };
+}

@@ -1,0 +1,44 @@
+namespace Netcd.Server.Admission;
+
+/// <summary>The unfinished writes of one client, by connection. Not thread-safe.</summary>
+internal sealed class ClientWrites
+{
+    /// <summary>Connections are told apart by their port modulo this prime, so that a closed one leaves nothing to clean up.</summary>
+    public const int ConnectionSlots = 251;
+
+    private const int QuietWritesMax = 2;
+    private const int FloodWritesMin = 8;
+
+    private readonly (int Count, long Cost, long BusyUntil)[] _connections = new (int, long, long)[ConnectionSlots];
+    private long _floodsUntil;
+
+    public int Count { get; private set; }
+
+    /// <summary>Adds a write. Returns whether it is that of a quiet connection beside one that floods.</summary>
+    /// <param name="connection">The connection's slot.</param>
+    /// <param name="cost">The cost of the write.</param>
+    /// <param name="floodCost">The unfinished cost from which a connection floods.</param>
+    /// <param name="tick">The current tick.</param>
+    /// <param name="untilTick">Until when a busy connection is remembered as such.</param>
+    public bool Add(int connection, long cost, long floodCost, long tick, long untilTick)
+    {
+        ref var own = ref _connections[connection];
+        Count++;
+        own.Cost += cost;
+        if (++own.Count > QuietWritesMax)
+        {
+            own.BusyUntil = untilTick;
+            _floodsUntil = own.Count >= FloodWritesMin && own.Cost > floodCost ? untilTick : _floodsUntil;
+        }
+
+        return tick < _floodsUntil && tick >= own.BusyUntil;
+    }
+
+    public void Remove(int connection, long cost)
+    {
+        ref var own = ref _connections[connection];
+        Count--;
+        own.Count--;
+        own.Cost -= cost;
+    }
+}

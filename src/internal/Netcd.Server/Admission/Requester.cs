@@ -1,0 +1,74 @@
+using Netcd.Server.Scheduling;
+
+namespace Netcd.Server.Admission;
+
+/// <summary>Who has sent a request. The default is the member itself, which is neither counted nor limited.</summary>
+/// <remarks>A refusal is returned as the message for the client, and null admits.</remarks>
+public readonly record struct Requester
+{
+    private readonly LimitAccount? _account;
+
+    internal Requester(TrackedClient client, int connection, LimitAccount? account, bool isMetered) =>
+        (Client, Connection, _account, IsMetered) = (client, connection, account, isMetered);
+
+    public bool IsClient => Client is not null;
+
+    /// <summary>Whether the request takes its turn and counts toward rate limits.</summary>
+    public bool IsMetered { get; init; }
+
+    internal TrackedClient? Client { get; }
+
+    internal int Connection { get; }
+
+    /// <summary>Counts a request with its key and size, and checks the rate limits.</summary>
+    public string? Admit(ReadOnlySpan<byte> key, long bytes)
+    {
+        if (Client is not { } client)
+        {
+            return null;
+        }
+
+        client.CountRequest(key);
+        client.CountBytes(bytes);
+        return IsMetered ? _account?.AdmitRequest(client, bytes) : null;
+    }
+
+    /// <summary>Counts the size of a response. It is sent whatever the limit, and later requests pay for it.</summary>
+    public void CountResponse(long bytes)
+    {
+        Client?.CountBytes(bytes);
+        if (IsMetered)
+        {
+            _account?.ChargeBytes(bytes);
+        }
+    }
+
+    public void CountTime(TimeSpan time) => Client?.CountTime(time);
+
+    /// <summary>Counts a watch. If it is admitted, call <see cref="EndWatch"/> later.</summary>
+    public string? AdmitWatch()
+    {
+        if (Client is { } client && _account?.AdmitWatch(client) is { } refusal)
+        {
+            return refusal;
+        }
+
+        Client?.AddWatches(1);
+        return null;
+    }
+
+    public void EndWatch()
+    {
+        Client?.AddWatches(-1);
+        _account?.EndWatch();
+    }
+
+    /// <summary>Counts a lease grant. If it is admitted, call <see cref="EndGrant"/> whatever its outcome.</summary>
+    /// <param name="exists">Whether the lease with an ID still exists.</param>
+    public string? AdmitGrant(Predicate<long> exists) => Client is { } client ? _account?.AdmitGrant(client, exists) : null;
+
+    public void EndGrant(long lease) => _account?.EndGrant(lease);
+
+    /// <summary>Makes long work wait for its turn among the clients.</summary>
+    public LongWork Schedule(LongWork work) => work.For(Client, Connection);
+}

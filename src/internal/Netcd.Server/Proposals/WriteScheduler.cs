@@ -1,0 +1,160 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Server.Admission;
+using Netcd.Server.Logging;
+using Netcd.Server.Scheduling;
+
+namespace Netcd.Server.Proposals;
+
+/// <summary>Decides when a client's proposal enters the driver's inbox, so that a flood does not delay others. Thread-safe.</summary>
+/// <remarks>
+/// The log is first come, first served, so a write waits for all that are in flight. While clients compete, those are limited to a
+/// window, and the rest wait in a fair queue. Nothing is refused here, and without competition nothing waits.
+/// </remarks>
+/// <param name="inbox">Takes the proposals.</param>
+/// <param name="pending">Their waiters, which time out here as anywhere.</param>
+/// <param name="clients">Knows whether clients compete.</param>
+/// <param name="periodTicks">The longest wait, and how long a busy connection is remembered.</param>
+/// <param name="time">The clock of the log line.</param>
+/// <param name="logger">Logs who is held back.</param>
+internal sealed class WriteScheduler(
+    DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, TimeProvider time, ILogger logger)
+{
+    /// <summary>A write costs its size plus this: handling it takes about as long as handling so many bytes.</summary>
+    internal const long WriteCost = 2048;
+
+    /// <summary>The smallest window: a few milliseconds of work, and enough for an efficient group commit.</summary>
+    internal const long WindowMin = 128 * WriteCost;
+
+    /// <summary>The window is at least this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
+    private const int RoundsMax = 16;
+
+    /// <summary>Other members' clients count as quiet if they write this many times less than those of this member.</summary>
+    private const int QuietFactor = 8;
+
+    private readonly Lock _gate = new();
+    private readonly ClientQueue<HeldWrite> _held = new();
+    private long _inFlightCost;
+    private long _unfinishedCost; // In flight or held.
+    private long _tick;
+    private long _writesInTick;
+    private long _foreignWritesSeen;
+    private long _heldCount;
+    private long? _loggedAt;
+
+    public long HeldCount => Volatile.Read(ref _heldCount);
+
+    private bool HasRoom => !clients.IsContended || _inFlightCost < Math.Max(WindowMin, _unfinishedCost / RoundsMax);
+
+    /// <summary>Posts a proposal now or later. Dispose of the result when its waiter has completed or given up.</summary>
+    public Turn Submit(Proposal proposal, in Requester from)
+    {
+        if (from is not { IsMetered: true, Client: { } client })
+        {
+            Post(proposal);
+            return default;
+        }
+
+        var cost = WriteCost + proposal.Data.Length;
+        ClientWrites writes;
+        lock (_gate)
+        {
+            writes = client.Writes ??= new ClientWrites();
+            if (writes.Add(from.Connection, cost, WindowMin, _tick, _tick + periodTicks))
+            {
+                clients.ReportContention();
+            }
+
+            _writesInTick++;
+            _unfinishedCost += cost;
+            if (writes.Count > 1 && (_held.Count > 0 || !HasRoom)) // A client's only write never waits.
+            {
+                var held = new HeldWrite(proposal, cost, _tick + periodTicks);
+                _held.Enqueue(client, from.Connection, held, cost);
+                _heldCount++;
+                client.CountHeld();
+                return new Turn(this, writes, from.Connection, cost, held);
+            }
+
+            _inFlightCost += cost;
+        }
+
+        Post(proposal);
+        return new Turn(this, writes, from.Connection, cost, Held: null);
+    }
+
+    /// <summary>Driver thread, at each tick.</summary>
+    public void Tick()
+    {
+        clients.Tick();
+        lock (_gate)
+        {
+            // Every member applies every write. So it sees without a message that its own flood delays a quiet client elsewhere.
+            var foreignWrites = pending.ForeignResults - _foreignWritesSeen;
+            _foreignWritesSeen += foreignWrites;
+            if (foreignWrites > 0 && foreignWrites * QuietFactor < _writesInTick)
+            {
+                clients.ReportContention();
+            }
+
+            (_tick, _writesInTick) = (_tick + 1, 0);
+            PostHeld();
+            if (_held.Count > 0 && (_loggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= ClientLimits.LogInterval))
+            {
+                _loggedAt = time.GetTimestamp();
+                var (client, count) = _held.FindLongest();
+                MemberLog.HeldBack(logger, ((TrackedClient)client).Name, count);
+            }
+        }
+    }
+
+    private void End(in Turn turn)
+    {
+        lock (_gate)
+        {
+            turn.Writes.Remove(turn.Connection, turn.Cost);
+            _unfinishedCost -= turn.Cost;
+            if (turn.Held is { IsWaiting: true } abandoned)
+            {
+                abandoned.IsWaiting = false;
+                return;
+            }
+
+            _inFlightCost -= turn.Cost;
+            PostHeld();
+        }
+    }
+
+    /// <summary>Posts what fits the window, and what is overdue: then the disk is the bottleneck, and larger batches help.</summary>
+    private void PostHeld()
+    {
+        while (_held.Count > 0 && (HasRoom || _held.Peek().DueTick <= _tick) && _held.TryDequeue(out var next))
+        {
+            if (next.IsWaiting)
+            {
+                next.IsWaiting = false;
+                _inFlightCost += next.Cost;
+                Post(next.Proposal);
+            }
+        }
+    }
+
+    private void Post(Proposal proposal)
+    {
+        if (!inbox.TryPropose(proposal))
+        {
+            pending.Complete(proposal.RequestId, ProposalResult.TooManyRequests);
+        }
+    }
+
+    /// <summary>A write's place in the window or the queue. The default has none.</summary>
+    internal readonly record struct Turn(WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, HeldWrite? Held)
+        : IDisposable
+    {
+        public void Dispose() => Scheduler?.End(this);
+    }
+
+    internal sealed record HeldWrite(Proposal Proposal, long Cost, long DueTick)
+    {
+        public bool IsWaiting { get; set; } = true;
+    }
+}

@@ -1,0 +1,159 @@
+using System.Net;
+using Netcd.Mvcc;
+using Netcd.Server.Admission;
+using Netcd.Server.Proposals;
+using Netcd.TestKit.Logging;
+using Netcd.TestKit.Time;
+
+namespace Netcd.Server.Tests.Proposals;
+
+public sealed class WriteSchedulerTests : IDisposable
+{
+    private const int PeriodTicks = 10;
+    private const int Window = (int)(WriteScheduler.WindowMin / WriteScheduler.WriteCost);
+
+    private readonly DriverInbox _inbox = new();
+    private readonly RecordingLog _log = new();
+    private readonly PendingProposals _pending;
+    private readonly ClientTable _clients;
+    private readonly WriteScheduler _writes;
+    private readonly List<(string Writer, WriteScheduler.Turn Turn)> _submitted = [];
+
+    public WriteSchedulerTests()
+    {
+        var clock = new TestClock(DateTimeOffset.UnixEpoch);
+        _pending = new PendingProposals(clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
+        _clients = new ClientTable(PeriodTicks, clock, _log);
+        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, clock, _log);
+    }
+
+    public void Dispose()
+    {
+        _pending.Dispose();
+        _log.Dispose();
+    }
+
+    [Fact]
+    public void A_lone_client_is_never_held()
+    {
+        for (var i = 0; i < 250; i++)
+        {
+            Enumerable.Range(1, 8).ToList().ForEach(port => Submit("flood", count: 1, port: port));
+        }
+
+        Assert.Equal((2000, 0L), (Commit().Count, _writes.HeldCount));
+    }
+
+    [Fact]
+    public void A_quiet_client_waits_for_one_window_of_a_flood_and_the_log_names_the_flood()
+    {
+        Submit("quiet", count: 1);
+        Commit();
+        Submit("flood", count: 2000);
+        Submit("quiet", count: 1);
+        _writes.Tick();
+        _writes.Tick();
+
+        var first = Commit();
+
+        Assert.Equal((Window + 1, "quiet"), (first.Count, first[^1]));
+        Assert.Equal(1, _log.Count("user flood is held back"));
+        Assert.Equal(2000 - Window, Enumerable.Range(0, 16).Sum(_ => Commit().Count));
+    }
+
+    [Fact]
+    public void Clients_share_by_cost_and_not_by_their_writes_in_flight()
+    {
+        _clients.ReportContention();
+        Submit("small", count: 2000);
+        Submit("large", count: 40, bytes: 9 * (int)WriteScheduler.WriteCost);
+        Commit();
+
+        var served = Commit().Concat(Commit()).ToList();
+
+        Assert.InRange(served.Count(static writer => writer == "small") / (double)served.Count(static writer => writer == "large"), 8, 12);
+    }
+
+    [Fact]
+    public void A_quiet_connection_passes_a_flood_of_its_own_client()
+    {
+        Submit("kubernetes", count: 2000, port: 1);
+        Submit("kubernetes", count: 1, port: 2, writer: "leases");
+        Commit();
+        Commit();
+        Submit("kubernetes", count: 2000, port: 1);
+        Submit("kubernetes", count: 1, port: 2, writer: "leases");
+
+        Assert.Equal(Window, Commit().Count);
+        Assert.Contains("leases", Commit().Take(2));
+    }
+
+    [Fact]
+    public void A_flood_yields_to_a_quiet_client_of_another_member()
+    {
+        Submit("flood", count: 2000);
+        Commit();
+        _pending.Complete(requestId: ulong.MaxValue, new ProposalResult.V3Applied(new V3Result.Rejected(V3Error.NoSpace)));
+        _writes.Tick();
+        Submit("flood", count: 2000);
+
+        Assert.Equal(Window, Commit().Count);
+    }
+
+    [Fact]
+    public void Nothing_is_held_longer_than_a_period_and_an_abandoned_write_is_dropped()
+    {
+        _clients.ReportContention();
+        Submit("flood", count: 1000);
+        _submitted[^1].Turn.Dispose();
+        for (var i = 0; i < PeriodTicks; i++)
+        {
+            _clients.ReportContention();
+            _writes.Tick();
+        }
+
+        Assert.Equal(999, Commit().Count);
+    }
+
+    [Fact]
+    public void An_urgent_write_is_never_held()
+    {
+        _clients.ReportContention();
+        Submit("flood", count: 1000);
+        Submit("flood", count: 1, writer: "revocation", isMetered: false);
+
+        Assert.Contains("revocation", Commit());
+    }
+
+    [Fact]
+    public void The_table_is_bounded_and_forgets_idle_clients()
+    {
+        for (var i = 0; i < ClientTable.ClientsMax + 5; i++)
+        {
+            _clients.Identify($"user{i}", certificate: null, remote: null, isMetered: true).Admit("/a/b/c"u8, bytes: 1);
+        }
+
+        var busiest = _clients.ReadUsage()[0];
+        Assert.Equal((ClientTable.ClientsMax, "other clients", 5L), (_clients.Count, busiest.Name, busiest.Requests));
+        Assert.Equal(["/a/b/"], busiest.Prefixes);
+        Enumerable.Range(0, 120 * PeriodTicks).ToList().ForEach(_ => _writes.Tick());
+        Assert.Equal(0, _clients.Count);
+    }
+
+    private void Submit(string user, int count, int port = 1, int bytes = 0, string? writer = null, bool isMetered = true)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var from = _clients.Identify(user, certificate: null, new IPEndPoint(IPAddress.Loopback, port), isMetered);
+            _submitted.Add((writer ?? user, _writes.Submit(new Proposal((ulong)_submitted.Count, new byte[bytes]), from)));
+        }
+    }
+
+    /// <summary>Finishes the writes in the inbox, and returns their writers in order.</summary>
+    private List<string> Commit()
+    {
+        var batch = _inbox.TakeAll(withProposals: true).Proposals.Commands.ConvertAll(proposal => _submitted[(int)proposal.RequestId]);
+        batch.ForEach(static write => write.Turn.Dispose());
+        return batch.ConvertAll(static write => write.Writer);
+    }
+}

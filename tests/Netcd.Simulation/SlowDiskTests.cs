@@ -1,0 +1,110 @@
+using Netcd.Raft;
+using Netcd.Simulation.Running;
+using Netcd.TestKit;
+using Xunit.Abstractions;
+
+namespace Netcd.Simulation;
+
+/// <summary>Slow disks in a healthy cluster, under load and with all invariants checked.</summary>
+[Trait("Takes", "Long")]
+public sealed class SlowDiskTests(ITestOutputHelper output)
+{
+    private static readonly int Clusters = LongRun.Inputs(inFull: 12, inLongRun: 250);
+
+    private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Until = TimeSpan.FromSeconds(7.9);
+    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(300);
+
+    [Fact]
+    public void A_slow_leader_hands_over_once_within_three_seconds() => Run(
+        (_, leader) => leader.DiskSettings.SlowDown(SlowSync), after: TimeSpan.FromSeconds(3), expectedElections: 1);
+
+    [Fact]
+    public void A_leader_whose_disk_stalls_has_a_successor_before_the_election_timeout() => Run(
+        (_, leader) => leader.DiskSettings.SlowDown(TimeSpan.FromSeconds(8)),
+        after: 0.9 * Simulation.ElectionTimeout,
+        expectedElections: 1,
+        takesSnapshots: false); // The sync of a snapshot's mark has no followers to compare with.
+
+    [Fact]
+    public void Nobody_changes_places_if_all_disks_are_slow() => Run(
+        (simulation, _) => simulation.Hosts.ForEach(host => host.DiskSettings.SlowDown(SlowSync / 2)),
+        after: TimeSpan.FromSeconds(3.8),
+        expectedElections: 0);
+
+    [Fact]
+    public void A_slow_leader_stays_if_every_quorum_has_a_slow_disk() => Run(
+        (simulation, leader) => simulation.Hosts.OrderBy(host => host != leader).Take(((simulation.Hosts.Count - 1) / 2) + 1).ToList()
+            .ForEach(host => host.DiskSettings.SlowDown(SlowSync / 2)),
+        after: TimeSpan.FromSeconds(3.8),
+        expectedElections: 0);
+
+    [Fact]
+    public void A_slow_follower_changes_nothing() => Run(
+        (simulation, leader) => simulation.Hosts.Find(host => host != leader)!.DiskSettings.SlowDown(SlowSync),
+        after: TimeSpan.FromSeconds(3.8),
+        expectedElections: 0);
+
+    /// <summary>The worst case for flapping: whoever leads has the slow disk.</summary>
+    [Fact]
+    public void Each_member_hands_over_only_once_if_the_slowness_follows_the_leader()
+    {
+        var until = TimeSpan.FromSeconds(18);
+        foreach (var (seed, simulation) in Simulations(until).Where(run => run.Simulation.Hosts.Count == 3
+            && run.Simulation.FaultsUntil == until).Take(Math.Max(Clusters / 4, 1)))
+        {
+            output.WriteLine($"seed {seed}");
+            var firstTerm = 0UL;
+            simulation.Timeline.At(FaultAt, () => firstTerm = TermOf(simulation));
+            for (var at = FaultAt; at < until; at += TimeSpan.FromMilliseconds(250))
+            {
+                simulation.Timeline.At(at, () =>
+                {
+                    simulation.Hosts.ForEach(static host => host.DiskSettings.Recover());
+                    simulation.FindLeader()?.DiskSettings.SlowDown(SlowSync);
+                });
+            }
+
+            simulation.Timeline.At(until - TimeSpan.FromMilliseconds(1), () =>
+            {
+                Assert.InRange(TermOf(simulation) - firstTerm, 2UL, 3UL);
+                simulation.Hosts.ForEach(static host => host.DiskSettings.Recover());
+            });
+            simulation.Run();
+        }
+    }
+
+    private static ulong TermOf(Simulation simulation) => simulation.Hosts.Max(static host => host.Member!.Progress.Term);
+
+    private static IEnumerable<(ulong Seed, Simulation Simulation)> Simulations(TimeSpan until) => Enumerable.Range(1, int.MaxValue)
+        .Select(seed => new SimulationOptions { Seed = (ulong)seed, Only = [], Until = until })
+        .Select(options => (options.Seed, Simulation: new Simulation(options)))
+        .Where(run => run.Simulation.Hosts.Count >= 3 && run.Simulation.Hosts[0].Options.Dialect == Dialect.Etcd34);
+
+    private void Run(Action<Simulation, Host> fault, TimeSpan after, ulong expectedElections, bool takesSnapshots = true)
+    {
+        foreach (var (seed, simulation) in Simulations(Until).Take(Clusters))
+        {
+            output.WriteLine($"seed {seed}");
+            foreach (var host in simulation.Hosts.Where(_ => !takesSnapshots))
+            {
+                host.Options = host.Options with { SnapshotCount = 1_000_000, LogBytesMax = 1_000_000_000 };
+            }
+
+            simulation.Timeline.At(FaultAt, () =>
+            {
+                var (leader, term) = (simulation.FindLeader()!, TermOf(simulation));
+                fault(simulation, leader);
+                simulation.Timeline.After(after, () => Assert.Equal(
+                    (seed, expectedElections, expectedElections > 0, expectedElections > 0),
+                    (seed, TermOf(simulation) - term, simulation.FindLeader() != leader, leader.Member!.HasSlowDisk)));
+                simulation.Timeline.At(Until - TimeSpan.FromMilliseconds(1), () =>
+                {
+                    Assert.Equal((seed, expectedElections), (seed, TermOf(simulation) - term));
+                    simulation.Hosts.ForEach(static host => host.DiskSettings.Recover());
+                });
+            });
+            simulation.Run();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text;
+using Netcd.Hosting;
+using Netcd.TestKit.Logging;
+using Netcd.TestKit.Time;
+
+namespace Netcd.Tests.Hosting;
+
+public sealed class LimitsFileReloaderTests : IDisposable
+{
+    private readonly string _file = Path.GetTempFileName();
+    private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
+    private readonly RecordingLog _log = new();
+
+    public void Dispose()
+    {
+        File.Delete(_file);
+        _log.Dispose();
+    }
+
+    [Fact]
+    public void A_change_is_applied_and_a_bad_or_missing_file_is_reported_once()
+    {
+        var applied = new List<int>();
+        File.WriteAllText(_file, "user a requests=1\r\n", Encoding.Unicode);
+        using var reloader = new LimitsFileReloader("--client-limits-file", _file, _clock, _log);
+        reloader.Start(limits => applied.Add(limits.RuleCount));
+
+        Change(() => File.WriteAllText(_file, "user a\nuser b requests=many"));
+        Change(() => File.Delete(_file));
+        Change(() => File.WriteAllText(_file, "user a\nuser b requests=2"));
+
+        Assert.Equal([1, 2], applied);
+        Assert.Equal(1, _log.Count($"{_file}: line 2: requests must be a whole number"));
+        Assert.Equal(1, _log.Count("no such file or directory. The previous limits stay in force"));
+    }
+
+    [Fact]
+    public void A_bad_file_prevents_the_start()
+    {
+        File.WriteAllText(_file, "mode strict");
+
+        var failure = Assert.Throws<IOException>(() => new LimitsFileReloader("--client-limits-file", _file, _clock, _log));
+
+        Assert.Equal($"--client-limits-file: {_file}: line 1: write 'mode log' or 'mode enforce'", failure.Message);
+    }
+
+    private void Change(Action change)
+    {
+        change();
+        for (var i = 0; i < 4; i++)
+        {
+            _clock.Advance(LimitsFileReloader.Interval);
+        }
+    }
+}

@@ -269,8 +269,9 @@ def tls() -> None:
 
 def libraries() -> None:
     """Runs an embedded member twice on one directory, and the test cluster."""
-    expect([run(IN_PROCESS, "embedded") for _ in range(2)], ["x", "xx"])
-    expect(run(IN_PROCESS), "blue,green")
+    expect([run(IN_PROCESS, "embedded") for _ in range(2)], ["x,100", "xx,200"])
+    assert b"netcd\0" in (DRIVE / "embedded/member/snap/db").read_bytes()[:8192]  # Only a commit in place signs a meta page.
+    expect(run(IN_PROCESS), "blue,green,100")
 
 
 def linux() -> None:

@@ -13,7 +13,7 @@ public sealed class DbCopyTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task A_copy_is_complete_or_the_restored_member_warns()
+    public async Task A_copy_restores_and_only_that_of_a_running_0_1_0_gives_a_warning()
     {
         var options = new ServerOptions { DataDir = _directory.Child("data") };
         var db = _directory.Child("data/member/snap/db");
@@ -33,9 +33,17 @@ public sealed class DbCopyTests : IDisposable
             await second.KillAsync();
         }
 
-        Assert.Equal(("", true), await RestoreAsync("empty"));
+        var cleared = await File.ReadAllBytesAsync(_directory.Child("running"));
+        for (var at = 0; cleared.AsSpan(at).IndexOf("netcd_current"u8) is >= 0 and var found; at += found + 1)
+        {
+            cleared.AsSpan(at + found + "netcd_current".Length, 16).Clear(); // As 0.1.0 does at its start.
+        }
+
+        await File.WriteAllBytesAsync(_directory.Child("cleared"), cleared);
+        Assert.Equal(("a 1", true), await RestoreAsync("cleared"));
+        Assert.Equal(("", false), await RestoreAsync("empty"));
         Assert.Equal(("a 1", false), await RestoreAsync("stopped"));
-        Assert.Equal(("a 1", true), await RestoreAsync("running"));
+        Assert.Equal(("a 1", false), await RestoreAsync("running"));
         Assert.Equal(("a 1 b 2", false), await RestoreAsync("saved"));
     }
 

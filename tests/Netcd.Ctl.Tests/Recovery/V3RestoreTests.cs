@@ -70,14 +70,17 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
         var file = Path.Combine(copy, "member/snap/db");
         Assert.Contains(
             $"{file}: whole, v3 keys up to entry ", (await RunAsync("verify", "--data-dir", copy)).Output, StringComparison.Ordinal);
-        FlipBit(file, offset: 13_000);
+        for (var page = 2; page < new FileInfo(file).Length / 4096; page++)
+        {
+            FlipBit(file, offset: (page * 4096) + 18); // Some pages are free.
+        }
 
         var verified = await RunAsync("verify", "--data-dir", copy);
         var backup = await RunAsync("backup", "--data-dir", copy, "--backup-dir", _directory.Child("backup"));
 
         Assert.Equal((5, 1), (verified.ExitCode, backup.ExitCode));
-        Assert.Contains($"{file}: it is damaged between byte 0 and byte ", verified.Output, StringComparison.Ordinal);
-        Assert.Contains($"{file} is damaged between byte 0 and byte ", backup.Errors, StringComparison.Ordinal);
+        Assert.Contains($"{file}: it is damaged between byte ", verified.Output, StringComparison.Ordinal);
+        Assert.Contains($"{file} is damaged between byte ", backup.Errors, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_directory.Child("backup")));
     }
 

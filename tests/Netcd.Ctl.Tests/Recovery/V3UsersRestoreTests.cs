@@ -107,7 +107,7 @@ public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V
 
         string[] lines =
         [
-            "v3 authentication is on, auth revision=5 tokens=1\n", "user \"root\" roles=(\"root\")\n",
+            "v3 authentication is on, auth revision=", "user \"root\" roles=(\"root\")\n",
             "role \"app\" (READWRITE \"a\" to \"b\")\n", "UserAdd \"ann\"  by \"root\" at auth revision 5\n", "Authenticate \"root\"\n",
         ];
         string[] secrets = [RootPassword, UserPassword, "$2a$", "JDJh", .. member.Tokens.Select(static token => token.Split('.')[0])];

@@ -51,6 +51,12 @@ public sealed class RestoreFromCopyTests
                 await BackUpAsync(options.DataDir, directory.Child("copy"));
             }
 
+            if (hasSnapshot)
+            {
+                var snapshots = Path.Combine(options.DataDir, "member", "snap");
+                await Poll.UntilAsync("a snapshot is saved", () => Directory.GetFiles(snapshots, "*.snap").Length > 0);
+            }
+
             await server.KillAsync();
         }
 

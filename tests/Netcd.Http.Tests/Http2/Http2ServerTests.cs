@@ -145,8 +145,10 @@ public sealed class Http2ServerTests
             {
                 pipe.Writer.Write(chunk);
                 await pipe.Writer.FlushAsync();
-                var buffer = (await input.ReadAsync()).Buffer;
-                input.AdvanceTo(buffer.Length == bytes.Length ? buffer.End : buffer.Start, buffer.End); // Kestrel consumes whole frames.
+                while (input.TryRead(out var read))
+                {
+                    input.AdvanceTo(read.Buffer.End); // Kestrel consumes all that it gets.
+                }
             }
         }
     }

@@ -45,21 +45,17 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
             return new ReadResult(ReadOnlySequence<byte>.Empty, isCanceled: false, isCompleted: true);
         }
 
-        var read = await inner.ReadAsync(cancellationToken);
-        Scan(read.Buffer);
-        return read;
-    }
-
-    public override bool TryRead(out ReadResult result)
-    {
-        var hasRead = inner.TryRead(out result);
-        if (hasRead)
+        while (true)
         {
-            Scan(result.Buffer);
+            var read = await inner.ReadAsync(cancellationToken);
+            if (TryPassOn(ref read))
+            {
+                return read;
+            }
         }
-
-        return hasRead;
     }
+
+    public override bool TryRead(out ReadResult result) => inner.TryRead(out result) && TryPassOn(ref result);
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
 
@@ -83,13 +79,33 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
 
-    /// <summary>Visits each frame header once. Kestrel consumes only whole frames, so a header is never split by a consumed part.</summary>
+    /// <summary>Holds back an incomplete frame header, which Kestrel would consume unseen. Returns false if nothing else is there.</summary>
+    private bool TryPassOn(ref ReadResult read)
+    {
+        var buffer = read.Buffer;
+        Scan(buffer);
+        if (_nextFrame >= buffer.Length || read.IsCompleted || pings is { IsViolated: true })
+        {
+            return true;
+        }
+
+        if (_nextFrame == 0 && !read.IsCanceled)
+        {
+            inner.AdvanceTo(buffer.Start, buffer.End);
+            return false;
+        }
+
+        read = new ReadResult(buffer.Slice(0, _nextFrame), read.IsCanceled, isCompleted: false);
+        return true;
+    }
+
+    /// <summary>Visits each frame header once.</summary>
     private void Scan(in ReadOnlySequence<byte> buffer)
     {
         _buffer = buffer;
         Span<byte> header = stackalloc byte[FrameHeaderBytes];
         var (rest, skipped) = (buffer, 0L);
-        while (pings is not { IsViolated: true } && buffer.Length - _nextFrame >= FrameHeaderBytes)
+        while (pings is not { IsViolated: true } && _nextFrame >= 0 && buffer.Length - _nextFrame >= FrameHeaderBytes)
         {
             (rest, skipped) = (rest.Slice(_nextFrame - skipped), _nextFrame);
             rest.Slice(0, FrameHeaderBytes).CopyTo(header);

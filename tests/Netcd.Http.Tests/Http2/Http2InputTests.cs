@@ -1,0 +1,37 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Netcd.Http.Http2;
+
+namespace Netcd.Http.Tests.Http2;
+
+public sealed class Http2InputTests
+{
+    private static readonly byte[] Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray();
+    private static readonly byte[] Headers = [0, 0, 2, 1, 4, 0, 0, 0, 1, 0x82, 0x84];
+    private static readonly byte[] StrayReset = [0, 0, 4, 3, 0, 0, 0, 0, 3, 0, 0, 0, 8];
+    private static readonly byte[] EmptyData = [0, 0, 0, 0, 1, 0, 0, 0, 1];
+
+    [Fact]
+    public async Task Frames_may_arrive_in_pieces_of_any_size()
+    {
+        byte[] sent = [.. Preface, .. Headers, .. StrayReset, .. EmptyData];
+        byte[] expected = [.. Preface, .. Headers, .. StrayReset[..3], 0xff, .. StrayReset[4..], .. EmptyData];
+        for (var size = 1; size <= sent.Length; size++)
+        {
+            var (pipe, received) = (new Pipe(), new List<byte>());
+            var input = new Http2Input(pipe.Reader, pings: null, static _ => { });
+            foreach (var piece in sent.Chunk(size))
+            {
+                await pipe.Writer.WriteAsync(piece);
+                while (input.TryRead(out var read)) // Like Kestrel, it consumes all that it gets.
+                {
+                    received.AddRange(read.Buffer.ToArray());
+                    input.AdvanceTo(read.Buffer.End);
+                }
+            }
+
+            Assert.Equal(expected, received);
+            Assert.Equal(1, input.LastStreamId);
+        }
+    }
+}

@@ -19,7 +19,7 @@ public readonly record struct MemoryBudget(long LimitBytes)
     public long StoreBytesMax => Math.Max((LimitBytes - BaseBytes) / 5 * 4, 4 * MiB);
 
     /// <summary>The memory for the newest v3 values.</summary>
-    public long ValueCacheBytes { get; init; } = Math.Min(LimitBytes / 16, 64 * MiB);
+    public long ValueCacheBytes { get; init; } = Math.Min(LimitBytes / 16, 128 * MiB);
 
     /// <summary>Puts wait while more than this is not in <c>db</c>.</summary>
     public long UnsavedBytesMax => Math.Min(LimitBytes / 16, 64 * MiB);

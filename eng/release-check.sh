@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak etcd-e2e wine)
+all=(packages random soak chaos replace upgrade client-runtimes kubernetes kubernetes-soak backup etcd-e2e wine)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for check; do
     [[ " ${all[*]} " == *" $check "* ]] || { echo "release-check: unknown check '$check'; there are: ${all[*]}" >&2; exit 2; }
@@ -37,6 +37,11 @@ run_check() {
     chaos) eng/chaos.sh --seed 3 --etcds 2 --seconds 300 ;;
     upgrade) eng/upgrade-check.sh b245ae1 && eng/upgrade-check.sh c0695c13 ;;
     client-runtimes) eng/client-runtimes.sh "$NETCD_PROGRAM" ;;
+    backup)
+        [ -x artifacts/seaweedfs/bin/weed ] ||
+            micromamba create --yes --quiet --prefix "$PWD/artifacts/seaweedfs" --override-channels --channel conda-forge seaweedfs
+        unshare --net sh -c 'ip link set lo up && eng/backup-check.py' && KUBERNETES_SCRIPT=backup.py eng/kubernetes.sh
+        ;;
     kubernetes-soak) eng/kubernetes.sh soak ;;
     *) "eng/$1.sh" ;;
     esac

@@ -121,6 +121,20 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} has {{ $value | humanize }} leases.'
       description: 'Usually a client grants a lease for each write. Make it reuse or revoke them.'
+  - alert: NetcdBackupBehind
+    expr: netcd_backup_lag_seconds > 60
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The backup lacks the writes of the last {{ $value | humanizeDuration }}.'
+      description: 'Check what --backup-url names. The log of {{ $labels.instance }} has the cause.'
+  - alert: NetcdBackupWithoutWriter
+    expr: max by (job) (netcd_backup_is_writer) == 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'No member of {{ $labels.job }} writes the backup.'
+      description: 'Give every netcd the same --backup-url.'
   - alert: NetcdCertificateExpiresSoon
     expr: (netcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400) >= 7 * 86400
     for: 15m

@@ -2,6 +2,7 @@ using System.Collections;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
 using Netcd.Ctl.Tools.Recovery;
@@ -26,7 +27,7 @@ internal static class Program
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command, V2HealthCommand.EndpointGroup,
+        DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
     ];
 
     private static async Task<int> Main(string[] args)

@@ -17,6 +17,7 @@ public sealed partial class ServerLevelTests
         ["Entries", "Leadership", "State"],
         ["Proposals"],
         ["Membership", "Snapshots", "V2", "V3"],
+        ["Backup"],
         ["Driver", "Startup"],
         [Metrics],
     ];

@@ -2,10 +2,10 @@ using Netcd.Configuration;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
+using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
-using Netcd.Server.V2;
 using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
@@ -49,7 +49,7 @@ internal sealed record DirectorySurvey(WalMetadata Identity, BackendSurvey? Back
     {
         try
         {
-            return V2LogReplay.Run(log, nowNs: 0);
+            return LogReplay.RunV2(log, nowNs: 0);
         }
         catch (Exception failure) when (failure is V2StoreFormatException or MemberStartException or EntryNotApplicableException)
         {

@@ -195,6 +195,7 @@ internal static class EtcdFlags
         new("Security", [
             .. TlsFlags.Client.All, .. TlsFlags.Peer.All, TlsFlags.PeerSkipsAddressCheck, TlsFlags.CipherSuites, TlsFlags.MinVersion,
             TlsFlags.MaxVersion, TlsFlags.AutoTlsYears]),
+        new("Backup", BackupFlags.All),
         new("Disaster recovery", [ForceNewCluster, ForceDespiteQuorum, Rejoin, RejoinLoginFile]),
         new("Logging", [
             Debug, Logger, LogFlags.Format, LogOutputs, LogOutput, LogLevel, LogPackageLevels, LogFlags.Rotates, LogFlags.RotationConfig,

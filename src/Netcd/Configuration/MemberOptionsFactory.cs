@@ -64,6 +64,7 @@ internal static class MemberOptionsFactory
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         CollectsWhenIdle = true,
+        Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         Seed = (ulong)Random.Shared.NextInt64(),
     };

@@ -1,3 +1,4 @@
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Server.Driver;
 using Netcd.Server.Membership;
@@ -63,7 +64,12 @@ internal sealed class DriverComponents
             shared.SlowDisk,
             shared.Writes,
             shared.Delays,
-            shared.Clock);
+            shared.Clock)
+        {
+            Tail = options.Archive is null
+                ? null
+                : new AppliedTail(state, v3.Applier.DefaultRulesAt, start.State.Snapshot, options.Memory.UnsavedBytesMax),
+        };
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
             directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime.Completion, options.Threads, options.Memory, logger),
             shared.SlowDisk);

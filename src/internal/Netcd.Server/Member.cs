@@ -4,6 +4,8 @@ using Netcd.Disk.Files;
 using Netcd.Raft;
 using Netcd.Raft.Roles;
 using Netcd.Server.Admission;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Server.Driver;
 using Netcd.Server.Leadership;
@@ -37,8 +39,9 @@ public sealed class Member : IAsyncDisposable
     private readonly Lazy<PasswordAuthenticator> _passwords;
     private readonly Func<string> _describeShortage;
     private readonly Lazy<Task> _handover;
+    private readonly Archiver? _archiver;
 
-    private Member(SharedComponents parts, StartupState start, Func<string> describeShortage)
+    private Member(SharedComponents parts, StartupState start, Func<string> describeShortage, ArchiveStore? archive, IFileSystem files)
     {
         (_parts, _describeShortage) = (parts, describeShortage);
         parts.State.V2Store.SetHistorySize(parts.Options.WatchHistory);
@@ -67,6 +70,7 @@ public sealed class Member : IAsyncDisposable
         var driver = new DriverComponents(parts, start, changes, Learners, V3);
         (_driver, _snapshots) = (driver.Driver, driver.Snapshots);
         _loop = new DriverLoop(_driver, parts.Inbox, _snapshots, OnStopped, OnFailed);
+        _archiver = archive is null ? null : ArchiveComponents.Create(parts, archive, _driver.Tail!, files); // The options made a tail.
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start();
@@ -171,6 +175,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Whether this member is still a learner.</summary>
     public bool IsLearner => _parts.Membership.Self is { IsLearner: true };
 
+    /// <summary>How far the continuous backup is; null without one.</summary>
+    public ArchiveStatus? ArchiveStatus => _archiver?.Status;
+
     /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
 
@@ -192,6 +199,7 @@ public sealed class Member : IAsyncDisposable
         var logger = loggers.CreateLogger("etcdserver");
         var instruments = options.Meter is { } meter ? new MemberInstruments(meter, options.DataDirectory) : null;
         var directoryOptions = options.ForDirectory(instruments?.Disk);
+        var archive = options.Archive is { } wanted ? ArchiveStore.Open(wanted) : null;
         var directory = DataDirectory.Open(files, directoryOptions, loggers.CreateLogger("wal"));
         IPeerTransport? peers = null;
         try
@@ -212,7 +220,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             var parts = new SharedComponents(options, directory, start, time, Connect, instruments?.Peers, inquiry, logger);
-            var member = new Member(parts, start, DescribeShortage);
+            var member = new Member(parts, start, DescribeShortage, archive, files);
             if (options.CorruptionChecks.ChecksAtStart && isRestart && directory is { KeepsV3Data: true, IsFromEtcd: false })
             {
                 await InitialCorruptionCheck.RunAsync(
@@ -232,6 +240,7 @@ public sealed class Member : IAsyncDisposable
             }
 
             directory.Dispose();
+            archive?.Dispose();
             if (failure is OutOfMemoryException)
             {
                 throw new MemberStartException(DescribeShortage());
@@ -304,6 +313,7 @@ public sealed class Member : IAsyncDisposable
         _parts.Inbox.Stop();
         await ((Task)Completion).ConfigureAwait(
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await (_archiver?.WaitForStopAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Stops as a crash would, for tests: transfers no leadership, and leaves the log unclosed.</summary>
@@ -373,6 +383,7 @@ public sealed class Member : IAsyncDisposable
         ObserveException(Published);
         ObserveException(WarnIfV3IsOpenAsync());
         ObserveException(monitor.RunAsync());
+        _archiver?.Start();
     }
 
     private async Task WarnIfV3IsOpenAsync()

@@ -161,7 +161,7 @@ public sealed class CommandLineTests
     [InlineData("ETCD_INITIAL_CLUSTER_STATE=abc",
         "invalid value \"abc\" for ETCD_INITIAL_CLUSTER_STATE: invalid value (give new or existing)")]
     [InlineData("ETCD_DEBUG=maybe", "invalid value \"maybe\" for ETCD_DEBUG: parse error (give true or false)")]
-    [InlineData("ETCD_DIALECT=2", "invalid value \"2\" for ETCD_DIALECT: invalid value (give 3.5, 3.4 or 2.3)")]
+    [InlineData("ETCD_DIALECT=2", "invalid value \"2\" for ETCD_DIALECT: invalid value (give 3.7, 3.6, 3.5, 3.4 or 2.3)")]
     [InlineData(
         "ETCD_PEER_KEY_FILE=k.pem",
         "KeyFile and CertFile must both be present[key: k.pem, cert: ] (give both --peer-cert-file and ETCD_PEER_KEY_FILE)")]

@@ -100,6 +100,7 @@ internal static class DoctorCommand
                 "Fine during an upgrade; finish it, since the cluster is limited to the features of its oldest member."));
         }
 
+        findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
         findings.AddRange(await V3Diagnosis.CheckAsync(
             options,

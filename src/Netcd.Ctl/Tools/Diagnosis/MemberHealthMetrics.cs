@@ -53,6 +53,15 @@ internal sealed record MemberHealthMetrics
 
     public bool? IsLeader { get; private init; }
 
+    /// <summary>The age of the oldest write that the continuous backup lacks. Only the member that writes it has this.</summary>
+    public double? BackupLagSeconds { get; private init; }
+
+    /// <summary>The age of the last write in the continuous backup.</summary>
+    public double? BackupAgeSeconds { get; private init; }
+
+    /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
+    public bool? IsBackupWriter { get; private init; }
+
     /// <summary>Returns the few values that gRPC tells.</summary>
     public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
     {
@@ -100,6 +109,9 @@ internal sealed record MemberHealthMetrics
             V3Reads = Counter("range_total"),
             V3Watchers = Number("etcd_debugging_mvcc_watcher_total"),
             IsLeader = Flag("etcd_server_is_leader"),
+            BackupLagSeconds = Number("netcd_backup_lag_seconds"),
+            BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
+            IsBackupWriter = Flag("netcd_backup_is_writer"),
         };
     }
 }

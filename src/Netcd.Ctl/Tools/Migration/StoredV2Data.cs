@@ -4,7 +4,7 @@ using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
-using Netcd.Server.V2;
+using Netcd.Server.Backup;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
 
@@ -21,7 +21,7 @@ internal sealed class StoredV2Data(V2Store store)
         {
             var content = SourceDirectory.ReaderOf(call.Console, directory).Read().Content;
             return members.Contains($"{content.Metadata.Member}")
-                ? new StoredV2Data(V2LogReplay.Run(content, nowNs: 0))
+                ? new StoredV2Data(LogReplay.RunV2(content, nowNs: 0))
                 : throw new CommandException(
                     ExitCode.BadArguments,
                     $"Error:  --data-dir {directory.Path} belongs to member {content.Metadata.Member}, which is not in the v2 cluster. "

@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Recovery;
 

@@ -7,6 +7,7 @@ using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Raft;
 using Netcd.Raft.Log;
+using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 
@@ -58,7 +59,11 @@ internal static class DirectoryBackup
         {
             var v3 = dialect == Dialect.Etcd23 ? V3Data.None : found;
             var copy = new DataCopy(content, initialMembers: [], dialect, v3, v2Bump: 0);
-            copy.WriteTo([(to, new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId())))], console);
+            using (var progress = new ProgressLine(console, copy.EntryCount))
+            {
+                copy.WriteTo([(to, new WalMetadata(new MemberId(DataCopy.NewId()), new ClusterId(DataCopy.NewId())))], progress.Show);
+            }
+
             if (v3.IsEmpty && !found.IsEmpty)
             {
                 console.Errors.WriteLine(LogLine($"ignoring v3 keys in {DisplayPath(source.Backend)}"));

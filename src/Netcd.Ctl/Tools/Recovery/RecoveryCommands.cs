@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Archive;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
@@ -46,8 +47,11 @@ internal static class RecoveryCommands
                 DataDirectory,
                 WalDirectory,
                 Snapshot,
+                .. ArchiveFlags.Source,
+                .. ArchiveFlags.Moment,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "output-dir", "where to create a directory for each member, by its name"),
+                new(FlagKind.Text, "output-file", "with --backup-url: create this snapshot file, and no directories"),
                 WithoutV3,
                 new(FlagKind.Unsigned, "bump-revision", "raise the revision and the v2 index by this much, so that they never go back"),
                 new(FlagKind.Switch, "mark-compacted", "make every watcher list again; required with --bump-revision"),

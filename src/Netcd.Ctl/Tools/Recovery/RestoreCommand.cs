@@ -1,7 +1,10 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Server.Backup;
+using Netcd.Store.V2;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
@@ -14,9 +17,15 @@ internal static class RestoreCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         var saved = SourceDirectory.Optional(call, "snapshot");
-        var source = saved is null ? SourceDirectory.Of(call) : null;
+        var isFromArchive = IsFromArchive(call);
+        if (SourceDirectory.Optional(call, "output-file") is { } file)
+        {
+            return await ArchiveRestore.ToFileAsync(call, file);
+        }
+
+        var source = saved is null && !isFromArchive ? SourceDirectory.Of(call) : null;
         var dialect = SourceDirectory.DialectOf(call);
-        var members = RestoredMember.Parse(call.Flags.Text("initial-cluster"));
+        var members = InitialClusterFlag.Parse(call.Flags.Text("initial-cluster"));
         var output = SourceDirectory.Optional(call, "output-dir")
             ?? throw new CommandException(
                 ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
@@ -31,18 +40,31 @@ internal static class RestoreCommand
             RequireEmpty(target);
         }
 
-        var bump = BumpOf(call, dialect);
+        var bump = isFromArchive ? 0 : BumpOf(call, dialect);
         var cluster = new ClusterId(DataCopy.NewId());
-        V3Contents? contents;
+        V3Contents? contents = null;
         try
         {
             using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
             snapshot?.RequireValidHash();
-            contents = source is null
-                ? Write(
-                    SavedSnapshot.LogFor(members.Count),
-                    new V3Data(snapshot?.BucketsToRestore() ?? [], Entries: []) { StorageVersion = snapshot?.StorageVersion })
-                : await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), call.Flags.Switch("without-v3"), Write);
+            var (emptyLog, withoutV3) = (SavedSnapshot.LogFor(members.Count), call.Flags.Switch("without-v3"));
+            if (source is not null)
+            {
+                await V3Data.UseAsync(SourceDirectory.ReaderOf(call.Console, source), withoutV3, (log, v3) => Write(log, v3, v2: null));
+            }
+            else if (snapshot is not null)
+            {
+                var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
+                contents = Write(emptyLog, v3, v2: null);
+            }
+            else
+            {
+                await ArchiveRestore.RunAsync(call, output, (replay, needed) =>
+                {
+                    bump = needed;
+                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store);
+                });
+            }
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
@@ -77,19 +99,44 @@ internal static class RestoreCommand
 
         return ExitCode.Success;
 
-        V3Contents? Write(RecoveredState content, V3Data v3)
+        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2)
         {
             if (!v3.IsEmpty && dialect == Dialect.Etcd23)
             {
                 throw Error("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
             }
 
-            v3 = bump == 0 ? v3 : v3.Bump(bump) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
-            var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
-            new DataCopy(content, members, dialect, v3, v2Bump: bump)
-                .WriteTo([.. targets.Zip(members.Select(founder => new WalMetadata(founder.Id, cluster)))], call.Console);
-            return counted;
+            LogReplay? replay = null;
+            try
+            {
+                v3 = bump == 0 || dialect == Dialect.Etcd23 ? v3
+                    : v3.Bump(bump, output, out replay) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
+                var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
+                var copy = v2 is null
+                    ? new DataCopy(content, members, dialect, v3, v2Bump: bump)
+                    : new DataCopy(v2, content, members, dialect, v3, v2Bump: bump);
+                using var progress = new ProgressLine(call.Console, copy.EntryCount);
+                copy.WriteTo([.. targets.Zip(members.Select(founder => new WalMetadata(founder.Id, cluster)))], progress.Show);
+                return counted;
+            }
+            finally
+            {
+                replay?.Dispose();
+            }
         }
+    }
+
+    /// <summary>Refuses flags that would have no effect: the user would get another state than the one asked for.</summary>
+    private static bool IsFromArchive(Invocation call)
+    {
+        var isFromArchive = SourceDirectory.Optional(call, "backup-url") is not null;
+        string[] others = !isFromArchive ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.Moment).Select(flag => flag.Name), "output-file"]
+            : call.Flags.IsGiven("output-file")
+                ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "without-v3", "dialect"]
+            : ["data-dir", "wal-dir", "snapshot"];
+        return others.FirstOrDefault(call.Flags.IsGiven) is not { } other ? isFromArchive
+            : throw Error(!isFromArchive ? $"--{other} needs a value for --backup-url"
+                : $"--{other} cannot be combined with {(call.Flags.IsGiven("output-file") ? "--output-file" : "--backup-url")}");
     }
 
     private static ulong BumpOf(Invocation call, Dialect dialect) => call.Flags.Unsigned("bump-revision") switch
@@ -119,7 +166,7 @@ internal static class RestoreCommand
     private static SavedSnapshot OpenSnapshot(Invocation call, string saved) =>
         SourceDirectory.Optional(call, "data-dir") is not null || call.Flags.Switch("without-v3")
             ? throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3")
-            : SavedSnapshot.Open(saved, call.Console);
+            : SavedSnapshot.Open(saved, SourceDirectory.FilesFor(call.Console));
 
     private static CommandException Error(string reason) =>
         new(ExitCode.BadArguments, $"Error:  {reason}. Nothing was changed.");

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Netcd.Ctl.CommandLine;
 using Netcd.GoText;
+using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 
 namespace Netcd.Ctl.Tools.Recovery;

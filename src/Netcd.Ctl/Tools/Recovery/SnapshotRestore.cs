@@ -4,6 +4,7 @@ using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.GoText;
 using Netcd.Raft;
+using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -23,19 +24,20 @@ internal static class SnapshotRestore
         var members = await RestoredCluster.ParseAsync(options);
         var identity = new WalMetadata(
             members.Single(member => member.Name == options.Name).Id, IdentityHash.OfCluster(members.Select(member => member.Id)));
+        LogReplay? replay = null;
         try
         {
             var target = TargetOf(options);
             using var snapshot = Path.Exists(options.File)
-                ? SavedSnapshot.Open(options.File, console)
+                ? SavedSnapshot.Open(options.File, SourceDirectory.FilesFor(console))
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
             var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-            v3 = options.BumpRevision == 0 ? v3 : v3.Bump(options.BumpRevision)
+            v3 = options.BumpRevision == 0 ? v3 : v3.Bump(options.BumpRevision, target.Path, out replay)
                 ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
             var contents = V3Contents.Read(v3.Buckets);
             var log = SavedSnapshot.LogFor(members.Count);
-            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0).WriteTo([(target, identity)], console);
+            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0).WriteTo([(target, identity)], static _ => { });
             console.Errors.WriteLine(
                 $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
                 + $"{contents}. A snapshot has no v2 keys.");
@@ -43,6 +45,10 @@ internal static class SnapshotRestore
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
             throw V3Exit.Fail(problem.Message);
+        }
+        finally
+        {
+            replay?.Dispose();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Mvcc.Persistence;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Recovery;
 

@@ -4,13 +4,14 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Raft;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
 /// <summary>The data directory that a command reads, from <c>--data-dir</c> and <c>--wal-dir</c>.</summary>
 internal static class SourceDirectory
 {
-    public static PhysicalFileSystem Files { get; } = new() { IsAlwaysPrivate = true }; // A backup travels without its directory.
+    public static PhysicalFileSystem Files { get; } = DataCopy.Files;
 
     /// <exception cref="CommandException">The directory does not exist, or this user may not read it.</exception>
     public static DataDirectoryOptions Of(Invocation call)

@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.Json;
 using Netcd.Ctl.Output;
 using Netcd.Disk.Backend;
-using Netcd.Mvcc;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Persistence;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
@@ -15,7 +15,7 @@ internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnly
     /// <exception cref="MvccFormatException">A pair is malformed.</exception>
     public static V3Contents Read(IReadOnlyList<BucketSource> buckets)
     {
-        var store = Load(buckets, MvccLoader.Buckets.Where(name => name != MvccBuckets.Keys));
+        var store = StoredBuckets.Load(buckets, MvccLoader.Buckets.Where(name => name != MvccBuckets.Keys));
         var (revision, keys) = (store.CurrentRevision, new HashSet<string>(StringComparer.Ordinal));
         StoredChange.ReadAll(buckets, change =>
         {
@@ -32,21 +32,6 @@ internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnly
         return new V3Contents(
             revision, keys.Count, store.Leases.Count,
             [.. store.Alarms.List(AlarmKind.None).Select(alarm => alarm.Name).Distinct()], store.Auth);
-    }
-
-    public static V3AuthState ReadAuth(IReadOnlyList<BucketSource> buckets) =>
-        Load(buckets, [MvccBuckets.Auth, MvccBuckets.Users, MvccBuckets.Roles]).Auth;
-
-    /// <summary>Loads some of the buckets into a store, as a starting member does.</summary>
-    public static MvccStore Load(IReadOnlyList<BucketSource> buckets, IEnumerable<string> names)
-    {
-        var loader = new MvccLoader();
-        foreach (var bucket in names.SelectMany(name => buckets.Where(bucket => bucket.Name == name)))
-        {
-            bucket.Read((key, value) => loader.Add(bucket.Name, key, value));
-        }
-
-        return loader.Finish();
     }
 
     public override string ToString() =>

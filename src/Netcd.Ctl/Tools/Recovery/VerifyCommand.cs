@@ -4,6 +4,7 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Reading;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
+using Netcd.Server.Backup;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
 using Netcd.Wire;
@@ -56,11 +57,11 @@ internal static class VerifyCommand
 
         try
         {
-            using var snapshot = SavedSnapshot.Open(path, call.Console);
+            using var snapshot = SavedSnapshot.Open(path, SourceDirectory.FilesFor(call.Console));
             snapshot.RequireValidHash();
             StorageVersion.RequireKnown(SourceDirectory.Files, path);
             var buckets = snapshot.BucketsToRestore();
-            V3Contents.Load(buckets, MvccLoader.Buckets);
+            StoredBuckets.Load(buckets, MvccLoader.Buckets);
             var contents = V3Contents.Read(buckets);
             ResultPrinter.Print(call, $"{path} is whole: {contents}. A snapshot has no v2 keys.", json =>
             {

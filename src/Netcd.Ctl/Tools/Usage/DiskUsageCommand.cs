@@ -8,6 +8,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Usage;
 
@@ -55,7 +56,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
         var counter = new UsageCounter(_prefix, _depth);
         try
         {
-            using var snapshot = SavedSnapshot.Open(path, call.Console);
+            using var snapshot = SavedSnapshot.Open(path, SourceDirectory.FilesFor(call.Console));
             if (snapshot.HasHash)
             {
                 snapshot.RequireValidHash();

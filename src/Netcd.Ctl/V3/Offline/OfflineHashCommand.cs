@@ -3,6 +3,7 @@ using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V3.Printing;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.V3.Offline;
 
@@ -25,7 +26,7 @@ internal static class OfflineHashCommand
         }
 
         var (printer, asked) = (new V3Output(call), call.Flags.Number("rev"));
-        var hash = DatabaseFile.Read(path, database => V3Contents.Load(database.Buckets, MvccLoader.Buckets).Hash(asked, out var error)
+        var hash = DatabaseFile.Read(path, database => StoredBuckets.Load(database.Buckets, MvccLoader.Buckets).Hash(asked, out var error)
             ?? throw V3Exit.Fail(
                 $"mvcc: required revision {(error == V3Error.Compacted ? "has been compacted" : "is a future revision")}"));
         var revision = asked == 0 ? hash.Revision : asked;

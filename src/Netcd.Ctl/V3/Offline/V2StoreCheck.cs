@@ -1,6 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Recovery;
-using Netcd.Server.V2;
+using Netcd.Server.Backup;
 using Netcd.Store.V2;
 
 namespace Netcd.Ctl.V3.Offline;
@@ -33,7 +33,7 @@ internal static class V2StoreCheck
         try
         {
             var content = SourceDirectory.ReaderOf(call.Console, SourceDirectory.Of(call)).Read().Content;
-            var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+            var store = LogReplay.RunV2(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
             if (ContentPaths.Any(path => store.Peek(KeyPath.Parse(path))?.Children.Any() == true))
             {
                 throw V3Exit.Error(V3Exit.Failure, "detected custom content in v2store");

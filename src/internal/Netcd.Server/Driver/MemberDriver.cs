@@ -2,6 +2,7 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Membership;
 using Netcd.Raft.Messages;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Counters;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
@@ -47,6 +48,9 @@ internal sealed class MemberDriver(
         log.StartFrom(saved);
         DrainReady();
     }
+
+    /// <summary>Gets every applied entry, if the member has an archive.</summary>
+    public AppliedTail? Tail { get; init; }
 
     /// <summary>The Raft node. Driver thread only.</summary>
     public RaftNode Node => node;
@@ -282,6 +286,7 @@ internal sealed class MemberDriver(
         {
             installer.Restore();
             snapshots.OnInstalled(ready.Snapshot.Id);
+            Tail?.StartAfter(ready.Snapshot.Id);
         }
 
         Apply(ready.Committed); // Only entries that are already on this disk.
@@ -310,6 +315,7 @@ internal sealed class MemberDriver(
                 ApplyConfChange(entry, nowNs);
             }
 
+            Tail?.Add(entry, nowNs);
             var endedAt = time.GetTimestamp();
             delays.RecordApply(time.GetElapsedTime(startedAt, endedAt));
             startedAt = endedAt;

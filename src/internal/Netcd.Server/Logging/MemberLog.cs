@@ -411,6 +411,34 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 3603, Level = LogLevel.Information, Message = "a downgrade of the cluster to {Target} is enabled")]
     public static partial void DowngradeEnabled(ILogger logger, string target);
 
+    [LoggerMessage(EventId = 3950, Level = LogLevel.Information,
+        Message = "this member now writes the backup of history {History}, after index {Index}")]
+    public static partial void ArchiveContinued(ILogger logger, string history, ulong index);
+
+    [LoggerMessage(EventId = 3951, Level = LogLevel.Information,
+        Message = "saved a base of history {History} at index {Index} in the backup")]
+    public static partial void ArchiveBaseSaved(ILogger logger, string history, ulong index);
+
+    [LoggerMessage(EventId = 3952, Level = LogLevel.Error,
+        Message = "the backup falls behind, and is tried again: {Reason} Check what --backup-url names; the cluster is not affected")]
+    public static partial void ArchiveFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3953, Level = LogLevel.Warning,
+        Message = "the backup lacks the moments between {From} and {To}: this member no longer has those writes. "
+            + "It goes on from a new base")]
+    public static partial void ArchiveGap(ILogger logger, string from, string to);
+
+    [LoggerMessage(EventId = 3954, Level = LogLevel.Warning,
+        Message = "a backup with this cluster's ID is left as it is, and not continued: {Reason}")]
+    public static partial void ArchiveNotContinued(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3955, Level = LogLevel.Information, Message = "the backup works again")]
+    public static partial void ArchiveRecovered(ILogger logger);
+
+    [LoggerMessage(EventId = 3956, Level = LogLevel.Warning,
+        Message = "the server of --backup-url ignores If-None-Match, so two writers could overwrite each other's objects. Upgrade it")]
+    public static partial void ArchiveOverwrites(ILogger logger);
+
     [LoggerMessage(EventId = 3604, Level = LogLevel.Information, Message = "the cluster has been downgraded to {Target}")]
     public static partial void Downgraded(ILogger logger, string target);
 

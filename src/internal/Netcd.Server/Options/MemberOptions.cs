@@ -121,6 +121,9 @@ public sealed record MemberOptions
     /// <summary>The quota of v3 data (<c>--quota-backend-bytes</c>): 0 for 2 GiB, negative for none.</summary>
     public long QuotaBytes { get; init; }
 
+    /// <summary>Where the cluster keeps its continuous backup; null for none.</summary>
+    public ArchiveOptions? Archive { get; init; }
+
     /// <summary>The memory that the member may use. Default: the heap limit of the process.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.OfThisProcess;
 

@@ -101,6 +101,10 @@ internal sealed class V3Applier(
         return new ProposalResult.V3Applied(result);
     }
 
+    /// <summary>Returns the rules that this member would add to an entry that names none.</summary>
+    public ApplyRules DefaultRulesAt(ulong index) => (etcdReleases.ReleaseAt(index) is { } release ? RulesOf(release) : ApplyRules.None)
+        | (etcdReleases.HonorsEmptyKeysAt(index) ? ApplyRules.HonorsEmptyKeys : ApplyRules.None);
+
     /// <inheritdoc cref="MvccStore.ContinueCompaction"/>
     public bool FreeCompacted()
     {
@@ -140,12 +144,14 @@ internal sealed class V3Applier(
                     + "members, you can instead start this one with --rejoin after the leader's next snapshot");
         }
 
-        // A single member always had the waiting client, so it has checked the ranges. At 3.7 every member does.
-        return membership.IsAlone || membership.Current.Features.ChecksTxnRanges
-            ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors
-            : EtcdApplyRules.Of(release);
+        return RulesOf(release);
     }
 
+    /// <remarks>A single member always had the waiting client, so it has checked the ranges. At 3.7 every member does.</remarks>
+    private ApplyRules RulesOf(Version release) => membership.IsAlone || membership.Current.Features.ChecksTxnRanges
+        ? EtcdApplyRules.Of(release) & ~ApplyRules.SkipsRangeErrors
+        : EtcdApplyRules.Of(release);
+
     /// <summary>As in etcd, 1.5 election timeouts, so that a lease survives a leader change.</summary>
-    private static long LeaseTtlSecondsMin(TimeSpan electionTimeout) => (long)Math.Ceiling(1.5 * electionTimeout.TotalSeconds);
+    public static long LeaseTtlSecondsMin(TimeSpan electionTimeout) => (long)Math.Ceiling(1.5 * electionTimeout.TotalSeconds);
 }

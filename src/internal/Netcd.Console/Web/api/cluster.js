@@ -122,6 +122,8 @@ function figuresOf(text) {
     usedBytes: used,
     freeBytes: value('netcd_data_free_in_bytes') ?? (quota === null ? null : quota - used),
     isDiskFull: value('netcd_server_refuses_writes') === 1,
+    backupLagSeconds: value('netcd_backup_lag_seconds'),
+    backupAgeSeconds: value('netcd_backup_last_write_age_seconds'),
     syncMs: syncs ? (value('etcd_disk_wal_fsync_duration_seconds_sum') / syncs) * 1000 : null,
   };
 }

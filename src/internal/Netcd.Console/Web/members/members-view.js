@@ -12,6 +12,7 @@ const refreshMs = 5000;
 
 /** What is beyond these is told of in red. */
 const [clockMaxMs, lagMax, syncMaxMs] = [1000, 1000, 50];
+const backupLagMaxSeconds = 10;
 
 const columns = ['member', 'state', 'lag', 'version', 'clock', 'disk', 'sync', 'addresses', 'changes'];
 
@@ -50,11 +51,20 @@ export function membersView(page) {
       h('strong', { class: 'large' }, canWrite ? number(cluster.mayLose) : '!'),
       h('div', null,
         h('p', { class: 'large-text' }, canWrite ? t('mayLose', { n: cluster.mayLose }) : t('noQuorumLarge')),
-        h('p', null, t('quorumExplained', { reachable: cluster.reachable, n: cluster.voters, quorum: cluster.quorum }))));
+        h('p', null, t('quorumExplained', { reachable: cluster.reachable, n: cluster.voters, quorum: cluster.quorum })),
+        backupLine()));
     const rows = [...cluster.members].sort((one, other) => one.name.localeCompare(other.name));
     refill(table, h('table', { role: 'table' }, // On a phone the rows are no table to the browser; they stay one to readers.
       h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map((name) => h('th', { scope: 'col', role: 'columnheader' }, t(`column_${name}`))))),
       h('tbody', { role: 'rowgroup' }, rows.map((member) => rowOf(member, cluster)))));
+  }
+
+  function backupLine() {
+    const writer = page.cluster.members.map(({ id }) => details.get(id)).find((detail) => Number.isFinite(detail?.backupLagSeconds));
+    const { backupLagSeconds: lag, backupAgeSeconds: age } = writer ?? {};
+    const isBehind = lag > backupLagMaxSeconds;
+    return (isBehind || Number.isFinite(age)) && h('p', null, h('span', { class: isBehind && 'tag bad' },
+      t(isBehind ? 'backupBehind' : 'backupCurrent', { seconds: number(Math.round(isBehind ? lag : age)) })));
   }
 
   function rowOf(member, cluster) {

@@ -237,6 +237,8 @@ export default {
   learner: 'learner',
   follows: 'follower',
   entries: ['{n} entry', '{n} entries'],
+  backupCurrent: 'The backup is current: its last write is {seconds} s old.',
+  backupBehind: 'The backup lacks the writes of the last {seconds} s.',
   diskUse: '{used}, {free} free',
   inStep: 'in sync',
   diskFull: 'full',

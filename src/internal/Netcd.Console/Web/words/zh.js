@@ -226,6 +226,8 @@ export default {
   learner: '学习者',
   follows: '跟随者',
   entries: ['{n} 条', '{n} 条'],
+  backupCurrent: '备份是最新的：其最后一次写入在 {seconds} 秒前。',
+  backupBehind: '备份缺少最近 {seconds} 秒的写入。',
   diskUse: '已用 {used}，剩余 {free}',
   inStep: '一致',
   diskFull: '已满',

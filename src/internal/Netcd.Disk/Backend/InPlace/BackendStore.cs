@@ -44,6 +44,11 @@ public sealed class BackendStore : IDisposable
         _current = new Committed(scan.Meta, keys, scan.Index, keys.LastMain, scan.CompactedRevision, _allocator.UsedPages, file.Length);
     }
 
+    /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, Action{string, ReadOnlySpan{byte}, ReadOnlySpan{byte}})"/>
+    public static BackendStore Open(
+        IFile file, IEnumerable<string> buckets, Action<string, ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit) => new(file, buckets, visit);
+
     /// <summary>The last entry that the file includes.</summary>
     public ulong Index => _current.Index;
 

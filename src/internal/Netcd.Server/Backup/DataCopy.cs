@@ -1,29 +1,29 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
-using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
-using Netcd.Server.V2;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
 using Netcd.Store.V2.Tree;
 using Netcd.Wire;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>A member's data for a new cluster: the whole v2 store as a snapshot, and the v3 entries that its <c>db</c> lacks.</summary>
 /// <remarks>
 /// Every entry is treated as committed, because the old cluster may have committed and acknowledged it without this member knowing.
 /// </remarks>
-internal sealed class DataCopy
+public sealed class DataCopy
 {
     private const int EntriesPerSave = 1000;
+    private const int ChunkBytes = 1024 * 1024;
 
     private readonly SnapshotMetadata _snapshot;
     private readonly V2StoreSnapshot _v2Store;
@@ -38,9 +38,16 @@ internal sealed class DataCopy
     /// <param name="v3">The v3 data.</param>
     /// <param name="v2Bump">How much to raise the index of the v2 store.</param>
     public DataCopy(RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, V3Data v3, ulong v2Bump)
+        : this(
+            LogReplay.RunV2(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick),
+            content, initialMembers, dialect, v3, v2Bump)
     {
-        // Replay first: changing the members advances the store's index, which later writes may compare with.
-        var store = V2LogReplay.Run(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+    }
+
+    /// <summary>Takes over a v2 store with all entries applied: changing the members raises the index that they compare with.</summary>
+    public DataCopy(
+        V2Store store, RecoveredState content, IReadOnlyList<RestoredMember> initialMembers, Dialect dialect, V3Data v3, ulong v2Bump)
+    {
         store = v2Bump > 0 ? store.SkipIndexes(v2Bump) : store;
         RestoredMember.ReplaceMembership(store, initialMembers);
         if (dialect == Dialect.Etcd23)
@@ -63,6 +70,12 @@ internal sealed class DataCopy
         _state = new HardState(Math.Max(content.State.Term, start.Term), MemberId.None, Commit: start.Index + (ulong)_v3Entries.Length);
     }
 
+    /// <summary>Makes every file private, because a backup travels without its directory.</summary>
+    public static PhysicalFileSystem Files { get; } = new() { IsAlwaysPrivate = true };
+
+    /// <summary>The number of v3 entries that each directory gets.</summary>
+    public int EntryCount => _v3Entries.Length;
+
     /// <summary>The number of v2 keys, including hidden ones.</summary>
     public int V2Keys { get; }
 
@@ -75,14 +88,14 @@ internal sealed class DataCopy
             or MvccFormatException or UnauthorizedAccessException;
 
     /// <summary>Creates data directories; durable on return. After a failure, none of them has a member.</summary>
-    public void WriteTo(IReadOnlyList<(DataDirectoryOptions Target, WalMetadata Identity)> members, Terminal console)
+    public void WriteTo(IReadOnlyList<(DataDirectoryOptions Target, WalMetadata Identity)> members, Action<int> onEntriesWritten)
     {
         var staged = members.Select(static member => new StagedDirectory(member.Target)).ToList();
         try
         {
             foreach (var (directory, member) in staged.Zip(members))
             {
-                Write(directory.Prepare(), member.Identity, console);
+                Write(directory.Prepare(), member.Identity, onEntriesWritten);
             }
 
             staged.ForEach(static directory => directory.Publish());
@@ -93,9 +106,40 @@ internal sealed class DataCopy
         }
     }
 
-    private void Write(DataDirectoryOptions target, WalMetadata identity, Terminal console)
+    /// <summary>Creates a file like that of <c>snapshot save</c>, which has no v2 keys. Durable on return.</summary>
+    public void WriteSnapshot(string path)
     {
-        using var directory = DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance);
+        var temporary = $"{path}.part";
+        try
+        {
+            using (var file = Files.Open(temporary, FileOpenMode.CreatePrivate))
+            {
+                using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+                var offset = 0L;
+                var output = new ChunkWriter(ChunkBytes, chunk =>
+                {
+                    hash.AppendData(chunk.Span);
+                    file.Write(offset, chunk.Span);
+                    offset += chunk.Length;
+                });
+                SnapshotBackend.Write(_snapshot.Id.Index, _cluster, _v3Buckets, output);
+                output.Flush();
+                file.Write(offset, hash.GetHashAndReset());
+                file.Sync();
+            }
+
+            Files.Rename(temporary, path);
+            Files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!); // A file always has a directory.
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+    }
+
+    private void Write(DataDirectoryOptions target, WalMetadata identity, Action<int> onEntriesWritten)
+    {
+        using var directory = DataDirectory.Open(Files, target, NullLogger.Instance);
         directory.Create(identity);
         if (_v3Entries.Length > 0)
         {
@@ -104,12 +148,11 @@ internal sealed class DataCopy
 
         directory.MarkSnapshot(_snapshot.Id, _cluster.Features.StoresRaftState ? _snapshot : null);
         directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
-        using var progress = new ProgressLine(console, _v3Entries.Length);
         var written = 0;
         foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
         {
             directory.Wal.Save(default, entries);
-            progress.Show(written += entries.Length);
+            onEntriesWritten(written += entries.Length);
         }
 
         directory.Wal.Save(_state, []);

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>A new data directory that gets its <c>member</c> only when that is complete, so that no tool takes a part for all.</summary>
 /// <param name="target">The directory, without a member.</param>
@@ -18,11 +18,11 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
     {
         try
         {
-            SourceDirectory.Files.CreateDirectory(target.Path);
+            DataCopy.Files.CreateDirectory(target.Path);
         }
         catch (DiskFailedException)
         {
-            DataDirectory.Open(SourceDirectory.Files, target, NullLogger.Instance).Dispose(); // It says why, and names the flag.
+            DataDirectory.Open(DataCopy.Files, target, NullLogger.Instance).Dispose(); // It says why, and names the flag.
             throw;
         }
 
@@ -42,13 +42,13 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
             Directory.Delete(empty);
         }
 
-        SourceDirectory.Files.Rename(Path.Combine(_staging, Member), member);
+        DataCopy.Files.Rename(Path.Combine(_staging, Member), member);
         _isPrepared = false;
         DeleteStaging();
-        SourceDirectory.Files.SyncDirectory(target.Path);
+        DataCopy.Files.SyncDirectory(target.Path);
         if (_isNew && Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(target.Path))) is { } parent)
         {
-            SourceDirectory.Files.SyncDirectory(parent);
+            DataCopy.Files.SyncDirectory(parent);
         }
     }
 

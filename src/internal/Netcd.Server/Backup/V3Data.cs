@@ -1,17 +1,18 @@
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Reading;
+using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Server.Entries;
-using Netcd.Server.V3;
 using Netcd.Wire;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>A member's v3 data, which is in <c>db</c> up to the consistent index and in the log after it.</summary>
 /// <param name="Buckets">The content of the <c>db</c>.</param>
 /// <param name="Entries">The requests that it lacks.</param>
-internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<Entry> Entries)
+public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<Entry> Entries)
 {
     private const int AttemptsMax = 120;
 
@@ -44,7 +45,7 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
             {
                 var (member, found) = withoutV3 ? (reader.Read(), null) : reader.ReadWithV3Data();
                 using var stored = found;
-                var version = Disk.Backend.StorageVersion.Read(SourceDirectory.Files, reader.Backend);
+                var version = Disk.Backend.StorageVersion.Read(DataCopy.Files, reader.Backend);
                 return use(member.Content, (withoutV3 ? None : Of(member, stored, reader)) with { StorageVersion = version });
             }
             catch (BackendChangedException) when (attempt < AttemptsMax)
@@ -55,11 +56,34 @@ internal sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList
     }
 
     /// <summary>Applies the entries, which may compare revisions, and then raises the revision.</summary>
+    /// <param name="bump">How much to raise it.</param>
+    /// <param name="target">Where the result is going. A scratch file lies near it.</param>
+    /// <param name="replay">What the result reads from. Dispose of it afterwards.</param>
     /// <returns>Null if that leaves no revision for later writes.</returns>
-    public V3Data? Bump(ulong bump)
+    public V3Data? Bump(ulong bump, string target, out LogReplay? replay)
     {
-        var (buckets, entries) = Entries.Count == 0 && Buckets.Count > 0 ? (Buckets, []) : V3LogReplay.Run(Buckets, Entries);
-        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, entries) { StorageVersion = StorageVersion } : null;
+        var (buckets, remaining) = (Buckets, new List<Entry>());
+        replay = Entries.Count == 0 && Buckets.Count > 0 ? null : LogReplay.Open(
+            target, v2Data: null, output => SnapshotBackend.Write(snapshotIndex: 1, BackendMembership.Empty, Buckets, output));
+        if (replay is not null)
+        {
+            foreach (var entry in Entries)
+            {
+                // Only a member can hash a password, so it applies the changes of users again. No such change depends on a key.
+                if (V3CommandCodec.Decode(entry.Data) is null or V3Command.AuthChange)
+                {
+                    remaining.Add(entry);
+                }
+
+                replay.Apply(entry, ApplyRules.None, nowNs: 0);
+            }
+
+            buckets = [.. replay.FreezeBuckets().Where(static bucket => !IsOfUsers(bucket)), .. Buckets.Where(IsOfUsers)];
+        }
+
+        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, remaining) { StorageVersion = StorageVersion } : null;
+
+        static bool IsOfUsers(BucketSource bucket) => bucket.Name is MvccBuckets.Auth or MvccBuckets.Users or MvccBuckets.Roles;
     }
 
     private static V3Data Of(StoredMember member, StoredV3Data? stored, DirectoryReader reader)

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Netcd.Ctl.Output;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
@@ -8,10 +7,10 @@ using Netcd.Mvcc.Persistence;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>A file from <c>etcdctl snapshot save</c>: a member's <c>db</c> followed by its SHA-256 hash. It contains no v2 keys.</summary>
-internal sealed class SavedSnapshot : IDisposable
+public sealed class SavedSnapshot : IDisposable
 {
     private const int ChunkBytes = 1024 * 1024;
     private const int SectorBytes = 512; // The data before the hash is a multiple of this.
@@ -29,15 +28,15 @@ internal sealed class SavedSnapshot : IDisposable
     public BoltFile Database => field ??= new BoltFile(_file);
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
-    public Version? StorageVersion => Disk.Backend.StorageVersion.Read(SourceDirectory.Files, _file.Path);
+    public Version? StorageVersion => Disk.Backend.StorageVersion.Read(DataCopy.Files, _file.Path);
 
-    /// <summary>Opens a file. Reading it shows progress on a terminal.</summary>
+    /// <summary>Opens a file.</summary>
     /// <exception cref="IOException">The file cannot be opened, or is compressed.</exception>
-    public static SavedSnapshot Open(string path, Terminal console)
+    public static SavedSnapshot Open(string path, IFileSystem files)
     {
         var file = Directory.Exists(path)
             ? throw new DataDirectoryException(path, "is a directory", "Name a file from \"etcdctl snapshot save\".")
-            : SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe);
+            : files.Open(path, FileOpenMode.Observe);
         if (CompressedFileException.FindFormat(file) is { } format)
         {
             file.Dispose();
@@ -55,7 +54,7 @@ internal sealed class SavedSnapshot : IDisposable
     /// <summary>Returns the buckets for a new cluster: all data, and nothing that describes the old cluster or its log.</summary>
     public IReadOnlyList<BucketSource> BucketsToRestore()
     {
-        var hasUsers = V3Contents.ReadAuth(Database.Buckets).IsUsed;
+        var hasUsers = StoredBuckets.ReadAuth(Database.Buckets).IsUsed;
         return
         [
             .. Database.Buckets.Where(bucket => !OldClusterBuckets.Contains(bucket.Name))

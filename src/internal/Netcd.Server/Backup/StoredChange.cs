@@ -3,10 +3,10 @@ using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
 using Netcd.Wire;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>One revision of one key in a database file. The key is empty in the pair that <c>--bump-revision</c> adds.</summary>
-internal readonly ref struct StoredChange
+public readonly ref struct StoredChange
 {
     /// <summary>The length of a revision in the bucket: main revision, <c>_</c>, sub revision. A tombstone has one more byte.</summary>
     public const int RevisionBytes = 17;

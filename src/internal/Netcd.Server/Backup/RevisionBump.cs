@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>Implements <c>--bump-revision</c> with <c>--mark-compacted</c>: revisions never go back, and watchers list again.</summary>
 internal static class RevisionBump
@@ -11,7 +11,7 @@ internal static class RevisionBump
     /// <returns>Null if that leaves no revision for later writes.</returns>
     public static IReadOnlyList<BucketSource>? Apply(IReadOnlyList<BucketSource> buckets, ulong bump)
     {
-        var revision = V3Contents.Read(buckets).Revision;
+        var revision = StoredBuckets.ReadRevision(buckets);
         if (bump >= (ulong)(long.MaxValue - revision))
         {
             return null;
@@ -31,15 +31,20 @@ internal static class RevisionBump
         ];
     }
 
-    private static BucketSource With(BucketSource bucket, byte[] newKey, byte[] newValue) => new(bucket.Name, visit =>
+    private static BucketSource With(BucketSource bucket, byte[] newKey, byte[] newValue)
     {
-        bucket.Read((key, value) =>
+        return new(bucket.Name, visit => Visit(bucket.Read, visit)) { Measure = visit => Visit(bucket.Measure ?? bucket.Read, visit) };
+
+        void Visit(Action<Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>>> read, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> visit)
         {
-            if (!key.SequenceEqual(newKey))
+            read((key, value) =>
             {
-                visit(key, value);
-            }
-        });
-        visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
-    });
+                if (!key.SequenceEqual(newKey))
+                {
+                    visit(key, value);
+                }
+            });
+            visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
+        }
+    }
 }

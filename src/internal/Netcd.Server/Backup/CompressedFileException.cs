@@ -1,9 +1,9 @@
 using Netcd.Disk.Files;
 
-namespace Netcd.Ctl.Tools.Recovery;
+namespace Netcd.Server.Backup;
 
 /// <summary>A snapshot file is compressed, as backup jobs leave it. It must not be called damaged.</summary>
-internal sealed class CompressedFileException(string path, string format)
+public sealed class CompressedFileException(string path, string format)
     : IOException($"{path} is compressed with {format}. Unpack it first.")
 {
     /// <summary>Returns the format that the first bytes of a file announce; null if there is none.</summary>

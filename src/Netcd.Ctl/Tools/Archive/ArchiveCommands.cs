@@ -1,0 +1,138 @@
+using System.Text.Json;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>The commands for a continuous backup, besides <c>restore</c>.</summary>
+internal static class ArchiveCommands
+{
+    private static readonly CommandFlag Api = new(FlagKind.Text, "api", "the API of the keys: v3 or v2", "v3") { Choices = ["v2", "v3"] };
+
+    public static Command Group { get; } = new("archive", "read the continuous backup of --backup-url")
+    {
+        IsEtcdctlCommand = false,
+        Subcommands =
+        [
+            new("list", "list the moments that can be restored")
+            {
+                Arguments = " ",
+                IsEtcdctlCommand = false,
+                Flags = ArchiveFlags.Source,
+                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, List)),
+            },
+            new("verify", "restore everything to a temporary file, and compare it with the cluster's hashes")
+            {
+                Arguments = " ",
+                IsEtcdctlCommand = false,
+                Flags = ArchiveFlags.Source,
+                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify)),
+            },
+            new("changes", "list the changes of the keys with a prefix, with their times and users")
+            {
+                Arguments = "<prefix>",
+                IsEtcdctlCommand = false,
+                Flags =
+                [
+                    .. ArchiveFlags.Source,
+                    Api,
+                    new(FlagKind.Text, "since", "the first moment: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
+                    new(FlagKind.Text, "until", "the last moment"),
+                ],
+                Run = ChangesCommand.RunAsync,
+            },
+        ],
+    };
+
+    public static Command Undo { get; } = new("undo", "put the keys with a prefix back as a continuous backup has them")
+    {
+        Arguments = "<prefix>",
+        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone.",
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            .. ArchiveFlags.Source, .. ArchiveFlags.Moment, Api,
+            new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
+        ],
+        Run = UndoCommand.RunAsync,
+    };
+
+    public static bool IsV2(Invocation call) => call.Flags.Text("api").ToLowerInvariant() switch
+    {
+        "v2" or "2" => true,
+        "v3" or "3" => false,
+        var other => throw ArchiveFlags.Error($"--api is v2 or v3, not {other}"),
+    };
+
+    public static void WritePoint(Utf8JsonWriter json, ArchivePoint point)
+    {
+        json.WriteString("time", point.TimeText);
+        json.WriteNumber("revision", point.Revision);
+        json.WriteNumber("v2Index", point.V2Index);
+    }
+
+    /// <summary>A history that cannot be used does not hide the others.</summary>
+    private static Task<int> ForEachHistory(
+        Invocation call, ArchiveSession session, Action<Invocation, ArchiveSession, IReadOnlyList<ArchiveSpan>> run)
+    {
+        var exitCode = ExitCode.Success;
+        foreach (var history in session.Histories)
+        {
+            try
+            {
+                run(call, session, ArchiveSpan.Read(session.Store, history));
+            }
+            catch (Exception problem) when (problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem)))
+            {
+                session.EndProgress();
+                call.Console.Errors.WriteLine($"Error:  history {history.Key}: {problem.Message}");
+                exitCode = ExitCode.ClusterNotHealthy;
+            }
+        }
+
+        return Task.FromResult(exitCode);
+    }
+
+    private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> history)
+    {
+        foreach (var span in history)
+        {
+            Print(call, history, span, Pluralizer.Of(span.Bases.Count, "base", "bases"));
+        }
+    }
+
+    private static void Verify(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> history)
+    {
+        foreach (var span in history)
+        {
+            var writes = ArchiveReplay.Verify(session.Store, span, ArchiveSession.ScratchFolder, session.ShowProgress);
+            session.EndProgress();
+            Print(
+                call, history, span,
+                $"{Pluralizer.Of(span.Bases.Count, "base", "bases")} and {Pluralizer.Of(writes, "write", "writes")} restore as recorded");
+        }
+    }
+
+    private static void Print(Invocation call, IReadOnlyList<ArchiveSpan> history, ArchiveSpan span, string result)
+    {
+        var (chain, isAfterGap) = (span.Chain, !ReferenceEquals(span, history[0]));
+        var line = $"history {chain.HistoryId} of cluster {chain.Cluster:x}{(isAfterGap ? ", after a gap" : "")}: "
+            + $"from {span.First} to {span.Last}; {result}";
+        ResultPrinter.Print(call, line, json =>
+        {
+            json.WriteString("history", chain.HistoryId);
+            json.WriteString("cluster", $"{chain.Cluster:x}");
+            json.WriteBoolean("isAfterGap", isAfterGap);
+            json.WriteNumber("bases", span.Bases.Count);
+            foreach (var (name, point) in new[] { ("from", span.First), ("to", span.Last) })
+            {
+                json.WriteStartObject(name);
+                WritePoint(json, point);
+                json.WriteEndObject();
+            }
+        });
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Netcd.Ctl.CommandLine;
+using Netcd.GoText;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>The flags that name a continuous backup, and a moment in it.</summary>
+internal static class ArchiveFlags
+{
+    private static readonly string[] TimeFormats =
+    [
+        .. from separator in new[] { "'T'", " " }
+           from time in new[] { "HH:mm:ss.FFFFFFF", "HH:mm" }
+           from zone in new[] { "'Z'", "zzz" }
+           select $"yyyy-MM-dd{separator}{time}{zone}",
+    ];
+
+    public static IReadOnlyList<CommandFlag> Source { get; } =
+    [
+        new(FlagKind.Text, "backup-url", "the directory or s3://bucket/prefix of a continuous backup"),
+        new(FlagKind.Text, "backup-key-file", "the `file` with its key, if it is encrypted"),
+        new(FlagKind.Text, "history", "the history to use, if several clusters have written there"),
+    ];
+
+    public static IReadOnlyList<CommandFlag> Moment { get; } =
+    [
+        new(FlagKind.Text, "at", "the moment: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
+        new(FlagKind.Unsigned, "revision", "the moment: a v3 revision"),
+        new(FlagKind.Unsigned, "v2-index", "the moment: a v2 index"),
+    ];
+
+    public static ArchiveMoment MomentOf(Invocation call) => Moment.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
+        ? throw Error("give only one of --at, --revision and --v2-index")
+        : new ArchiveMoment
+        {
+            Time = TimeOf(call, "at"),
+            Revision = call.Flags.IsGiven("revision") ? (long)Math.Min(call.Flags.Unsigned("revision"), long.MaxValue) : null,
+            V2Index = call.Flags.IsGiven("v2-index") ? call.Flags.Unsigned("v2-index") : null,
+        };
+
+    /// <summary>Parses a time, which must have a zone: a guess would restore another moment. Null if the flag is not given.</summary>
+    public static DateTimeOffset? TimeOf(Invocation call, string flag)
+    {
+        if (!call.Flags.IsGiven(flag))
+        {
+            return null;
+        }
+
+        var (text, now) = (call.Flags.Text(flag).Trim(), call.Clock.GetUtcNow());
+        return GoDuration.TryParse(text, out var ago) ? now - ago.Duration()
+            : !DateTimeOffset.TryParseExact(
+                text.ToUpperInvariant(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                ? throw Error($"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
+            : time > now.AddMinutes(1) ? throw Error($"--{flag} is in the future. Check its zone")
+            : time;
+    }
+
+    public static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
+}

@@ -1,0 +1,81 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Raft;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>The part of <c>restore</c> that reads a continuous backup.</summary>
+internal static class ArchiveRestore
+{
+    /// <summary>More than a cluster can have written that its backup lacks.</summary>
+    private const ulong DefaultBump = 1_000_000_000;
+
+    /// <summary>Rebuilds the moment that the flags name, and passes it on with the amount by which to raise its revision.</summary>
+    /// <param name="call">The command.</param>
+    /// <param name="output">Where the result is going.</param>
+    /// <param name="write">Writes the result.</param>
+    public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong> write)
+    {
+        var moment = ArchiveFlags.MomentOf(call);
+        return ArchiveSession.RunAsync(call, session =>
+        {
+            var history = session.ReadHistory();
+            using var replay = session.Replay(moment.FindIn(history), moment, output);
+            var point = replay.Point;
+
+            // An earlier restore has a history of its own, with higher revisions.
+            var passed = session.AllHistories.Where(other => other.Key != history[0].Chain.HistoryId)
+                .SelectMany(other => TryReadEnd(session, other.Last())).Concat(history)
+                .Max(span => Math.Max(span.Last.Revision - point.Revision, (long)span.Last.V2Index - (long)point.V2Index));
+            var bump = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : DefaultBump;
+            write(replay, bump + (ulong)Math.Max(passed, 0));
+            ResultPrinter.Print(call, $"Restored {point} of history {history[0].Chain.HistoryId}.", json =>
+            {
+                json.WriteString("history", history[0].Chain.HistoryId);
+                ArchiveCommands.WritePoint(json, point);
+            });
+            return Task.FromResult(ExitCode.Success);
+        });
+    }
+
+    /// <summary>Restores to a file like that of <c>snapshot save</c>.</summary>
+    public static async Task<int> ToFileAsync(Invocation call, string path)
+    {
+        if (Path.Exists(path))
+        {
+            throw ArchiveFlags.Error($"{path} exists. Nothing was changed. Move it away, or choose another --output-file");
+        }
+
+        await RunAsync(call, path, (replay, bump) =>
+        {
+            var v3 = replay.FreezeV3().Bump(bump, path, out var scratch);
+            using (scratch)
+            {
+                new DataCopy(
+                    SavedSnapshot.LogFor(members: 1), initialMembers: [], Dialect.Etcd34,
+                    v3 ?? throw ArchiveFlags.Error("--bump-revision leaves no revision for later writes"), v2Bump: 0).WriteSnapshot(path);
+            }
+        });
+        if (!call.WantsJson)
+        {
+            call.Console.Output.WriteLine(
+                $"{path} is for \"snapshot restore\". Its revision is raised already. It has no keys of the v2 API.");
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static IReadOnlyList<ArchiveSpan> TryReadEnd(ArchiveSession session, BaseName newest)
+    {
+        try
+        {
+            return ArchiveSpan.Read(session.Store, [newest]);
+        }
+        catch (ArchiveException)
+        {
+            return []; // It has another key.
+        }
+    }
+}

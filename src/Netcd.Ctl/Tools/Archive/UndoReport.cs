@@ -1,0 +1,58 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>Prints what an undo does, or would do.</summary>
+internal sealed class UndoReport(Invocation call)
+{
+    private const int ValueCharsMax = 60;
+
+    private long _changes;
+    private long _conflicts;
+
+    public bool IsDryRun { get; } = call.Flags.Switch("dry-run");
+
+    public void Note(string text) => call.Console.Errors.WriteLine(text);
+
+    /// <param name="key">The key.</param>
+    /// <param name="present">Its value in the cluster; null if it has none.</param>
+    /// <param name="wanted">Its value in the backup; null if it has none.</param>
+    /// <param name="isConflict">Whether it was left alone.</param>
+    public void Add(string key, byte[]? present, byte[]? wanted, bool isConflict)
+    {
+        (_changes, _conflicts) = isConflict ? (_changes, _conflicts + 1) : (_changes + 1, _conflicts);
+        var (sign, action) = isConflict ? ('!', "conflict")
+            : present is null ? ('+', "create") : wanted is null ? ('-', "delete") : ('~', "update");
+        var detail = isConflict ? ": changed meanwhile, and left alone"
+            : IsDryRun ? $": {string.Join(" -> ", new[] { present, wanted }.OfType<byte[]>().Select(Shorten))}"
+            : ""; // Values may be secrets, and the output of a real run ends up in logs.
+        ResultPrinter.Print(call, $"{sign} {SingleLine.Escape(key)}{detail}", json =>
+        {
+            json.WriteString("action", action);
+            json.WriteString("key", RawText.Printable(key));
+        });
+    }
+
+    public int Finish(ArchivePoint point)
+    {
+        var keys = Pluralizer.Keys(_changes);
+        if (!call.WantsJson)
+        {
+            call.Console.Output.WriteLine(
+                IsDryRun ? $"{keys} would be put back to {point}. Nothing was changed." : $"{keys} put back to {point}.");
+        }
+
+        return _conflicts == 0
+            ? ExitCode.Success
+            : throw new CommandException(
+                ExitCode.ServerError,
+                $"Error:  {Pluralizer.Keys(_conflicts)} changed meanwhile. To overwrite that too, repeat the command.");
+    }
+
+    private static string Shorten(byte[] value) =>
+        SingleLine.Escape(ArgumentBytes.Decode(value.AsSpan(0, Math.Min(value.Length, ValueCharsMax))))
+        + (value.Length > ValueCharsMax ? $"... ({value.Length} bytes)" : "");
+}

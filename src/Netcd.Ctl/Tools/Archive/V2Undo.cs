@@ -1,0 +1,121 @@
+using System.Text;
+using System.Text.Unicode;
+using Netcd.Client;
+using Netcd.Client.Keys;
+using Netcd.Ctl.Output;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>Compares a v2 key or directory of a cluster with that of a moment, and writes the difference.</summary>
+/// <param name="client">The cluster.</param>
+/// <param name="moment">The time of the backup's state. A key gets the TTL that it had left then.</param>
+/// <param name="report">Gets each difference.</param>
+internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoReport report)
+{
+    private const char Replacement = '\ufffd';
+
+    public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
+
+    public async Task RunAsync(V2StoreReader archived, byte[] top)
+    {
+        var key = KeyPath.Parse(top).ToString();
+        await PutBackAsync(key, await ReadAsync(key), archived.Peek(PathOf(top)));
+    }
+
+    private async Task PutBackAsync(string key, KeyNode? present, StoreNode? wanted)
+    {
+        if (key.Contains(Replacement, StringComparison.Ordinal))
+        {
+            report.Note($"{SingleLine.Escape(key)} is left alone: a listing does not show a name that is not UTF-8.");
+            return;
+        }
+
+        if (present is not null && present.IsDirectory != wanted?.IsDirectory)
+        {
+            await DeleteAsync(key, present);
+            present = null;
+        }
+
+        if (wanted is not { } node)
+        {
+            return;
+        }
+
+        var options = new WriteOptions
+        {
+            PreviousExists = present is null ? false : null,
+            PreviousIndex = present?.ModifiedIndex ?? 0,
+            TimeToLive = node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(
+                Math.Max(1, Math.Ceiling((node.ExpirationNs / 1e9) - (moment - DateTimeOffset.UnixEpoch).TotalSeconds))),
+        };
+        if (node.Value is { } value)
+        {
+            if (present is null || !Utf8.IsValid(value) || present.Value != Encoding.UTF8.GetString(value)
+                || present.Expiration is null != (node.ExpirationNs == 0))
+            {
+                await WriteAsync(key, present, value, () => client.Keys.SetAsync(key, value, options));
+            }
+
+            return;
+        }
+
+        if (present is null)
+        {
+            await WriteAsync($"{key}/", present, wanted: [], () => client.Keys.SetDirectoryAsync(key, options));
+        }
+
+        var listed = (present?.Nodes ?? []).ToDictionary(static child => child.Key, StringComparer.Ordinal);
+        foreach (var child in node.Children)
+        {
+            var path = $"{key.TrimEnd('/')}/{Encoding.UTF8.GetString(child.Path.Name)}";
+            listed.Remove(path, out var found);
+            await PutBackAsync(path, child.Path.Name is [(byte)'_', ..] ? await ReadAsync(path) : found, child); // Listings omit those.
+        }
+
+        foreach (var later in listed.Values)
+        {
+            await PutBackAsync(later.Key, later, wanted: null);
+        }
+    }
+
+    /// <summary>Deletes key by key: a recursive deletion would take those that are written meanwhile.</summary>
+    private async Task DeleteAsync(string key, KeyNode present)
+    {
+        foreach (var child in present.Nodes)
+        {
+            await PutBackAsync(child.Key, child, wanted: null);
+        }
+
+        DeleteOptions options = present.IsDirectory ? new() { Directory = true } : new() { PreviousIndex = present.ModifiedIndex };
+        await WriteAsync(present.IsDirectory ? $"{key}/" : key, present, wanted: null, () => client.Keys.DeleteAsync(key, options));
+    }
+
+    private async Task WriteAsync(string key, KeyNode? present, byte[]? wanted, Func<Task> write)
+    {
+        var isConflict = false;
+        try
+        {
+            await (report.IsDryRun ? Task.CompletedTask : write());
+        }
+        catch (NetcdException refused) when ((int)refused.ErrorCode is >= 100 and <= 108) // The key is not as it was read.
+        {
+            isConflict = true;
+        }
+
+        report.Add(key, present is null ? null : Encoding.UTF8.GetBytes(present.Value ?? ""), wanted, isConflict);
+    }
+
+    private async Task<KeyNode?> ReadAsync(string key)
+    {
+        try
+        {
+            return (await client.Keys.GetAsync(key, new ReadOptions { Recursive = true, Sorted = true, Quorum = true })).Node;
+        }
+        catch (NetcdException missing) when (missing.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+namespace Netcd.Ctl.Tools.Diagnosis;
+
+/// <summary>Checks the continuous backup, if a member has one.</summary>
+internal static class BackupDiagnosis
+{
+    private const double LagSecondsMax = 10;
+
+    public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) =>
+        members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
+        {
+            null => new(
+                FindingLevel.Warning, "No member that responds writes the backup", "Give every netcd the same --backup-url."),
+            { BackupLagSeconds: > LagSecondsMax and var lag } => new(
+                FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
+                "Check what --backup-url names. The leader's log has the cause, unless a large base is still being saved."),
+            { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
+            _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again in a moment."),
+        }];
+}

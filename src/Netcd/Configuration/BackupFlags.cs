@@ -1,0 +1,36 @@
+using System.Globalization;
+using Netcd.Disk.Objects;
+using Netcd.Flags;
+using Netcd.GoText;
+using Netcd.Server.Options;
+
+namespace Netcd.Configuration;
+
+/// <summary>The flags of the continuous backup.</summary>
+internal static class BackupFlags
+{
+    public static readonly Flag<string> Url = new(
+        "backup-url", "", FlagReaders.Text, "Directory or s3://bucket/prefix for a continuous backup; the same on all members.");
+
+    public static readonly Flag<TimeSpan> Retention = V3FlagReaders.Late<TimeSpan>(
+        "backup-retention", "7d", ParseRetention, "a time such as 7d or 36h", "How far back the backup can restore, such as 7d or 36h.");
+
+    public static readonly Flag<string> KeyFile = new(
+        "backup-key-file", "", FlagReaders.Text, "File with 64 hexadecimal digits: the key that encrypts the backup.");
+
+    public static IReadOnlyList<Flag> All { get; } = [Url, Retention, KeyFile];
+
+    public static ArchiveOptions? Read(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
+        ? new ArchiveOptions(url) { KeyFile = flags.Get(KeyFile), Retention = flags.Get(Retention) }
+        : null;
+
+    public static IEnumerable<string> Problems(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
+        ? ObjectStores.FindProblem(url) is { } problem ? [$"{flags.NameOf(Url)} is invalid: {problem}"] : flags.LateProblems(Retention)
+        : flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"]
+        : [];
+
+    private static TimeSpan? ParseRetention(string text) =>
+        text is [.. var number, 'd'] && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var days) && days > 0
+            ? TimeSpan.FromDays(days)
+            : GoDuration.TryParse(text, out var time) && time > TimeSpan.Zero ? time : null;
+}

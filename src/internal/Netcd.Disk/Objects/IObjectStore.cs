@@ -1,0 +1,23 @@
+namespace Netcd.Disk.Objects;
+
+/// <summary>A place for immutable, named objects: a directory or a bucket. Thread-safe. Every call blocks.</summary>
+/// <remarks>A name is a path with slashes. Every failure is an <see cref="IOException"/>.</remarks>
+public interface IObjectStore : IDisposable
+{
+    /// <summary>The size that no object exceeds.</summary>
+    const int ObjectBytesMax = 256 * 1024 * 1024;
+
+    /// <summary>Stores an object atomically and durably. Returns false, and changes nothing, if the name exists.</summary>
+    bool TryCreate(string name, ReadOnlyMemory<byte> content);
+
+    /// <summary>Returns null if there is no such object.</summary>
+    byte[]? Read(string name);
+
+    /// <summary>Lists the objects in and below a folder, in ordinal order.</summary>
+    /// <param name="folder">The start of their names, up to a slash.</param>
+    /// <param name="after">Only later names are listed.</param>
+    IReadOnlyList<string> List(string folder, string after);
+
+    /// <summary>Deletes an object, if it exists.</summary>
+    void Delete(string name);
+}

@@ -1,0 +1,4 @@
+namespace Netcd.Server.Backup.Archive;
+
+/// <summary>The store works, but what it has cannot be used: it is damaged, incomplete, or has another key.</summary>
+public sealed class ArchiveException(string message) : IOException(message);

@@ -1,0 +1,43 @@
+namespace Netcd.Server.Backup.Archive;
+
+/// <summary>A moment that a user asks for. At most one property is set; none for the latest.</summary>
+public sealed record ArchiveMoment
+{
+    public DateTimeOffset? Time { get; init; }
+
+    public long? Revision { get; init; }
+
+    public ulong? V2Index { get; init; }
+
+    public override string ToString() => Time is { } time ? new ArchivePoint { TimeMs = time.ToUnixTimeMilliseconds() }.TimeText
+        : Revision is { } revision ? $"revision {revision}"
+        : V2Index is { } index ? $"v2 index {index}"
+        : "the latest moment";
+
+    /// <summary>Whether a point is later than this moment.</summary>
+    public bool IsBefore(ArchivePoint point) => Time < point.Time || Revision < point.Revision || V2Index < point.V2Index;
+
+    /// <summary>Whether a replay from a point reaches this moment. A point with its very revision may have later leases.</summary>
+    internal bool Follows(ArchivePoint point) => !IsBefore(point) && Revision != point.Revision && V2Index != point.V2Index;
+
+    /// <summary>Finds the span that has this moment.</summary>
+    /// <param name="history">The spans of one history, oldest first.</param>
+    /// <exception cref="ArchiveException">There is none. The message names the nearest moments.</exception>
+    public ArchiveSpan FindIn(IReadOnlyList<ArchiveSpan> history)
+    {
+        var count = history.TakeWhile(span => !IsBefore(span.First)).Count();
+        if (count == 0)
+        {
+            throw new ArchiveException($"The backup does not go back to {this}. It starts at {history[0].First}.");
+        }
+
+        // After the last write, an idle cluster stays as it is. Before a gap, it is known to have changed.
+        var (found, isLast) = (history[count - 1], count == history.Count);
+        return Revision > found.Last.Revision || (found.Last.V2Index > 0 && V2Index > found.Last.V2Index)
+            || (Time > found.Last.Time && !isLast)
+            ? throw new ArchiveException(isLast
+                ? $"The backup does not have {this}. It ends at {found.Last}."
+                : $"The backup does not have {this}. It has a gap between {found.Last} and {history[count].First}.")
+            : found;
+    }
+}

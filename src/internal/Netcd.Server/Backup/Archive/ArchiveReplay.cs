@@ -1,0 +1,211 @@
+using System.Buffers;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Auth;
+using Netcd.Raft.Log;
+using Netcd.Store.V2;
+using Netcd.Wire;
+
+namespace Netcd.Server.Backup.Archive;
+
+/// <summary>Rebuilds the stores of a cluster from a base and the segments after it, one write at a time.</summary>
+public sealed class ArchiveReplay : IDisposable
+{
+    private const long NanosecondsPerMs = 1_000_000;
+
+    /// <summary>The parts that are downloaded and unpacked while one is written.</summary>
+    private const int PartsAhead = 2;
+
+    private readonly ArchiveStore _archive;
+    private readonly ArchiveSpan _span;
+    private readonly BaseName _base;
+    private readonly LogReplay _replay;
+    private readonly Action<long> _onRead;
+    private ChainHead _head;
+    private LogSegment? _segment;
+    private int _position;
+    private Entry? _last;
+
+    private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead)
+    {
+        var manifest = archive.ReadManifest(name);
+        (_archive, _span, _base, _onRead, _head, Point) = (archive, span, name, onRead, manifest.Head, manifest.Point);
+        _replay = LogReplay.Open(near, ReadParts(0, manifest.V2Parts), WriteBackend, manifest.LeaseTtlSecondsMin);
+        _replay.State.Cluster.LearnersMax = int.MaxValue; // A change that the cluster has rejected is not archived.
+
+        void WriteBackend(IBufferWriter<byte> output)
+        {
+            foreach (var part in ReadParts(manifest.V2Parts, manifest.Parts))
+            {
+                output.Write(part.Span);
+            }
+        }
+    }
+
+    /// <summary>The moment that the stores have.</summary>
+    public ArchivePoint Point { get => field with { Revision = V3Store.CurrentRevision, V2Index = V2Store.CurrentIndex }; private set; }
+
+    public V2Store V2Store => _replay.V2Store;
+
+    public MvccReader V3Store => _replay.V3Store;
+
+    /// <summary>The v3 user of the last write; empty if it had none.</summary>
+    public string User =>
+        _last is { Type: EntryType.Normal } entry ? AuthName.Decode(EntryEnvelope.Decode(entry.Data).Header.UserName.Span) : "";
+
+    private bool IsVerifying { get; init; }
+
+    /// <summary>Rebuilds a moment.</summary>
+    /// <param name="archive">The archive.</param>
+    /// <param name="span">The span that has the moment.</param>
+    /// <param name="moment">The moment.</param>
+    /// <param name="near">A path on a disk with room for the v3 data.</param>
+    /// <param name="onRead">Gets the size of each object that was read.</param>
+    /// <exception cref="IOException">An object cannot be read or used.</exception>
+    public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, ArchiveMoment moment, string near, Action<long> onRead)
+    {
+        var start = span.Bases.Skip(1).Reverse().FirstOrDefault(name => moment.Follows(archive.ReadManifest(name).Point), span.Bases[0]);
+        var replay = new ArchiveReplay(archive, span, start, near, onRead);
+        try
+        {
+            while (replay.MoveNext(moment))
+            {
+                // It applies one write.
+            }
+
+            return moment.V2Index is { } index && replay.V2Store.CurrentIndex != index
+                ? throw new ArchiveException($"The backup has no moment with {moment}. The nearest is {replay.Point}.")
+                : replay;
+        }
+        catch
+        {
+            replay.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Restores each base of a span and every write after it, and compares them with what the cluster has recorded.</summary>
+    /// <returns>The number of writes.</returns>
+    /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>
+    public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead)
+    {
+        var writes = 0L;
+        for (var i = 0; i < span.Bases.Count; i++)
+        {
+            using var replay = new ArchiveReplay(archive, span, span.Bases[i], near, onRead) { IsVerifying = true };
+            replay.RequireStateOf(span.Bases[i]);
+            var next = i + 1 < span.Bases.Count ? span.Bases[i + 1] : (BaseName?)null;
+            var end = next is { } name ? archive.ReadManifest(name).Point.Id.Index : ulong.MaxValue;
+            while (replay.Point.Id.Index < end && replay.MoveNext(new ArchiveMoment()))
+            {
+                writes++;
+            }
+
+            if (next is { } reached)
+            {
+                replay.RequireStateOf(reached);
+            }
+        }
+
+        return writes;
+    }
+
+    /// <summary>Applies the next write, unless the stores have a moment already. Returns false then, and at the end of the span.</summary>
+    public bool MoveNext(ArchiveMoment until)
+    {
+        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext() is not { } next
+            || next.Point.Time > until.Time)
+        {
+            return false;
+        }
+
+        _replay.Apply(next.Entry, next.DefaultRules, next.Point.TimeMs * NanosecondsPerMs);
+        (Point, _last) = (next.Point, next.Entry);
+        _position++;
+        if (IsVerifying)
+        {
+            Compare(next.Point, _segment!); // The entry is from it.
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns the v3 data of this moment. Do not move on while it is read.</summary>
+    public V3Data FreezeV3() => V3Store is { CurrentRevision: <= 1, Leases.Count: 0, Auth.IsUsed: false }
+        ? V3Data.None with { StorageVersion = StorageVersion }
+        : new V3Data(_replay.FreezeBuckets(), Entries: []) { StorageVersion = StorageVersion };
+
+    public void Dispose() => _replay.Dispose();
+
+    private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
+
+    private ArchivedEntry? FindNext()
+    {
+        while (true)
+        {
+            for (; _position < _segment?.Entries.Count; _position++)
+            {
+                if (_segment.Entries[_position] is var next && next.Entry.Index > _base.Index)
+                {
+                    return next;
+                }
+            }
+
+            if (_head.Last.Id.Index >= _span.Last.Id.Index || Point.Id.Index >= _span.Last.Id.Index)
+            {
+                return null;
+            }
+
+            var segment = _archive.ReadSegment(_span.Chain, _head.NextIndex);
+            if ((segment.Previous.Id, segment.Previous.RequestId) != (_head.Last.Id, _head.Last.RequestId)
+                || segment.Head.NextIndex <= _head.NextIndex)
+            {
+                throw new ArchiveException($"The backup's object {_span.Chain.SegmentName(_head.NextIndex)} does not follow {_head.Last}.");
+            }
+
+            _onRead(segment.Head.LogBytes - _head.LogBytes);
+            (_segment, _position, _head) = (segment, 0, segment.Head);
+        }
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> ReadParts(int first, int end)
+    {
+        var ahead = new Queue<Task<byte[]>>();
+        for (var number = first; number < end || ahead.Count > 0;)
+        {
+            while (number < end && ahead.Count <= PartsAhead)
+            {
+                var name = _base.PartName(number++);
+                ahead.Enqueue(Task.Factory.StartNew(
+                    () => _archive.Read(name), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            }
+
+            var part = ahead.Dequeue().GetAwaiter().GetResult(); // The task has a thread of its own.
+            _onRead(part.Length);
+            yield return part;
+        }
+    }
+
+    private void Compare(ArchivePoint recorded, LogSegment segment)
+    {
+        if ((recorded.Revision != 0 && recorded.Revision != Point.Revision) || (recorded.V2Index != 0 && recorded.V2Index != Point.V2Index))
+        {
+            throw new ArchiveException($"The restore arrives at {Point}, and the cluster has recorded {recorded}.");
+        }
+
+        if (_position == segment.Entries.Count && segment.ChangeHash != 0
+            && StateHashes.OfChanges(V3Store, segment.Previous, recorded) is not 0 and var hash && hash != segment.ChangeHash)
+        {
+            throw new ArchiveException($"The restored changes up to {recorded} differ from those that the cluster has recorded.");
+        }
+    }
+
+    private void RequireStateOf(BaseName name)
+    {
+        var manifest = _archive.ReadManifest(name);
+        var buckets = _replay.State.Freeze().ReplicatedBuckets;
+        if (StateHashes.OfState(StateHashes.V2RootsOf(V2Store), buckets, CancellationToken.None) != manifest.StateHash)
+        {
+            throw new ArchiveException($"The restored state at {manifest.Point} differs from the one that the cluster has recorded.");
+        }
+    }
+}

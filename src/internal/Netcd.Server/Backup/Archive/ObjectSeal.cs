@@ -1,0 +1,134 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using Netcd.Disk.Objects;
+
+namespace Netcd.Server.Backup.Archive;
+
+/// <summary>Compresses, encrypts and checksums the objects of an archive (docs/formats/archive.md). Thread-safe.</summary>
+/// <param name="key">Null for no encryption.</param>
+internal sealed class ObjectSeal(byte[]? key)
+{
+    private const byte Version = 1;
+    private const int KeyBytes = 32;
+    private const int TagBytes = 16;
+    private const int NonceBytes = 12;
+    private const int HeaderBytes = 44;
+    private const int BrotliQuality = 1;
+    private const int BrotliWindow = 20;
+
+    private static readonly Range KeyIdAt = 8..16;
+    private static readonly Range SaltAt = 16..40;
+    private static readonly Range LengthAt = 40..HeaderBytes;
+
+    private readonly byte[] _keyId = key is null ? new byte[8] : HMACSHA256.HashData(key, "netcd archive key ID"u8)[..8];
+
+    private static ReadOnlySpan<byte> Magic => "netcdar"u8;
+
+    /// <exception cref="IOException">The file cannot be read, or has no key.</exception>
+    public static byte[] ReadKey(string path)
+    {
+        try
+        {
+            using var reader = new StreamReader(path);
+            var buffer = new char[8 * KeyBytes];
+            var text = buffer.AsSpan(0, reader.ReadBlock(buffer)).Trim();
+            return text.Length == 2 * KeyBytes ? Convert.FromHexString(text) : throw new FormatException();
+        }
+        catch (FormatException)
+        {
+            throw new IOException($"--backup-key-file {path} must have 64 hexadecimal digits. Create it with: openssl rand -hex 32");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"--backup-key-file cannot be read: {failure.Message}", failure);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content)
+    {
+        var room = BrotliEncoder.GetMaxCompressedLength(content.Length);
+        var stored = GC.AllocateUninitializedArray<byte>(HeaderBytes + room + TagBytes + SHA256.HashSizeInBytes);
+        var header = stored.AsSpan(0, HeaderBytes);
+        Magic.CopyTo(header);
+        header[Magic.Length] = Version;
+        _keyId.CopyTo(header[KeyIdAt]);
+        RandomNumberGenerator.Fill(header[SaltAt]);
+        BinaryPrimitives.WriteInt32LittleEndian(header[LengthAt], content.Length);
+        if (content.Length > IObjectStore.ObjectBytesMax / 2
+            || !BrotliEncoder.TryCompress(content, stored.AsSpan(HeaderBytes, room), out var bytes, BrotliQuality, BrotliWindow))
+        {
+            throw new IOException($"{name} is too large for the backup: {content.Length} bytes.");
+        }
+
+        var end = HeaderBytes + bytes;
+        if (key is not null)
+        {
+            using var cipher = CipherOf(key, name, header);
+            var body = stored.AsSpan(HeaderBytes, bytes);
+            cipher.Encrypt(new byte[NonceBytes], body, body, stored.AsSpan(end, TagBytes), header);
+            end += TagBytes;
+        }
+
+        ChecksumOf(name, stored.AsSpan(0, end)).CopyTo(stored, end);
+        return stored.AsMemory(0, end + SHA256.HashSizeInBytes);
+    }
+
+    /// <summary>Returns the content of an object, and overwrites the object.</summary>
+    /// <exception cref="ArchiveException">It is damaged, or the key does not fit.</exception>
+    public byte[] Open(string name, byte[] stored)
+    {
+        var end = stored.Length - SHA256.HashSizeInBytes;
+        if (end < HeaderBytes || !ChecksumOf(name, stored.AsSpan(0, end)).AsSpan().SequenceEqual(stored.AsSpan(end)))
+        {
+            throw Error("is damaged: its checksum does not match");
+        }
+
+        var header = stored.AsSpan(0, HeaderBytes);
+        if (!header.StartsWith(Magic) || header[Magic.Length] != Version)
+        {
+            throw Error($"has format version {header[Magic.Length]}, which this program does not know. Upgrade it");
+        }
+
+        if (!header[KeyIdAt].SequenceEqual(_keyId))
+        {
+            throw Error(key is null ? "is encrypted: give --backup-key-file"
+                : header[KeyIdAt].ContainsAnyExcept((byte)0) ? "is intact, but has another key than that of --backup-key-file"
+                : "is not encrypted, so the key cannot vouch for it. If you trust it, leave out --backup-key-file");
+        }
+
+        var body = stored.AsSpan(HeaderBytes..end);
+        if (key is not null)
+        {
+            try
+            {
+                using var cipher = CipherOf(key, name, header);
+                cipher.Decrypt(new byte[NonceBytes], body[..^TagBytes], body[^TagBytes..], body[..^TagBytes], header);
+                body = body[..^TagBytes];
+            }
+            catch (Exception forged) when (forged is CryptographicException or ArgumentOutOfRangeException)
+            {
+                throw Error("was changed by someone without the key");
+            }
+        }
+
+        var length = BinaryPrimitives.ReadInt32LittleEndian(header[LengthAt]);
+        var content = GC.AllocateUninitializedArray<byte>(Math.Clamp(length, 0, IObjectStore.ObjectBytesMax));
+        return BrotliDecoder.TryDecompress(body, content, out var bytes) && bytes == length ? content : throw Error("cannot be unpacked");
+
+        ArchiveException Error(string problem) => new($"The backup's object {name} {problem}.");
+    }
+
+    /// <summary>Each object has a key of its own, so the nonce may be constant. With the name in it, none can pose as another.</summary>
+    private static AesGcm CipherOf(byte[] key, string name, ReadOnlySpan<byte> header) => new(
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, key, KeyBytes, header[SaltAt].ToArray(), Encoding.UTF8.GetBytes(name)), TagBytes);
+
+    private static byte[] ChecksumOf(string name, ReadOnlySpan<byte> data)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes(name));
+        hash.AppendData(data);
+        return hash.GetHashAndReset();
+    }
+}

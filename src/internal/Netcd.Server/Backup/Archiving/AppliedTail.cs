@@ -1,0 +1,166 @@
+using Netcd.Mvcc.Commands;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Cluster;
+using Netcd.Server.State;
+using Netcd.Wire;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>The newest writes of a member, with their times. Every member keeps them, so that any can go on with the archive.</summary>
+/// <remarks>The driver adds, and never waits for more than a copy of references. Over the limit, the oldest are dropped.</remarks>
+/// <param name="state">The stores. Only the driver reads them.</param>
+/// <param name="defaultRulesAt">Returns the rules that the member adds to an entry.</param>
+/// <param name="start">The entry after which the member starts to apply.</param>
+/// <param name="bytesMax">The limit.</param>
+internal sealed class AppliedTail(AppliedState state, Func<ulong, ApplyRules> defaultRulesAt, EntryId start, long bytesMax)
+{
+    private const long NanosecondsPerMs = 1_000_000;
+
+    private readonly Lock _gate = new();
+    private readonly List<ArchivedEntry?> _entries = []; // Null before _first.
+    private int _first;
+    private long _bytes;
+    private EntryId _start = start;
+    private ulong _v2Index = state.V2Store.CurrentIndex;
+
+    public long BytesMax => bytesMax;
+
+    public long FreeBytes => bytesMax - Volatile.Read(ref _bytes);
+
+    /// <summary>The entry after which it has every write.</summary>
+    public EntryId Start
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _start;
+        }
+    }
+
+    /// <summary>The last write; null if it has none.</summary>
+    public ArchivePoint? Last
+    {
+        get
+        {
+            using var scope = _gate.EnterScope();
+            return _entries is [.., { } last] ? last.Point : null;
+        }
+    }
+
+    /// <summary>Keeps an entry that was just applied, unless it cannot have changed anything. Driver thread only.</summary>
+    public void Add(Entry entry, long nowNs)
+    {
+        var v2Index = state.V2Store.CurrentIndex;
+        var (requestId, _, isV3Write) = Classify(entry);
+        if (v2Index == _v2Index && !isV3Write)
+        {
+            return;
+        }
+
+        _v2Index = v2Index;
+        var point = new ArchivePoint(
+            entry.Id, requestId, nowNs / NanosecondsPerMs,
+            Revision: entry.Index < state.ConsistentIndex ? 0 : state.V3Store.CurrentRevision, // After a restart, db is ahead.
+            V2Index: IsV2IndexShared ? v2Index : 0);
+        var added = new ArchivedEntry(entry, point, defaultRulesAt(entry.Index));
+        using var scope = _gate.EnterScope();
+        _entries.Add(added);
+        for (_bytes += added.Bytes; _bytes > bytesMax && _first < _entries.Count - 1; _entries[_first++] = null)
+        {
+            (_bytes, _start) = (_bytes - At(_first).Bytes, At(_first).Entry.Id);
+        }
+
+        if (_first > _entries.Count / 2)
+        {
+            _entries.RemoveRange(0, _first);
+            _first = 0;
+        }
+    }
+
+    /// <summary>Starts anew after a leader's snapshot. Driver thread only.</summary>
+    public void StartAfter(EntryId snapshot)
+    {
+        using var scope = _gate.EnterScope();
+        _entries.Clear();
+        (_first, _bytes, _start, _v2Index) = (0, 0, snapshot, state.V2Store.CurrentIndex);
+    }
+
+    /// <summary>Adds older entries from the WAL, which end at <see cref="Start"/>. They have no times, and get the next one.</summary>
+    public void Prepend(IReadOnlyList<Entry> older)
+    {
+        var writes = older.Select(static entry => (Entry: entry, Class: Classify(entry)))
+            .Where(static found => found.Class.MayWriteV2 || found.Class.IsV3Write).ToList();
+        using var scope = _gate.EnterScope();
+        if (older[^1].Id != _start || _first == _entries.Count)
+        {
+            return;
+        }
+
+        var timeMs = At(_first).Point.TimeMs;
+        ArchivedEntry[] added =
+        [
+            .. writes.Select(found => new ArchivedEntry(
+                found.Entry, new ArchivePoint(found.Entry.Id, found.Class.RequestId, timeMs, Revision: 0, V2Index: 0),
+                defaultRulesAt(found.Entry.Index))),
+        ];
+        _entries.InsertRange(_first, added);
+        (_bytes, _start) = (_bytes + added.Sum(static entry => entry.Bytes), new EntryId(Term: 0, older[0].Index - 1));
+    }
+
+    /// <summary>Whether the entry of a point is in this member's log. Null if it is older than <see cref="Start"/>.</summary>
+    public bool? Contains(ArchivePoint point)
+    {
+        using var scope = _gate.EnterScope();
+        return point.Id.Index <= _start.Index ? null
+            : FindAfter(point.Id.Index - 1) is var at && at < _entries.Count
+                && (At(at).Point.Id, At(at).Point.RequestId) == (point.Id, point.RequestId);
+    }
+
+    /// <summary>Returns the writes after an index, until they reach a size. Null if the first ones were dropped.</summary>
+    public List<ArchivedEntry>? ReadAfter(ulong index, long bytes)
+    {
+        using var scope = _gate.EnterScope();
+        var found = new List<ArchivedEntry>();
+        for (var at = FindAfter(index); at < _entries.Count && bytes > 0; bytes -= At(at++).Bytes)
+        {
+            found.Add(At(at));
+        }
+
+        return index < _start.Index ? null : found;
+    }
+
+    /// <summary>etcd 3.6 makes the store anew for each snapshot, so the members agree on its index only while v2 is in use.</summary>
+    private bool IsV2IndexShared => !state.Cluster.View.Features.HasStorageVersion || V2WayBack.IsClosed(state.V2Store);
+
+    private ArchivedEntry At(int position) => _entries[position]!; // Only those before _first are null.
+
+    private int FindAfter(ulong index)
+    {
+        var (low, high) = (_first, _entries.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = At(middle).Entry.Index <= index ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>Logins are no writes here, so neither their passwords nor their tokens reach the archive.</summary>
+    private static (ulong RequestId, bool MayWriteV2, bool IsV3Write) Classify(Entry entry)
+    {
+        if (entry.Type != EntryType.Normal)
+        {
+            return (ConfChangeCodec.Decode(entry.Data.Span).RequestId, MayWriteV2: true, IsV3Write: false);
+        }
+
+        var envelope = EntryEnvelope.Decode(entry.Data);
+        var isV3Write = envelope.Kind == EntryKind.Alarm
+            ? V3CommandCodec.Decode(envelope) is V3Command.AlarmCommand { Action: not AlarmAction.Get }
+            : envelope.Kind is >= EntryKind.Put and <= EntryKind.LeaseCheckpoint || V3CommandCodec.IsAuthChange(envelope.Kind);
+        var mayWriteV2 = envelope.Kind is EntryKind.V2 or EntryKind.ClusterVersionSet or EntryKind.ClusterMemberAttrSet;
+        return (envelope.Header.RequestId, mayWriteV2, isV3Write);
+    }
+}

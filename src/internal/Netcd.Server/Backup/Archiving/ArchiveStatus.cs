@@ -1,0 +1,8 @@
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>How far the continuous backup is, as one member knows it. Only the writer knows the times.</summary>
+/// <param name="IsWriter">Whether this member writes it.</param>
+/// <param name="LastWrite">When the last write in it was applied; null before the first base.</param>
+/// <param name="BehindSince">When the oldest write that it lacks was applied; null if it has all.</param>
+/// <param name="Gaps">The gaps that this member has found since its start.</param>
+public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, DateTimeOffset? BehindSince, long Gaps);

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Disk.Backend;
+using Netcd.Mvcc.Persistence;
+using Netcd.Raft;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Logging;
+using Netcd.Server.Proposals;
+using Netcd.Server.State;
+using Netcd.Store.V2.Tree;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>Streams both stores of a running member into the archive, one part at a time. It blocks.</summary>
+internal sealed class BaseWriter(
+    ArchiveStore archive, AppliedState state, RaftNode node, AppliedTail tail, DriverInbox inbox, MemberLifetime lifetime,
+    long leaseTtlSecondsMin, ILogger logger)
+{
+    private const int PartBytes = 4 * 1024 * 1024;
+
+    /// <param name="chain">The chain to add the base to.</param>
+    /// <param name="head">Its end.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <param name="cancellationToken">Abandons the base.</param>
+    /// <exception cref="IOException">The store has failed, or the member has nothing to save yet.</exception>
+    public (BaseName Name, BaseManifest Manifest) Write(ChainName chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
+    {
+        using var hold = state.V3Store.HoldValues();
+        Image? captured = null;
+        inbox.Post(() => captured = Capture());
+        lifetime.DrainInboxAsync().Wait(cancellationToken);
+        var image = captured ?? throw new IOException("the member has not caught up with its own files yet.");
+        var point = image.Point with { TimeMs = Math.Max(image.Point.TimeMs, head.Last.TimeMs) };
+        var name = new BaseName(chain, image.Index, Math.Max(nowMs, point.TimeMs));
+        var (parts, bytes) = (0, 0L);
+        var output = new ChunkWriter(PartBytes, part =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            archive.TryCreate(name.PartName(parts++), part.Span); // If it exists, the response to an earlier attempt was lost.
+            bytes += part.Length;
+        });
+        BaseManifest manifest;
+        try
+        {
+            image.State.WriteTo(output);
+            output.Flush();
+            var v2Parts = parts;
+            SnapshotBackend.Write(
+                image.Index, image.Cluster, [.. image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
+            output.Flush();
+            var hash = StateHashes.OfState(image.V2Roots, image.State.ReplicatedBuckets, cancellationToken);
+            manifest = new BaseManifest(point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash);
+        }
+        catch
+        {
+            Discard(name, parts);
+            throw;
+        }
+
+        archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write);
+        if (archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write))
+        {
+            MemberLog.ArchiveOverwrites(logger);
+        }
+
+        MemberLog.ArchiveBaseSaved(logger, chain.HistoryId, name.Index);
+        return (name, manifest);
+    }
+
+    private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last
+        ? new Image(
+            node.AppliedIndex, last with { Revision = state.V3Store.CurrentRevision }, state.Freeze(),
+            state.Cluster.ToBackend(node.TermAt(node.AppliedIndex)), StateHashes.V2RootsOf(state.V2Store))
+        : null;
+
+    /// <summary>Frees the space of an abandoned base at once: the store may be full.</summary>
+    private void Discard(BaseName name, int parts)
+    {
+        try
+        {
+            for (var number = 0; number < parts; number++)
+            {
+                archive.Objects.Delete(name.PartName(number));
+            }
+        }
+        catch (IOException)
+        {
+            // The retention removes them later.
+        }
+    }
+
+    private sealed record Image(ulong Index, ArchivePoint Point, FrozenState State, BackendMembership Cluster, StoreNode[] V2Roots);
+}

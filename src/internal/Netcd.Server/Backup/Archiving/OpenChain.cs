@@ -1,0 +1,17 @@
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>The chain that a member appends to. Archiver thread only.</summary>
+internal sealed class OpenChain(ChainName name, ChainHead head)
+{
+    public ChainName Name => name;
+
+    public ChainHead Head { get; set; } = head;
+
+    /// <summary>Its newest base; null until the first is complete.</summary>
+    public (BaseName Name, BaseManifest Manifest)? Base { get; set; }
+
+    /// <summary>The end of the history's last chain, if a gap lies between the two.</summary>
+    public ArchivePoint? GapFrom { get; init; }
+}

@@ -1,0 +1,19 @@
+using Netcd.Raft;
+using Netcd.Server.Cluster;
+using Netcd.Server.Leadership;
+using Netcd.Server.Proposals;
+using Netcd.Transport;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>Chooses the member that writes the archive. Two may briefly think so; the store lets only one create each segment.</summary>
+internal sealed class WriterChoice(ClusterMembership membership, RaftProgress progress, PeerCapabilities peers, IPeerTransport transport)
+{
+    /// <summary>Whether no leader is known. Any member may then append the writes that it has.</summary>
+    public bool IsLeaderless => progress.Leader == MemberId.None;
+
+    /// <summary>Whether this member leads or, while an etcd does, is the connected netcd with the lowest ID.</summary>
+    public bool IsChosen => progress.Leader is var leader && (leader == membership.Id || (peers.IsEtcd(leader)
+        && membership.Current.Members.Keys.TakeWhile(id => id != membership.Id)
+            .All(id => peers.IsEtcd(id) || transport.ActiveSince(id) is null)));
+}

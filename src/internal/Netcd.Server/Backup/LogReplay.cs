@@ -1,0 +1,208 @@
+using System.Buffers;
+using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Disk;
+using Netcd.Disk.Backend;
+using Netcd.Disk.Backend.InPlace;
+using Netcd.Disk.Files;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
+using Netcd.Raft.Log;
+using Netcd.Raft.Wire;
+using Netcd.Server.Entries;
+using Netcd.Server.Memory;
+using Netcd.Server.State;
+using Netcd.Server.V2;
+using Netcd.Store.V2;
+using Netcd.Wire;
+
+namespace Netcd.Server.Backup;
+
+/// <summary>Applies log entries to both stores without a member. The v3 values lie in a scratch file, not in memory.</summary>
+public sealed class LogReplay : IDisposable
+{
+    /// <summary>That of the default election timeout.</summary>
+    internal const long DefaultLeaseTtlSecondsMin = 2;
+
+    private const int ChunkBytes = 1024 * 1024;
+
+    /// <summary>That of a small member, whatever the machine has: nobody reads old values here.</summary>
+    private static readonly MemoryBudget Memory =
+        new(Math.Min(MemoryBudget.OfThisProcess.LimitBytes, 1024 * MemoryBudget.MiB)) { ValueCacheBytes = MemoryBudget.MiB };
+
+    private readonly V2Applier _v2;
+    private readonly MvccCommandApplier? _v3;
+    private readonly BackendStore? _file;
+    private readonly string? _scratchPath;
+
+    private LogReplay(AppliedState state, BackendStore? file, string? scratchPath, long leaseTtlSecondsMin)
+    {
+        (State, _file, _scratchPath) = (state, file, scratchPath);
+        _v2 = new V2Applier(state.V2Store, state.Cluster);
+        _v3 = leaseTtlSecondsMin == 0 ? null : new MvccCommandApplier(state.V3Store, leaseTtlSecondsMin);
+    }
+
+    public V2Store V2Store => State.V2Store;
+
+    public MvccReader V3Store => State.V3Store;
+
+    internal AppliedState State { get; }
+
+    /// <summary>Loads the snapshot and applies every v2 request and membership change after it, committed or not.</summary>
+    /// <param name="content">The snapshot and the log.</param>
+    /// <param name="nowNs">The current time, for the TTLs shown in the event history.</param>
+    /// <exception cref="Store.V2.Persistence.V2StoreFormatException">The snapshot is not a v2 store.</exception>
+    /// <exception cref="Lifecycle.MemberStartException">The snapshot has a malformed member.</exception>
+    /// <exception cref="EntryNotApplicableException">An entry is malformed.</exception>
+    public static V2Store RunV2(RecoveredState content, long nowNs)
+    {
+        using var replay = new LogReplay(
+            AppliedState.Load(content.OpenSnapshotData?.Invoke(), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
+        foreach (var entry in content.Entries)
+        {
+            replay.Apply(entry, ApplyRules.None, nowNs);
+        }
+
+        return replay.V2Store;
+    }
+
+    /// <summary>Starts from a state of both stores.</summary>
+    /// <param name="near">A path that need not exist. The scratch file lies in the nearest directory that does.</param>
+    /// <param name="v2Data">The v2 store; null for an empty one.</param>
+    /// <param name="writeBackend">Writes a <c>db</c>.</param>
+    /// <param name="leaseTtlSecondsMin">The least TTL that the cluster grants; 0 if it skips all v3 entries.</param>
+    internal static LogReplay Open(
+        string near, IEnumerable<ReadOnlyMemory<byte>>? v2Data, Action<IBufferWriter<byte>> writeBackend,
+        long leaseTtlSecondsMin = DefaultLeaseTtlSecondsMin)
+    {
+        var folder = Path.GetFullPath(near);
+        while (!Directory.Exists(folder) && Path.GetDirectoryName(folder) is { } parent)
+        {
+            folder = parent;
+        }
+
+        var path = Path.Combine(folder, $"netcd-replay-{DataCopy.NewId():x16}.db");
+        var file = DataCopy.Files.Open(path, FileOpenMode.CreatePrivate);
+        try
+        {
+            if (!OperatingSystem.IsWindows())
+            {
+                File.Delete(path); // So that a killed process leaves no values behind.
+            }
+
+            var offset = 0L;
+            var output = new ChunkWriter(ChunkBytes, chunk =>
+            {
+                file.Write(offset, chunk.Span);
+                offset += chunk.Length;
+            });
+            writeBackend(output);
+            output.Flush();
+            BackendStore? store = null;
+            var state = AppliedState.Load(
+                v2Data, (buckets, visit) => (store = BackendStore.Open(new ScratchFile(file), buckets, visit)).Index, keepsValues: false);
+            state.Attach(store!, Memory, NullLogger.Instance); // The load has opened it.
+            return new LogReplay(state, store, path, leaseTtlSecondsMin);
+        }
+        catch
+        {
+            file.Dispose();
+            File.Delete(path);
+            throw;
+        }
+    }
+
+    /// <summary>Returns the content of <c>db</c> as of now, without the members. Apply nothing more while it is read.</summary>
+    public IReadOnlyList<BucketSource> FreezeBuckets() => State.Freeze().Buckets;
+
+    public void Dispose()
+    {
+        _file?.Dispose();
+        if (_scratchPath is not null)
+        {
+            File.Delete(_scratchPath);
+        }
+    }
+
+    /// <param name="entry">The next entry.</param>
+    /// <param name="defaultRules">What <see cref="V3.V3Applier.DefaultRulesAt"/> has said on the member.</param>
+    /// <param name="nowNs">The time, for the TTLs shown in the event history.</param>
+    /// <exception cref="EntryNotApplicableException">The entry is malformed.</exception>
+    internal void Apply(Entry entry, ApplyRules defaultRules, long nowNs)
+    {
+        try
+        {
+            if (entry.Type == EntryType.ConfChange)
+            {
+                State.Cluster.Apply(ConfChangeCodec.Decode(entry.Data.Span), entry.Index, etcd: null, nowNs);
+                return;
+            }
+
+            var envelope = EntryEnvelope.Decode(entry.Data);
+            var v2 = V2CommandCodec.Decode(envelope);
+            if (ClusterCommandCodec.Decode(envelope, v2) is { } change)
+            {
+                State.Cluster.Apply(change, nowNs);
+            }
+            else if (v2 is not null)
+            {
+                _v2.Apply(v2, entry.Index, nowNs);
+            }
+            else if (_v3 is not null && V3CommandCodec.Decode(envelope) is { } v3
+                && !(UnservedV3Request.CreatesUsers(envelope) && State.HasInactiveUsers && !UnservedV3Request.CreatesNetcdUsers(envelope)))
+            {
+                var rules = v3.Rules == ApplyRules.None ? defaultRules : v3.Rules | (defaultRules & ApplyRules.HonorsEmptyKeys);
+                _v3.Apply(v3, hasWaiter: false, rules);
+                LimitMemory(entry.Index);
+            }
+        }
+        catch (Exception malformed) when (malformed is WireFormatException or JsonException)
+        {
+            throw new EntryNotApplicableException(entry.Id, malformed.Message);
+        }
+    }
+
+    /// <summary>Moves new values to the file. Compacted ones stay there: only what survives is copied out.</summary>
+    private void LimitMemory(ulong index)
+    {
+        var store = State.V3Store;
+        if (_file is not null && store.ReadSize().UnsavedBytes >= Memory.CommitBytes)
+        {
+            var markSaved = store.PrepareToMarkSaved();
+            _file.Commit(new BackendCommit(index, BackendMembership.Empty, FreezeBuckets()));
+            markSaved();
+            store.TrimValues();
+        }
+
+        while (store.IsCompacting && store.ContinueCompaction())
+        {
+            // Each step frees a little.
+        }
+    }
+
+    /// <summary>A file that no crash needs.</summary>
+    private sealed class ScratchFile(IFile file) : IFile
+    {
+        public string Path
+        {
+            get => file.Path;
+            set => file.Path = value;
+        }
+
+        public long Length => file.Length;
+
+        public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer);
+
+        public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
+
+        public void SetLength(long length) => file.SetLength(length);
+
+        public void Sync()
+        {
+        }
+
+        public bool TryLock() => true;
+
+        public void Dispose() => file.Dispose();
+    }
+}

@@ -1,0 +1,36 @@
+using System.Diagnostics.Metrics;
+using Netcd.Server.Backup.Archiving;
+
+namespace Netcd.Server.Metrics;
+
+/// <summary>The metrics of the continuous backup, if the member has one.</summary>
+internal static class ArchiveInstruments
+{
+    public static void Add(Meter meter, Member member)
+    {
+        if (member.ArchiveStatus is null)
+        {
+            return;
+        }
+
+        AddGauge("netcd_backup_is_writer", "Whether this member writes the backup.", static status => status.IsWriter ? 1 : 0);
+        AddGauge(
+            "netcd_backup_lag_seconds",
+            "On the writer, the age of the oldest write that the backup lacks; 0 if it has all.",
+            status => status.IsWriter ? AgeOf(status.BehindSince) ?? 0 : null);
+        AddGauge(
+            "netcd_backup_last_write_age_seconds",
+            "On the writer, the age of the last write in the backup.",
+            status => status.IsWriter ? AgeOf(status.LastWrite) : null);
+        meter.CreateObservableCounter(
+            "netcd_backup_gaps_total", () => member.ArchiveStatus?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
+
+        double? AgeOf(DateTimeOffset? time) => time is { } then ? Math.Max(0, (member.Clock.GetUtcNow() - then).TotalSeconds) : null;
+
+        void AddGauge(string name, string help, Func<ArchiveStatus, double?> read) => meter.CreateObservableGauge(
+            name,
+            () => member.ArchiveStatus is { } status && read(status) is { } value ? [new(value)] : Array.Empty<Measurement<double>>(),
+            unit: null,
+            help);
+    }
+}

@@ -1,0 +1,26 @@
+using Netcd.Disk.Objects;
+
+namespace Netcd.Server.Options;
+
+/// <summary>The settings of a continuous backup.</summary>
+/// <param name="Url">A directory or <c>s3://bucket/prefix</c> (<c>--backup-url</c>).</param>
+public sealed record ArchiveOptions(string Url)
+{
+    /// <summary>The file with the key (<c>--backup-key-file</c>); empty for no encryption.</summary>
+    public string KeyFile { get; init; } = "";
+
+    /// <summary>How far back a restore can go (<c>--backup-retention</c>).</summary>
+    public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
+
+    /// <summary>Returns an environment variable; empty if it is not set.</summary>
+    public Func<string, string> ReadVariable { get; init; } = static name => Environment.GetEnvironmentVariable(name) ?? "";
+
+    /// <summary>Lets a test put faults between the member and the store.</summary>
+    internal Func<IObjectStore, IObjectStore> WrapStore { get; init; } = static store => store;
+
+    /// <summary>The least time between two small uploads.</summary>
+    internal TimeSpan UploadInterval { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>The number of segments after which a new base is due. It bounds the requests of a restore, and of a new writer.</summary>
+    internal long SegmentsPerBase { get; init; } = 10_000;
+}

@@ -1,0 +1,189 @@
+using System.Text.RegularExpressions;
+using Netcd.Client.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tests.Differential;
+using Netcd.Ctl.Tests.Recovery;
+using Netcd.TestKit.Network;
+using Netcd.TestKit.Processes;
+
+using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
+
+namespace Netcd.Ctl.Tests.Archive;
+
+/// <summary>Tests the continuous backup with real servers.</summary>
+public sealed class ArchiveCommandTests : IDisposable
+{
+    private static readonly ServerProgram NetcdProgram = ServerProgram.Netcd(typeof(ArchiveCommandTests).Assembly);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly S3Mock _s3 = new() { IsFaulty = true };
+    private string[] _backup = [];
+
+    public void Dispose()
+    {
+        _s3.Dispose();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task A_deletion_is_found_undone_and_restored_from_an_encrypted_bucket()
+    {
+        await File.WriteAllTextAsync(_directory.Child("key"), $"\ufeff{new string('A', 64)}\r\n");
+        _backup = ["--backup-url", $"s3://{S3Mock.Bucket}/prod", "--backup-key-file", _directory.Child("key")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("first") });
+        await WaitForAsync("1 base");
+        var lease = (await member.V3.Leases.GrantAsync(new LeaseGrantRequest { TTL = 600 })).ID;
+        await member.V2.Keys.SetAsync("/app/sub/_hidden", "old");
+        await member.V2.Keys.SetAsync("/app/ttl", "old", new WriteOptions { TimeToLive = TimeSpan.FromHours(1) });
+        await member.PutAsync("ns/a", "1");
+        await member.PutAsync("ns/b", "2", lease);
+        await member.PutAsync("ns/c", "3"); // Revision 4.
+        await member.V3.Leases.RevokeAsync(new LeaseRevokeRequest { ID = lease });
+        await member.PutAsync("ns/c", "wrong");
+        await member.PutAsync("ns/d", "new");
+        await member.V2.Keys.DeleteAsync("/app", new DeleteOptions { Recursive = true });
+        await member.V2.Keys.SetAsync("/app/later/key", "new");
+        await member.PutAsync("other", "stays"); // Revision 8.
+        await member.V3.Keys.CompactAsync(new CompactionRequest { Revision = 8 });
+        await WaitForAsync("(revision 8,");
+
+        Assert.Equal(
+            ["revision 3  PUT ns/b", "revision 5  DELETE ns/b"],
+            (await SucceedAsync("archive", "changes", "ns/b")).TrimEnd().Split('\n').Select(static line => line[26..]));
+        Assert.Contains(
+            "DELETE /app/sub/_hidden", await SucceedAsync("archive", "changes", "/app", "--api", "v2"), StringComparison.Ordinal);
+        Assert.Contains("restore as recorded", await SucceedAsync("archive", "verify"), StringComparison.Ordinal);
+        Assert.Contains("The backup is current", (await member.RunAsync("doctor")).Output, StringComparison.Ordinal);
+
+        string[] undo = ["--endpoints", member.Url, "undo", "--revision", "4"];
+        Assert.StartsWith(
+            "+ ns/b: 2\n~ ns/c: wrong -> 3\n- ns/d: new\n3 keys would",
+            await SucceedAsync([.. undo, "ns/", "-n"]), StringComparison.Ordinal);
+        Assert.Equal("a=1 c=wrong d=new", await member.ListAsync("ns/"));
+        await SucceedAsync([.. undo, "ns/"]);
+        await SucceedAsync([.. undo, "/app", "--api", "v2"]);
+        Assert.Equal("ns/a=1 ns/b=2* ns/c=3 other=stays", await member.ListAsync(""));
+        Assert.Equal(
+            ("old", null),
+            (await member.V2.Keys.FindValueAsync("/app/sub/_hidden"), await member.V2.Keys.FindValueAsync("/app/later/key")));
+        Assert.NotNull((await member.V2.Keys.GetAsync("/app/ttl")).Node.TimeToLive);
+        Assert.StartsWith("0 keys", await SucceedAsync([.. undo, "/app", "--api", "v2"]), StringComparison.Ordinal);
+        await member.Server.KillAsync();
+
+        var options = new ServerOptions { DataDir = _directory.Child("new/n1") };
+        await SucceedAsync(
+            "restore", "--revision", "4", "--output-dir", _directory.Child("new"), "--initial-cluster", $"n1={options.PeerUrl}");
+        using var restored = await StartAsync(NetcdProgram, options);
+        Assert.Equal(("a=1 b=2* c=3", "old"), (await restored.ListAsync("ns/"), await restored.V2.Keys.FindValueAsync("/app/ttl")));
+        Assert.InRange((await restored.PutAsync("later", "1")).Header.Revision, 1_000_000_009, 1_000_000_100);
+        await WaitForAsync("(revision 1000000");
+        Assert.Contains(
+            "Choose with --history", (await RunAsync("restore", "--output-file", _directory.Child("x"))).Errors, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(_directory.Child("key"), new string('b', 64));
+        Assert.Contains("another key", (await RunAsync("archive", "list")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task One_netcd_among_etcds_keeps_a_backup_that_etcd_restores()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        var (first, second) = (Options("etcd"), Options("netcd") with { ElectionMs = 5000 }); // So the etcd leads.
+        var members = $"etcd={first.PeerUrl},netcd={second.PeerUrl}";
+        var starting = StartAsync(
+            NetcdProgram, second with { InitialCluster = members, Extra = ["--initial-election-tick-advance=false"] });
+        using var etcd = new TestMember(await ServerProcess.StartAsync(ServerProgram.Etcd, first with { InitialCluster = members }));
+        using var netcd = await starting;
+        await WaitForAsync("1 base");
+        string[] root = ["--user", "root:secret"];
+        await EtcdctlV3.RunAsync(first, "user", "add", "root:secret");
+        await EtcdctlV3.RunAsync(first, "auth", "enable");
+        await EtcdctlV3.RunAsync(first, [.. root, "put", "key", "value"]);
+        await WaitForAsync("(revision 2,");
+        Assert.EndsWith("PUT key  by root\n", await SucceedAsync("archive", "changes", "key", "--since", "1h"), StringComparison.Ordinal);
+        await SucceedAsync("archive", "verify");
+
+        var (file, next) = (_directory.Child("saved.db"), Options("next"));
+        await SucceedAsync("restore", "--output-file", file);
+        await EtcdctlV3.RunAsync(
+            next, "snapshot", "restore", file, "--data-dir", next.DataDir, "--name", "next", "--initial-cluster", $"next={next.PeerUrl}",
+            "--initial-advertise-peer-urls", next.PeerUrl);
+        using var restored = await ServerProcess.StartAsync(ServerProgram.Etcd, next);
+        Assert.Matches(
+            new Regex("\"Revision\" : 1000000002.*\"Value\" : \"value\"", RegexOptions.Singleline),
+            await EtcdctlV3.RunAsync(next, [.. root, "get", "key", "-w", "fields"]));
+
+        ServerOptions Options(string name) => new() { Name = name, DataDir = _directory.Child(name), ElectionMs = 500 };
+    }
+
+    [Fact]
+    public async Task An_undo_leaves_a_key_alone_that_changes_meanwhile()
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
+        await WaitForAsync("1 base");
+        await Task.WhenAll(Enumerable.Range(10, 60).Select(number => member.PutAsync($"k{number}", "new")));
+
+        // The first line of output comes after the read, and between two transactions.
+        using var output = new InterruptedWriter(() => member.PutAsync("k69", "meanwhile").Wait());
+        using var errors = new StringWriter();
+        using var console = new Terminal(Stream.Null, output, errors);
+        var exitCode = await Program.RunAsync(
+            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "k", "--revision", "1", .. _backup], console,
+            _s3.Variables);
+
+        Assert.Equal((4, "69=meanwhile"), (exitCode, await member.ListAsync("k")));
+        Assert.Contains("! k69: changed meanwhile", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("restore --output-dir out --at 2026-03-01T12:00:00", "with a zone")]
+    [InlineData("restore --output-dir out --at 2999-03-01T12:00Z", "in the future")]
+    [InlineData("restore --output-dir out --at 1h --revision 3", "only one of")]
+    [InlineData("restore --output-dir out --snapshot file", "cannot be combined")]
+    [InlineData("restore --output-dir out", "there is no backup at")]
+    [InlineData("undo key", "give the moment")]
+    public async Task A_mistake_is_named(string command, string message)
+    {
+        _backup = ["--backup-url", _directory.Path];
+
+        var result = await RunAsync(command.Split(' '));
+
+        Assert.True(result.ExitCode == 1 && result.Errors.Contains(message, StringComparison.Ordinal), result.ToString());
+    }
+
+    private async Task<TestMember> StartAsync(ServerProgram program, ServerOptions options) =>
+        new(await ServerProcess.StartAsync(program, options with { Extra = [.. options.Extra, .. _backup], Environment = _s3.Variables }));
+
+    private Task<CtlResult> RunAsync(params string[] arguments) =>
+        Netcdctl.RunAsync("netcdctl", [.. Netcdctl.TimeoutFlags, .. arguments, .. _backup], input: "", _s3.Variables);
+
+    private async Task<string> SucceedAsync(params string[] arguments)
+    {
+        var result = await RunAsync(arguments);
+        Assert.True(result.ExitCode == 0, result.ToString());
+        return result.Output;
+    }
+
+    private Task<CtlResult> WaitForAsync(string listed)
+    {
+        CtlResult? last = null;
+        return Poll.UntilAsync(
+            $"the backup has {listed}",
+            async () => (last = await RunAsync("archive", "list")).Output.Contains(listed, StringComparison.Ordinal) ? last : null,
+            () => $"{last}");
+    }
+
+    private sealed class InterruptedWriter(Action beforeFirstLine) : StringWriter
+    {
+        public override void WriteLine(string? value)
+        {
+            if (GetStringBuilder().Length == 0)
+            {
+                beforeFirstLine();
+            }
+
+            base.WriteLine(value);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Text;
+using Netcd.Disk.Objects;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Commands;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Options;
+using Netcd.Server.Proposals;
+using Netcd.Server.Tests.Cluster;
+using Netcd.Store.V2;
+using Netcd.TestKit.Logging;
+using Netcd.TestKit.Processes;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Backup;
+
+/// <summary>A cluster in this process with a continuous backup, whose store a test can break.</summary>
+internal sealed class ArchivedCluster : IAsyncDisposable
+{
+    private readonly string _scratch;
+    private volatile bool _isDown;
+    private int _uploads;
+
+    private ArchivedCluster(ArchiveOptions options) =>
+        (Store, _scratch) = (ArchiveStore.Open(options), Path.GetDirectoryName(options.Url)!);
+
+    public RunningCluster Cluster { get; private set; } = null!;
+
+    public RecordingLog Log { get; } = new();
+
+    /// <summary>The backup as a reader has it.</summary>
+    public ArchiveStore Store { get; }
+
+    /// <summary>Whether every call of a member to the store fails.</summary>
+    public bool IsDown { get => _isDown; set => _isDown = value; }
+
+    public static async Task<ArchivedCluster> StartAsync(
+        ArchiveOptions archive, Func<MemberOptions, MemberOptions> adapt, params string[] names)
+    {
+        var started = new ArchivedCluster(archive);
+        archive = archive with { UploadInterval = TimeSpan.FromMilliseconds(10), WrapStore = store => new FaultyStore(store, started) };
+        var cluster = started.Cluster = await RunningCluster.BootstrapAsync(
+            options => adapt(options with { ServesV3 = true, Archive = archive, SegmentBytes = 500_000 }));
+        (cluster.Loggers, cluster.Network.Status) = (started.Log, """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray());
+        foreach (var name in names)
+        {
+            await cluster.StartAsync(name, options => options with { InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)] });
+        }
+
+        await cluster.PublishedAsync();
+        await started.WaitForArchiveAsync();
+        return started;
+    }
+
+    /// <summary>Lists the keys, leases and users of both stores.</summary>
+    public static string Describe(V2StoreReader v2, MvccReader v3)
+    {
+        using var hold = v3.HoldValues();
+        var keys = ((V3Result.Found)v3.Range(new RangeRequest(new KeyRange(new byte[1], new byte[1])))).Keys;
+        return string.Join(' ', [
+            .. keys.Select(static key => Convert.ToBase64String(key.ReadStored())),
+            .. v2.Peek(KeySpaces.Client)!.Value.Children
+                .Select(static node => $"{node.Path}={Encoding.UTF8.GetString(node.Value!)}@{node.ModifiedIndex}"),
+            .. v3.Auth.Users.Keys, $"{v3.Leases.Count} leases", $"compacted at {v3.CompactedRevision}"]);
+    }
+
+    public Task<ProposalResult> PutAsync(string key, string value, long lease = 0) => ProposeAsync(EntryEnvelope.Decode(
+        V3CommandCodec.Encode(
+            new PutRequest { Key = Encoding.UTF8.GetBytes(key), Value = Encoding.UTF8.GetBytes(value), Lease = lease }, header: default)));
+
+    public Task<ProposalResult> ProposeAsync(EntryEnvelope entry) => ProposeAsync(entry.Kind, entry.Body);
+
+    public async Task<ProposalResult> ProposeAsync(EntryKind kind, ReadOnlyMemory<byte> body)
+    {
+        var leader = await Cluster.LeaderAsync();
+        return Assert.IsType<ProposalResult.V3Applied>(await Cluster.TickUntilDoneAsync(
+            leader.Proposals.ProposeRequestAsync(kind, body, int.MaxValue, CancellationToken.None).AsTask()));
+    }
+
+    public async Task<string> DescribeAsync() => await Cluster.LeaderAsync() is var leader ? Describe(leader.V2Store, leader.V3.Store) : "";
+
+    /// <summary>Waits until the leader's state is the latest moment of some history.</summary>
+    public Task WaitForArchiveAsync() => Poll.UntilAsync(
+        "the backup has the last write",
+        async () => await Cluster.LeaderAsync() is { ArchiveStatus: { BehindSince: null, LastWrite: not null } } leader
+            && TryReadSpans().Any(span =>
+                (span.Last.Revision, span.Last.V2Index) == (leader.V3.Store.CurrentRevision, leader.V2Store.CurrentIndex))
+            ? ""
+            : null,
+        () => $"{Cluster.FindLeader()?.ArchiveStatus} {string.Join('\n', TryReadSpans())}\n{Log.All}");
+
+    public IReadOnlyList<ArchiveSpan> ReadSpans() => ArchiveSpan.Read(Store, Store.ListBases());
+
+    public string Restore(ArchiveMoment moment, IReadOnlyList<ArchiveSpan> history)
+    {
+        using var replay = ArchiveReplay.Open(Store, moment.FindIn(history), moment, _scratch, static _ => { });
+        return Describe(replay.V2Store, replay.V3Store);
+    }
+
+    public long Verify() => ReadSpans().Sum(span => ArchiveReplay.Verify(Store, span, _scratch, static _ => { }));
+
+    public async ValueTask DisposeAsync()
+    {
+        await Cluster.DisposeAsync();
+        Store.Dispose();
+    }
+
+    private IReadOnlyList<ArchiveSpan> TryReadSpans()
+    {
+        try
+        {
+            return ReadSpans();
+        }
+        catch (IOException)
+        {
+            return []; // The retention is deleting.
+        }
+    }
+
+    private sealed class FaultyStore(IObjectStore store, ArchivedCluster owner) : IObjectStore
+    {
+        private IObjectStore Working => owner.IsDown ? throw new IOException("The store is down.") : store;
+
+        public bool TryCreate(string name, ReadOnlyMemory<byte> content)
+        {
+            var isCreated = Working.TryCreate(name, content);
+            return Interlocked.Increment(ref owner._uploads) % 7 == 0 && name.StartsWith("log/", StringComparison.Ordinal)
+                ? throw new IOException("The response is lost.")
+                : isCreated;
+        }
+
+        public byte[]? Read(string name) => Working.Read(name);
+
+        public IReadOnlyList<string> List(string folder, string after) => Working.List(folder, after);
+
+        public void Delete(string name) => Working.Delete(name);
+
+        public void Dispose() => store.Dispose();
+    }
+}

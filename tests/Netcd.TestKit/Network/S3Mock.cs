@@ -1,0 +1,128 @@
+using System.Net;
+using System.Text;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.TestKit.Network;
+
+/// <summary>One bucket of S3 on the loopback, with short pages. If it is faulty, two of five requests fail, one after its effect.</summary>
+public sealed class S3Mock : IDisposable
+{
+    public const string Bucket = "backups";
+    public const string KeyId = "test-key";
+
+    private const int PageKeys = 3;
+
+    private readonly HttpListener _listener = new();
+    private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _requests = [];
+
+    public S3Mock()
+    {
+        _listener.Prefixes.Add($"{Url}/");
+        _listener.Start();
+        new Thread(Serve) { IsBackground = true }.Start();
+    }
+
+    public string Url { get; } = $"http://127.0.0.1:{FreePorts.Take()}";
+
+    public bool IsFaulty { get; init; }
+
+    /// <summary>The bucket's region. A request that is signed for another is redirected.</summary>
+    public string Region { get; init; } = "us-east-1";
+
+    /// <summary>The session token of the last request.</summary>
+    public string? LastToken { get; private set; }
+
+    /// <summary>Variables that lead a client here, and nowhere else.</summary>
+    public Dictionary<string, string> Variables => new()
+    {
+        ["AWS_ENDPOINT_URL"] = Url,
+        ["AWS_ENDPOINT_URL_S3"] = Url,
+        ["AWS_ACCESS_KEY_ID"] = KeyId,
+        ["AWS_SECRET_ACCESS_KEY"] = "test-secret",
+        ["AWS_EC2_METADATA_DISABLED"] = "true",
+        ["NO_PROXY"] = "127.0.0.1",
+        ["no_proxy"] = "127.0.0.1",
+    };
+
+    public void Dispose() => _listener.Close();
+
+    private void Serve()
+    {
+        while (_listener.IsListening)
+        {
+            try
+            {
+                var context = _listener.GetContext();
+                var (status, body) = Handle(context.Request);
+                context.Response.StatusCode = status;
+                context.Response.Headers["x-amz-bucket-region"] = Region;
+                context.Response.Close(body, willBlock: true);
+            }
+            catch (Exception ended) when (ended is HttpListenerException or IOException or InvalidOperationException)
+            {
+                // The client has left, or the test has ended.
+            }
+        }
+    }
+
+    private (int Status, byte[] Body) Handle(HttpListenerRequest request)
+    {
+        using var content = new MemoryStream();
+        request.InputStream.CopyTo(content);
+        var (path, authorization) = (Uri.UnescapeDataString(request.Url!.AbsolutePath), request.Headers["Authorization"] ?? "");
+        if (path == "/role" || request.HttpMethod == "POST")
+        {
+            return IssueCredentials(path == "/role", authorization + Encoding.UTF8.GetString(content.ToArray()));
+        }
+
+        // Counted by target, so that the requests of other threads cannot make every retry of one fail.
+        var target = $"{request.HttpMethod} {request.RawUrl}";
+        var turn = IsFaulty ? (_requests[target] = _requests.GetValueOrDefault(target, _requests.Count) + 1) % 5 : 0;
+        LastToken = request.Headers["x-amz-security-token"];
+        var response = !authorization.Contains($"Credential={KeyId}/", StringComparison.Ordinal) ? Error(403, "InvalidAccessKeyId")
+            : !authorization.Contains($"/{Region}/s3/", StringComparison.Ordinal) ? Error(301, "PermanentRedirect")
+            : path.Split('/')[1] != Bucket ? Error(404, "NoSuchBucket")
+            : turn == 1 ? Error(503, "SlowDown")
+            : Execute(request, path[(Bucket.Length + 1)..].TrimStart('/'), content.ToArray());
+        return turn == 3 ? Error(500, "InternalError") : response;
+    }
+
+    private (int Status, byte[] Body) Execute(HttpListenerRequest request, string key, byte[] content)
+    {
+        switch (request.HttpMethod)
+        {
+            case "PUT" when request.Headers["If-None-Match"] == "*" && _objects.ContainsKey(key):
+                return Error(412, "PreconditionFailed");
+            case "PUT":
+                _objects[key] = content;
+                return (200, []);
+            case "DELETE":
+                _objects.Remove(key);
+                return (204, []);
+            case "GET" when key.Length > 0:
+                return _objects.TryGetValue(key, out var found) ? (200, found) : Error(404, "NoSuchKey");
+            default:
+                var query = request.QueryString;
+                var after = query["continuation-token"]?["+/=".Length..] ?? query["start-after"];
+                var keys = _objects.Keys.Where(name => name.StartsWith(query["prefix"] ?? "", StringComparison.Ordinal)
+                    && string.CompareOrdinal(name, after) > 0).Select(WebUtility.HtmlEncode).ToList();
+                return (200, Encoding.UTF8.GetBytes(
+                    $"<ListBucketResult><KeyCount>{Math.Min(keys.Count, PageKeys)}</KeyCount>"
+                    + string.Concat(keys.Take(PageKeys).Select(static name => $"<Contents><Key>{name}</Key></Contents>"))
+                    + (keys.Count > PageKeys
+                        ? $"<IsTruncated>true</IsTruncated><NextContinuationToken>+/={keys[PageKeys - 1]}</NextContinuationToken>"
+                        : "<IsTruncated>false</IsTruncated>")
+                    + "</ListBucketResult>"));
+        }
+    }
+
+    /// <summary>Stands in for the agent of a container, and for STS. Both want the token <c>test-identity</c>.</summary>
+    private static (int Status, byte[] Body) IssueCredentials(bool isContainer, string request) =>
+        !request.Contains("test-identity", StringComparison.Ordinal) ? Error(403, "AccessDenied") : (200, Encoding.UTF8.GetBytes(isContainer
+            ? $$"""{"AccessKeyId":"{{KeyId}}","SecretAccessKey":"test-secret","Token":"container"}"""
+            : $"<AccessKeyId>{KeyId}</AccessKeyId><SecretAccessKey>test-secret</SecretAccessKey><SessionToken>web</SessionToken>"));
+
+    private static (int Status, byte[] Body) Error(int status, string code) =>
+        (status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code></Error>"));
+}

@@ -32,10 +32,10 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Matches(@"^writes +\d+ a second.*\nreads +.*\nquorum reads +", bench.Output);
         Assert.Empty(await member.RangeAsync("/netcdctl-bench"));
         await Poll.UntilAsync("top shows both", () => Regex.IsMatch(
-            top.Output, "(?s)\"v3WritesPerSecond\":[1-9].*\"v3ReadsPerSecond\":[1-9]"));
+            top.Output, "(?s)\"v3WritesPerSecond\":(0\\.)?[1-9].*\"v3ReadsPerSecond\":(0\\.)?[1-9]")); // A cold bench may manage one write.
         Assert.Equal(server == "netcd", top.Output.Contains("\"writesPerSecond\"", StringComparison.Ordinal));
         Assert.Equal(server == "netcd", Regex.IsMatch(
-            top.Output, "\"address 127.0.0.1\"[^}]*\"requestsPerSecond\":[1-9][^}]*/netcdctl-bench"));
+            top.Output, "\"address 127.0.0.1\"[^}]*\"requestsPerSecond\":(0\\.)?[1-9][^}]*/netcdctl-bench"));
     }
 
     [Theory]

@@ -4,7 +4,6 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Time;
 using Netcd.Store.V2.Events;
 using Netcd.TestKit.Files;
-using Netcd.Wire;
 
 namespace Netcd.Server.Tests;
 

@@ -79,7 +79,7 @@ internal sealed class Http2Input(PipeReader inner, PingPolicy? pings, Action<lon
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
 
-    /// <summary>Holds back an incomplete frame header, which Kestrel would consume unseen. Returns false if nothing else is there.</summary>
+    /// <summary>Holds back an incomplete frame header, which Kestrel would consume unseen. False if nothing else is there.</summary>
     private bool TryPassOn(ref ReadResult read)
     {
         var buffer = read.Buffer;

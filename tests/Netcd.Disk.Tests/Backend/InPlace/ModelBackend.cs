@@ -101,7 +101,7 @@ internal sealed class ModelBackend : IDisposable
         var (reader, found, leases) = (new BoltReader(file), new List<byte[]>(), new List<long>());
         reader.ReadPairs("key", (key, value) => found.Add([.. key, .. value]));
         reader.ReadPairs("lease", (key, _) => leases.Add(BinaryPrimitives.ReadInt64BigEndian(key)));
-        Assert.Equal(state.Leases, leases);
+        Assert.Equal(state.Leases.ToList(), leases);
         var next = 0;
         foreach (var record in state.Records)
         {

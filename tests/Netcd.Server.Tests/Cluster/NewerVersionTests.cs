@@ -176,13 +176,15 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         await VerifyFilesAsync(minor: 7, learnersMax: 2);
     }
 
-    [Fact]
-    public async Task Beside_an_etcd_a_standby_leaves_no_room_so_a_new_member_votes_at_once()
+    [Theory]
+    [InlineData("3.6.4")]
+    [InlineData(null)] // An etcd that takes over later would not start with two learners.
+    public async Task A_standby_leaves_no_room_so_a_new_member_votes_at_once(string? etcd)
     {
         await BootstrapAsync("3.6");
         await ReturnAsync(
             "a", etcd: null, adapt: static options => options with { AddsStandbyLearners = true, StrictReconfigCheck = false });
-        await ReturnAsync("c", "3.6.4");
+        await ReturnAsync("c", etcd);
         Assert.IsType<MembershipResult.Done>(await AddLearnerAsync("x"));
 
         var added = await _cluster.TickUntilDoneAsync(

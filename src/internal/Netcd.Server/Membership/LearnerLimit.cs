@@ -10,6 +10,9 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether one more learner would keep an etcd 3.6 or later with the same flags from starting.</summary>
+    public bool IsFull(ClusterView view) => view.Features.HasLearnerLimit && view.LearnerCount >= Math.Max(learnersMax, 1);
+
     /// <summary>Returns why a learner cannot be added, or null.</summary>
     /// <param name="view">The membership.</param>
     /// <param name="countsStandbys">False for a member that is a learner only until it has caught up, since etcd would add it.</param>

@@ -111,7 +111,7 @@ internal sealed class MembershipChanges(
     /// <summary>Whether standbys are all the learners that an etcd allows. A new member then votes at once, as with etcd.</summary>
     private async Task<bool> HasStandbyInOnlyPlaceAsync(ClusterView view, CancellationToken cancellationToken) =>
         !view.Members.Values.Any(static member => member.IsLearner && AutoPromotionMark.IsOn(member.Id))
-        && await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is not null;
+        && (learners.IsFull(view) || await etcds.FindEtcdWithoutRoomAsync(view, cancellationToken) is not null);
 
     private MembershipResult.Failed Refuse(ClusterView view, IReadOnlyList<string> peerUrls, MembershipResult.Failed rejection)
     {

@@ -24,6 +24,9 @@ internal sealed class V2Gate(
             ? NotCapable(
                 $"member {unseen.Id} at {string.Join(',', unseen.PeerUrls)} has not responded yet, and may be an etcd 3.6 or later, "
                 + "which has no v2 API; start it as a netcd, or remove it")
+        : membership.Current.Downgrade is not null && !V2WayBack.IsClosed(store) && !peers.AreAllCurrentNetcds()
+            ? NotCapable("after a downgrade from 3.6 the members may have different v2 indexes, so the first v2 write needs every "
+                + "member to be netcd 0.2.0 or later")
         : null;
 
     /// <summary>Like <see cref="Refusal"/>, but before the first write it asks the peers that may have changed.</summary>

@@ -29,8 +29,7 @@ public sealed class StoreSizeTests
 
         _store.Apply(Text.Delete("0", "9"));
 
-        var withoutReserve = _store.ReadSize().MemoryBytes * 4 / 7;
-        Assert.InRange(withoutReserve, before * 8 / 10, before + (128 * 1024)); // One block may be new.
+        Assert.InRange(_store.ReadSize().MemoryBytes, before * 8 / 10, before + (128 * 1024)); // One block may be new.
     }
 
     [Fact]

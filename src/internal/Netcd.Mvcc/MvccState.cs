@@ -79,7 +79,10 @@ internal sealed class MvccState
         {
             var (keys, values, saved) = (Volatile.Read(ref _liveKeys), Log.Values, SavedBytes);
             var index = Log.AllocatedBytes + (keys * SlotBytes) + (values.File?.MemoryBytes ?? 0) + Leases.MemoryBytes;
-            var reserve = Math.Max((keys * TombstoneBytes) + Volatile.Read(ref _liveKeyBytes), index / 4 * 3);
+
+            // Tombstones take their part of either reserve, so that deleting keys never brings a member closer to its limit.
+            var forSnapshot = ((index - Log.TombstoneBytes) / 4 * 3) - Log.TombstoneBytes;
+            var reserve = Math.Max((keys * TombstoneBytes) + Volatile.Read(ref _liveKeyBytes), forSnapshot);
             return new MvccSize(
                 MvccSize.EmptyBytes + Log.UncompactedBytes + (Leases.Count * MvccSize.LeaseBytes),
                 index + reserve + Math.Max(values.Recent.MemoryBytes - values.Recent.CacheBytes, 0),

@@ -83,6 +83,21 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task After_a_downgrade_the_first_v2_write_needs_netcds_only()
+    {
+        await BootstrapAsync("3.6");
+        await _cluster.TickUntilDoneAsync(_cluster["a"].Proposals
+            .ProposeAsync(new ClusterCommand.SetDowngrade(DowngradeJob.To(new Version(3, 5))), asV2Put: false, CancellationToken.None)
+            .AsTask());
+        await _cluster.TickUntilAsync(() => _cluster.Members.All(static member => member.Cluster.Version == "3.5.0"), "version 3.5");
+        await ReturnAsync("c", "3.5.30");
+
+        var refused = Assert.IsType<ProposalResult.Failed>(await _cluster.DoAsync(_cluster["a"], RunningMember.Put("/k", "v")));
+
+        Assert.Contains("may have different v2 indexes", refused.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_first_v2_write_closes_the_way_back_and_deleting_the_data_opens_it()
     {
         await BootstrapAsync("3.7");

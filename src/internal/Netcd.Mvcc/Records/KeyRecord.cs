@@ -17,6 +17,7 @@ public readonly struct KeyRecord
     private const int LinkWords = 5;
     private const int WordBytes = sizeof(long);
     private const int FileOverheadBytes = 33; // bbolt's element, and the revision as its key.
+    private const int FileIndexBytes = 26;
     private const long TombstoneFlag = long.MinValue;
     private const long ExternalFlag = 1L << 62;
     private const int JumpLevelShift = 24; // An offset in a block needs 15 of the 32 low bits of an address.
@@ -65,6 +66,9 @@ public readonly struct KeyRecord
 
     /// <summary>What the record takes in the file, and of the quota.</summary>
     internal long FileBytes => FileOverheadBytes + (long)StoredBytes;
+
+    /// <summary>What it takes in its block and in the file's index.</summary>
+    internal long MemoryBytes => ((long)Words * WordBytes) + FileIndexBytes;
 
     internal int Words => WordsFor(InlineBytes, IsExternal);
 

@@ -28,6 +28,9 @@ internal sealed class RecordBlock(int id, int words, long firstMain, ValueReader
     /// <summary>The words of records that a compaction will eventually remove. Written by the driver thread.</summary>
     public int StaleWords { get; set; }
 
+    /// <summary>The memory of its tombstones, here and in the file's index. Driver thread only.</summary>
+    public long TombstoneBytes { get; private set; }
+
     /// <summary>The capacity in words.</summary>
     public int Words => _words.Length;
 
@@ -51,6 +54,7 @@ internal sealed class RecordBlock(int id, int words, long firstMain, ValueReader
     public void Publish(KeyRecord record)
     {
         LastMain = record.Main;
+        TombstoneBytes += record.IsTombstone ? record.MemoryBytes : 0;
         Volatile.Write(ref _usedWords, _usedWords + record.Words); // A release write, so readers never see a partial record.
     }
 

@@ -48,6 +48,13 @@ internal sealed class RecordLog
         private set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The <see cref="KeyRecord.MemoryBytes"/> of the tombstones in the block list.</summary>
+    public long TombstoneBytes
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The memory of all blocks.</summary>
     public long AllocatedBytes => Volatile.Read(ref _allocatedWords) * sizeof(long);
 
@@ -88,6 +95,7 @@ internal sealed class RecordLog
         {
             _stale = _stale.Add(record);
             _last.StaleWords += words;
+            TombstoneBytes += record.MemoryBytes;
         }
 
         _last.Publish(record);
@@ -164,8 +172,11 @@ internal sealed class RecordLog
     }
 
     /// <summary>Replaces blocks in the list. The old blocks can still be found by address.</summary>
-    public void Replace(int position, int count, RecordBlock? replacement) =>
+    public void Replace(int position, int count, RecordBlock? replacement)
+    {
+        TombstoneBytes += (replacement?.TombstoneBytes ?? 0) - Enumerable.Range(position, count).Sum(old => _blocks[old].TombstoneBytes);
         Volatile.Write(ref _blocks, _blocks.Replace(position, count, replacement));
+    }
 
     public void Remove(RecordBlock block)
     {

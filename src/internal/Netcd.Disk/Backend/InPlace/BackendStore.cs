@@ -11,7 +11,7 @@ namespace Netcd.Disk.Backend.InPlace;
 /// </remarks>
 public sealed class BackendStore : IDisposable
 {
-    /// <summary>What a commit rewrites for a compaction or to shrink the file, besides as much as it appends.</summary>
+    /// <summary>What a commit reads for a compaction or to shrink the file, besides as much as it appends.</summary>
     private const long StepBytesMin = 8 << 20;
 
     /// <summary>A step grows to one part in this many of the file, so that a pass takes seconds at any size.</summary>

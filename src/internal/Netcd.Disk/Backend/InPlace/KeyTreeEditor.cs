@@ -142,7 +142,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
     /// <summary>Passes the leaves between two revisions to a function, which gives each to the packer, until the step is full.</summary>
     private RevisionId? Step(RevisionId from, RevisionId end, long bytesMax, long pageLimit, Action<StoredLeaf> edit)
     {
-        var (bytesEnd, scanned) = (batch.WrittenBytes + bytesMax, 0);
+        var (bytesEnd, scanned) = (batch.ReadBytes + bytesMax, 0); // It writes no more than it reads, which may be slow.
         RevisionId? next = null;
         var position = _groups.FindIndex(group => group.Leaves is [.., var last] && !last.Last.IsBefore(from));
         for (var isOver = position < 0; !isOver; position++)
@@ -159,7 +159,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch)
                 edit(leaf);
                 scanned += leaf.Values.Length;
                 var isLast = !leaf.Last.IsBefore(end);
-                next = !isLast && (batch.WrittenBytes >= bytesEnd || scanned >= ScannedPerStepMax) ? leaf.Last.Next : null;
+                next = !isLast && (batch.ReadBytes >= bytesEnd || scanned >= ScannedPerStepMax) ? leaf.Last.Next : null;
                 isOver = isLast || next is not null;
             }
 

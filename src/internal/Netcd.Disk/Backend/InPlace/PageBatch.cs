@@ -23,6 +23,8 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     public long WrittenBytes { get; private set; }
 
+    public long ReadBytes { get; private set; }
+
     /// <summary>The end of the last page that was written.</summary>
     public long EndOffset { get; private set; }
 
@@ -67,6 +69,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
             Flush();
         }
 
+        ReadBytes += node.Length;
         if (file.Read(offset, node) < node.Length)
         {
             throw BackendChecksums.Mismatch(file, offset, offset + node.Length);

@@ -116,6 +116,22 @@ public sealed class WriteSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void A_large_write_is_not_held_longer_than_a_period_behind_younger_ones()
+    {
+        _clients.ReportContention();
+        Submit("flood", count: Window);
+        Submit("large", count: 3, bytes: 1_000_000);
+        for (var i = 0; i < PeriodTicks; i++)
+        {
+            _clients.ReportContention();
+            Submit($"small{i}", count: 5);
+            _writes.Tick();
+        }
+
+        Assert.Equal(3, Commit().Count(static writer => writer == "large"));
+    }
+
+    [Fact]
     public void An_urgent_write_is_never_held()
     {
         _clients.ReportContention();

@@ -33,6 +33,7 @@ internal sealed class WriteScheduler(
 
     private readonly Lock _gate = new();
     private readonly ClientQueue<HeldWrite> _held = new();
+    private readonly Queue<HeldWrite> _byAge = new(); // The held writes again, oldest first.
     private long _inFlightCost;
     private long _unfinishedCost; // In flight or held.
     private long _tick;
@@ -70,6 +71,7 @@ internal sealed class WriteScheduler(
             {
                 var held = new HeldWrite(proposal, cost, _tick + periodTicks);
                 _held.Enqueue(client, from.Connection, held, cost);
+                _byAge.Enqueue(held);
                 _heldCount++;
                 client.CountHeld();
                 return new Turn(this, writes, from.Connection, cost, held);
@@ -127,14 +129,24 @@ internal sealed class WriteScheduler(
     /// <summary>Posts what fits the window, and what is overdue: then the disk is the bottleneck, and larger batches help.</summary>
     private void PostHeld()
     {
-        while (_held.Count > 0 && (HasRoom || _held.Peek().DueTick <= _tick) && _held.TryDequeue(out var next))
+        while (_byAge.TryPeek(out var oldest) && (!oldest.IsWaiting || oldest.DueTick <= _tick))
         {
-            if (next.IsWaiting)
-            {
-                next.IsWaiting = false;
-                _inFlightCost += next.Cost;
-                Post(next.Proposal);
-            }
+            Release(_byAge.Dequeue());
+        }
+
+        while (_held.Count > 0 && (HasRoom || !_held.Peek().IsWaiting) && _held.TryDequeue(out var next))
+        {
+            Release(next);
+        }
+    }
+
+    private void Release(HeldWrite write)
+    {
+        if (write.IsWaiting)
+        {
+            write.IsWaiting = false;
+            _inFlightCost += write.Cost;
+            Post(write.Proposal);
         }
     }
 

@@ -117,7 +117,8 @@ internal sealed class V2KeysEndpoint(
     /// <summary>The one place where a request is attributed to its client, and checked against that client's limits.</summary>
     private ValueTask Admit(HttpExchange exchange, V2Request request, StoreNode? authVersion)
     {
-        var isUrgent = request.Refresh == true || (exchange.Method == RequestMethod.Delete && member.IsV2NearlyFull);
+        var isRefresh = exchange.Method == RequestMethod.Put && request is { Refresh: true, PrevExist: not false };
+        var isUrgent = isRefresh || (exchange.Method == RequestMethod.Delete && member.IsV2NearlyFull);
         if (isUrgent)
         {
             member.Clients.ReportContention();

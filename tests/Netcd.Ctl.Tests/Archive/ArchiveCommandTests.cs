@@ -137,6 +137,29 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData("v2")]
+    [InlineData("v3")]
+    public async Task An_undo_to_a_time_that_a_stopped_backup_lacks_is_refused(string api)
+    {
+        _backup = ["--backup-url", _directory.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
+        await member.V2.Keys.SetAsync("/k", "old");
+        await member.PutAsync("k", "old");
+        await WaitForAsync("(revision 2,");
+        var copy = _directory.Child("stopped");
+        await ChildProcess.RunAsync("/bin/cp", ["-r", _backup[1], copy], new Dictionary<string, string>());
+        _backup = ["--backup-url", copy];
+        string[] undo = ["--endpoints", member.Url, "undo", "k", "--api", api, "--at", "0s"];
+        await SucceedAsync(undo);
+        await member.V2.Keys.SetAsync("/k", "new");
+        await member.PutAsync("k", "new");
+
+        var result = await RunAsync(undo);
+
+        Assert.True(result.ExitCode == 1 && result.Errors.Contains("has later writes", StringComparison.Ordinal), result.ToString());
+    }
+
+    [Theory]
     [InlineData("restore --output-dir out --at 2026-03-01T12:00:00", "with a zone")]
     [InlineData("restore --output-dir out --at 2999-03-01T12:00Z", "in the future")]
     [InlineData("restore --output-dir out --at 1h --revision 3", "only one of")]

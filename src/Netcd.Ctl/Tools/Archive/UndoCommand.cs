@@ -23,18 +23,30 @@ internal static class UndoCommand
             {
                 var span = moment.FindIn(session.ReadHistory());
                 using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
-                var report = new UndoReport(call);
+                var (report, isAfterEnd) = (new UndoReport(call), moment.Time > span.Last.Time);
                 try
                 {
                     if (isV2)
                     {
                         using var cluster = await V2Session.OpenAsync(call);
-                        await new V2Undo(cluster.Client, moment.Time ?? replay.Point.Time, report).RunAsync(replay.V2Store, prefix);
+                        var undo = new V2Undo(cluster.Client, moment.Time ?? replay.Point.Time, report);
+                        if (isAfterEnd && await undo.ReadIndexAsync(prefix) > span.Last.V2Index)
+                        {
+                            throw BackupIsBehind(span);
+                        }
+
+                        await undo.RunAsync(replay.V2Store, prefix);
                     }
                     else
                     {
                         using var client = V3Clients.Open(call);
-                        await new V3Undo(client, replay.V3Store, report).RunAsync(prefix, span.Chain.Cluster);
+                        var undo = new V3Undo(client, replay.V3Store, report);
+                        if (isAfterEnd && await undo.ReadRevisionAsync(prefix) > span.Last.Revision)
+                        {
+                            throw BackupIsBehind(span);
+                        }
+
+                        await undo.RunAsync(prefix, span.Chain.Cluster);
                     }
                 }
                 catch (NetcdV3Exception problem)
@@ -49,4 +61,9 @@ internal static class UndoCommand
                 return report.Finish(replay.Point);
             });
     }
+
+    /// <summary>The writes that the backup lacks may be older than the moment, and would be undone too.</summary>
+    private static ArchiveException BackupIsBehind(ArchiveSpan span) => new(
+        $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
+            + $"To undo them all, give --at {span.Last.TimeText}.");
 }

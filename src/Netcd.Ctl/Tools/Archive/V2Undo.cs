@@ -18,11 +18,25 @@ internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoRepo
 
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 
+    public async Task<ulong> ReadIndexAsync(byte[] key)
+    {
+        try
+        {
+            return (await client.Keys.GetAsync(KeyPath.Parse(key).ToString(), new ReadOptions { Quorum = true })).StoreIndex;
+        }
+        catch (NetcdException missing) when (IsMissing(missing))
+        {
+            return missing.Index;
+        }
+    }
+
     public async Task RunAsync(V2StoreReader archived, byte[] top)
     {
         var key = KeyPath.Parse(top).ToString();
         await PutBackAsync(key, await ReadAsync(key), archived.Peek(PathOf(top)));
     }
+
+    private static bool IsMissing(NetcdException error) => error.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory;
 
     private async Task PutBackAsync(string key, KeyNode? present, StoreNode? wanted)
     {
@@ -113,7 +127,7 @@ internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoRepo
         {
             return (await client.Keys.GetAsync(key, new ReadOptions { Recursive = true, Sorted = true, Quorum = true })).Node;
         }
-        catch (NetcdException missing) when (missing.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory)
+        catch (NetcdException missing) when (IsMissing(missing))
         {
             return null;
         }

@@ -19,6 +19,9 @@ internal sealed class V3Undo(NetcdV3Client client, MvccReader archived, UndoRepo
     private readonly Dictionary<long, long> _leases = [];
     private long _batchBytes;
 
+    public async Task<long> ReadRevisionAsync(byte[] key) =>
+        (await client.Keys.RangeAsync(new() { Key = ByteString.CopyFrom(key), CountOnly = true })).Header.Revision;
+
     public async Task RunAsync(byte[] prefix, ulong clusterId)
     {
         var range = V3KeyRange.Prefix(prefix);

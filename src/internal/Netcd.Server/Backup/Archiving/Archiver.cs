@@ -195,7 +195,10 @@ internal sealed class Archiver(
         }
 
         var (head, nowMs) = (chain.Head, NowMs);
-        if (IsBaseDue(chain, nowMs))
+        var isRetentionDue = nowMs - _retainedMs >= RetentionInterval.TotalMilliseconds;
+
+        // The retention goes first: a base may fail because the store is full.
+        if (IsBaseDue(chain, nowMs) && (chain.Base is null || !isRetentionDue))
         {
             Start(abandoned =>
             {
@@ -203,7 +206,7 @@ internal sealed class Archiver(
                 return () => OnBaseSaved(chain, saved);
             });
         }
-        else if (nowMs - _retainedMs >= RetentionInterval.TotalMilliseconds)
+        else if (isRetentionDue)
         {
             var oldestMs = nowMs - (long)options.Retention.TotalMilliseconds;
             _retainedMs = nowMs;

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Netcd.Client;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 
@@ -245,7 +247,20 @@ public sealed class DoctorTests
     {
         using var lost = await BlackHoleHost.StartAsync();
 
-        Expect(await Netcdctl.RunAtAsync(lost.Url, "--timeout", "300ms", "doctor"), ExitUnhealthy, "fault", "The host is unreachable");
+        // --timeout sets both timeouts almost equal, and on a busy machine either may fire first.
+        var url = new Uri(lost.Url);
+        var options = new NetcdClientOptions
+        {
+            Endpoints = [url],
+            ConnectTimeout = TimeSpan.FromMilliseconds(100),
+            RequestTimeout = TimeSpan.FromMinutes(1),
+        };
+        var problem = await Assert.ThrowsAnyAsync<NetcdException>(() => SeedEndpoint.ProbeAsync(options, url));
+
+        var (level, _, advice) = await EndpointDiagnosis.ExplainAsync(options, url, problem);
+
+        Assert.Equal(FindingLevel.Fault, level);
+        Assert.StartsWith("The host is unreachable", advice, StringComparison.Ordinal);
     }
 
     [Fact]

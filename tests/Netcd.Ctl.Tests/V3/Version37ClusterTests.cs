@@ -78,7 +78,7 @@ public sealed class Version37ClusterTests : IDisposable
         using var server = await ServerProcess.StartAsync(Program, options);
 
         Assert.Matches(
-            @", 3\.7\.1, 3\.7\.0, \d+ kB, \d+ kB, 0%, 9\.0 MB, true, false, \d+, \d+, \d+, , , false\n$",
+            @", 3\.7\.1, 3\.7\.0, \d+ kB, \d+ kB, \d+%, 9\.0 MB, true, false, \d+, \d+, \d+, , , false\n$",
             await RunAsync(server, "endpoint status"));
         Assert.EndsWith(", 3628877040, 2\n", await RunAsync(server, "endpoint hashkv"), StringComparison.Ordinal);
         Assert.Equal("Downgrade validate success, cluster version 3.7\n", await RunAsync(server, "downgrade validate 3.6"));

@@ -54,6 +54,7 @@ public sealed partial class MonitoringFilesTests
         await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"));
         await server.GetAsync("/v2/keys/none");
         await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("POST", "/v3/kv/range", """{"key":"YQ=="}"""));
+        await server.SendAsync(TestKit.RawHttp.RawRequest.WithForm("POST", "/v3/kv/put", """{"key":"YQ=="}"""));
         await server.GetAsync("/livez");
         var metrics = (await server.GetAsync("/metrics")).Body;
 

@@ -54,13 +54,17 @@ public sealed class V3MixedClusterTests
         await (await cluster.Members[0].AsAsync("app")).PutAsync("app/k", "v");
 
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, cluster.Members[2]);
-        await cluster.AssertIdenticalAsync("3.4");
+        await Poll.UntilAsync(
+            $"the cluster version is {version}",
+            async () => $"{(await cluster.Members[2].TryReadAsync("/version"))?["etcdcluster"]}" == $"{version}.0" ? version : null,
+            cluster.LogTails);
+        await cluster.AssertIdenticalAsync(version);
 
         await cluster.Members[0].StopAsync();
         cluster.Members[0].LaunchAs(TestServers.Netcd);
         await cluster.WaitUntilHealthyAsync();
         await SnapshotCatchUp.AssertCatchesUpAsync(cluster, cluster.Members[1]);
-        await cluster.AssertIdenticalAsync("3.4");
+        await cluster.AssertIdenticalAsync(version);
     }
 
     /// <summary>etcd 3.4.23 applies what later releases reject.</summary>

@@ -10,18 +10,18 @@ internal static class SocketOwner
 
     /// <summary>
     /// Returns the first of the processes that owns a socket with these local and remote ports, or null. The tables list all sockets of
-    /// the machine, so they are read only once.
+    /// the machine, so they are read only as far as needed: a slow proxy falls behind its dialers.
     /// </summary>
     public static int? Find(IEnumerable<int> processIds, int localPort, int remotePort)
     {
-        var sockets = Tables.SelectMany(File.ReadLines)
+        var port = $":{localPort:X4} ";
+        var socket = Tables.SelectMany(File.ReadLines)
+            .Where(line => line.Contains(port, StringComparison.Ordinal))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(fields => Port(fields[1]) == localPort && Port(fields[2]) == remotePort)
+            .Where(fields => Port(fields[1]) == localPort && Port(fields[2]) == remotePort && fields[9] != "0") // Not in TIME_WAIT.
             .Select(fields => $"socket:[{fields[9]}]")
-            .ToHashSet(StringComparer.Ordinal);
-        return sockets.Count == 0
-            ? null
-            : processIds.Where(id => Handles(id).Any(sockets.Contains)).Select(id => (int?)id).FirstOrDefault();
+            .FirstOrDefault();
+        return socket is null ? null : processIds.Where(id => Handles(id).Contains(socket)).Select(id => (int?)id).FirstOrDefault();
     }
 
     private static int Port(string address) =>

@@ -3,7 +3,6 @@ using Netcd.Mvcc;
 using Netcd.Server.Entries;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
-using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
 
 namespace Netcd.Server.Proposals;
@@ -60,8 +59,8 @@ internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory,
     public void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);
 
     /// <summary>Whether a command writes a key, a user or a role. The cluster's records and the auth switch are never refused.</summary>
-    private static bool IsClientData(V2Command command) => command.Path.IsWithin(KeySpaces.Client)
-        || (!command.Directory && (command.Path.IsWithin(V2AuthKeys.Users) || command.Path.IsWithin(V2AuthKeys.Roles)));
+    private static bool IsClientData(V2Command command) =>
+        command.Path.IsWithin(KeySpaces.Client) || (command.Path.IsWithin(KeySpaces.Auth) && command.Path.Depth > 2);
 
     /// <summary>Whether a command only renews a key, or replaces its value by one that is no longer. Locks and leaders need that.</summary>
     private bool AddsNothing(V2Command command) => command.Method == V2Method.Put

@@ -73,7 +73,8 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
             throw RpcErrors.NotSupportedForLearner();
         }
 
-        if (call.Origin.RequiresLeader && member.Progress.Leader == MemberId.None)
+        if (call.Origin.RequiresLeader && member.Progress.Leader == MemberId.None
+            && !(call.Method.HasRequestStream && await _streamLeader.WaitForElectionAsync(call.CancellationToken)))
         {
             throw RpcErrors.NoLeader();
         }

@@ -50,7 +50,7 @@ internal static class ArchiveCommands
     public static Command Undo { get; } = new("undo", "put the keys with a prefix back as a continuous backup has them")
     {
         Arguments = "<prefix>",
-        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone.",
+        Description = "Keys that were created later are deleted. A key that changes after it was compared is left alone.",
         IsEtcdctlCommand = false,
         Flags =
         [

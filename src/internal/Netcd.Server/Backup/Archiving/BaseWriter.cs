@@ -57,6 +57,8 @@ internal sealed class BaseWriter(
         }
 
         archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write);
+
+        // A second creation must fail. This finds a server that would let two writers overwrite each other.
         if (archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write))
         {
             MemberLog.ArchiveOverwrites(logger);

@@ -120,6 +120,9 @@ public sealed class QuotaCallTests : IAsyncLifetime
         for (var i = 0; i < 20; i++)
         {
             Assert.Equal("OK", await ResultAsync(TxnAsync(Put($"k{i}", 1_000_000))));
+
+            // A commit takes real time. The next put would wait for it in virtual time, which may run out first.
+            await _cluster.TickUntilAsync(() => _leader.V3.Store.ReadSize().UnsavedBytes == 0, "db has the value");
         }
 
         Assert.InRange(await FillAsync(i => TxnAsync(Put($"{i}".PadRight(50_000), bytes: 1))), 20, 42);

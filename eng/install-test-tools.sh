@@ -1,7 +1,8 @@
 #!/bin/sh
 # Installs what the tests run against besides the .NET SDK: Debian's real etcd, its client, python-etcd, python-etcd3, Patroni and
-# PostgreSQL, curl, libfaketime, qemu, a DNS server, Chromium with a Chinese font, what makes and runs new machines and containers,
+# PostgreSQL, curl, libfaketime, a DNS server, Chromium with a Chinese font, what makes and runs new machines,
 # and the shells for which netcdctl has completions; gcc, which links the native file; and the tools of eng/lint.sh.
+#   eng/install-test-tools.sh [PACKAGE...]      also installs these Debian packages
 # Needs root and apt. Does nothing when everything is there; leaves no service running.
 set -eu
 
@@ -15,11 +16,11 @@ is_installed() {
 }
 
 command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
-    fail "apt-get and dpkg are missing: the tests need a Debian machine (etcd-server, etcd-client, etcd-discovery, python3-etcd, python3-etcd3, patroni, postgresql, libfaketime, qemu-user, dnsmasq-base, zsh, fish, debootstrap, systemd-container, podman, runc, chromium-headless-shell, fonts-wqy-microhei)."
+    fail "apt-get and dpkg are missing: the tests need a Debian machine (etcd-server, etcd-client, etcd-discovery, python3-etcd, python3-etcd3, patroni, postgresql, libfaketime, dnsmasq-base, zsh, fish, debootstrap, systemd-container, chromium-headless-shell, fonts-wqy-microhei)."
 
 missing=""
-for package in etcd-server etcd-client etcd-discovery python3-etcd python3-etcd3 patroni postgresql libfaketime prometheus qemu-user \
-    dnsmasq-base zsh fish debootstrap systemd-container podman runc chromium-headless-shell fonts-wqy-microhei shellcheck flake8 mypy openssl; do
+for package in etcd-server etcd-client etcd-discovery python3-etcd python3-etcd3 patroni postgresql libfaketime prometheus \
+    dnsmasq-base zsh fish debootstrap systemd-container chromium-headless-shell fonts-wqy-microhei shellcheck flake8 mypy openssl "$@"; do
     is_installed "$package" || missing="$missing $package"
 done
 for command in curl python3 gcc; do

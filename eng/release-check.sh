@@ -28,8 +28,8 @@ run_tests() { # check, the property of eng/tests.proj that selects projects, fil
 run_check() {
     case "$1" in
     build)
-        eng/install-test-tools.sh && eng/etcd35.sh && eng/debian-root.sh && dotnet build netcd.slnx --configuration Release &&
-            eng/run.sh --version && eng/package.sh "$target"
+        eng/install-test-tools.sh podman qemu-user runc && eng/etcd35.sh && eng/debian-root.sh &&
+            dotnet build netcd.slnx --configuration Release && eng/run.sh --version && eng/package.sh "$target"
         ;;
     packages) run_tests packages ForRelease 'Runs=Release&FullyQualifiedName!~SoakTests&FullyQualifiedName!~Cluster.Releases.' ;;
     random) NETCD_INPUTS_PERCENT=100 run_tests random Random 'FullyQualifiedName~Netcd' ;;

@@ -5,6 +5,12 @@ namespace Netcd.Console.Tests.Browsing;
 /// <summary>Debian's Chromium and a three-member cluster, shared by all tests. Each test gets its own tab and an empty store.</summary>
 public sealed class BrowserFixture : IAsyncLifetime
 {
+    /// <summary>
+    /// Only detects a hang. A page load takes about a second of processor time, and beside the other test projects the browser may get a
+    /// fifteenth of a core.
+    /// </summary>
+    private const int TimeoutMs = 90_000;
+
     private IPlaywright? _playwright;
     private IBrowser? _chromium;
     private IBrowserContext? _sharedContext;
@@ -12,12 +18,13 @@ public sealed class BrowserFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Assertions.SetDefaultExpectTimeout(15_000); // Generous, for a machine that is busy with other tests.
+        Assertions.SetDefaultExpectTimeout(TimeoutMs);
         _playwright = await Playwright.CreateAsync();
         _chromium = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
         {
             ExecutablePath = "/usr/bin/chromium-headless-shell",
             Args = ["--disable-quic", "--disable-component-update", "--disable-background-networking", "--disable-sync"],
+            Timeout = TimeoutMs,
         });
     }
 
@@ -77,7 +84,7 @@ public sealed class BrowserFixture : IAsyncLifetime
         options.ViewportSize ??= new ViewportSize { Width = 1200, Height = 760 };
         options.ReducedMotion ??= ReducedMotion.Reduce; // No test looks at animations.
         var context = await _chromium!.NewContextAsync(options);
-        context.SetDefaultTimeout(15_000);
+        context.SetDefaultTimeout(TimeoutMs);
         return context;
     }
 

@@ -34,7 +34,7 @@ public sealed class LargeStoreTests(BrowserFixture browser, ITestOutputHelper ou
         var first = clock.Elapsed;
         clock.Restart();
         await session.Row("wide").ClickAsync();
-        await Expect(session.Row("k000000")).ToBeVisibleAsync(new() { Timeout = 15_000 });
+        await Expect(session.Row("k000000")).ToBeVisibleAsync();
         var opened = clock.Elapsed;
         clock.Restart();
         await session.Tree.FocusAsync();

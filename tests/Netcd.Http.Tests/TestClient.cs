@@ -50,7 +50,7 @@ internal sealed partial class TestClient : IConnectionLifetimeNotificationFeatur
         connection.Features.Set(tls);
         using var inline = new NoContext();
         var server = new HttpServerContext(
-            handler, new DateHeader(timeProvider), timeProvider, Log, Rejections: null, memory ?? BodyMemoryLimiter.Shared);
+            handler, new DateHeader(timeProvider), timeProvider, Log, Rejections: null, memory ?? BodyMemoryLimiter.ForHeap(long.MaxValue));
         Served = new HttpConnection(server, connection).RunAsync();
     }
 

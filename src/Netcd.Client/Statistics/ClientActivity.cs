@@ -23,7 +23,7 @@ public sealed class ClientActivity
     /// <summary>Its open watches.</summary>
     public long Watches { get; internal init; }
 
-    /// <summary>Its writes that waited for those of other clients.</summary>
+    /// <summary>Its requests that waited for those of other clients.</summary>
     public long Held { get; internal init; }
 
     /// <summary>Its requests beyond a limit, whether refused or only logged.</summary>

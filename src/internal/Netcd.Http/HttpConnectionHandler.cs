@@ -15,10 +15,11 @@ public sealed class HttpConnectionHandler(
     IHttpHandler handler,
     TimeProvider timeProvider,
     ILogger<HttpConnectionHandler> logger,
-    IRejectedConnectionListener? rejections = null) : ConnectionHandler
+    IRejectedConnectionListener? rejections = null,
+    BodyMemoryLimiter? bodyMemory = null) : ConnectionHandler
 {
     private readonly HttpServerContext _server = new(
-        handler, new DateHeader(timeProvider), timeProvider, logger, rejections, BodyMemoryLimiter.Shared);
+        handler, new DateHeader(timeProvider), timeProvider, logger, rejections, bodyMemory ?? BodyMemoryLimiter.ForHeap(long.MaxValue));
 
     public override Task OnConnectedAsync(ConnectionContext connection)
     {

@@ -38,6 +38,9 @@ public sealed class RaftNode
     /// <summary>The leader of the current term, or <see cref="MemberId.None"/> if none is known.</summary>
     public MemberId Leader => _member.Leader;
 
+    /// <summary>Why this member started its last election.</summary>
+    public CampaignReason CampaignReason => _roles.CampaignReason;
+
     /// <summary>Whether this leader is transferring leadership. It accepts no proposals meanwhile.</summary>
     public bool IsTransferringLeadership => _roles.Leadership is { IsTransferring: true };
 

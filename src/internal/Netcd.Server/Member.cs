@@ -181,6 +181,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>This member's statistics.</summary>
     public MemberStatistics Statistics { get; }
 
+    /// <inheritdoc cref="LeaderObserver.WaitForLeaderAsync"/>
+    public Task<bool> WaitForLeaderAsync(Task end) => _parts.Leaders.WaitForLeaderAsync(end);
+
     /// <summary>
     /// Opens or creates the data directory and starts the member. Once the task completes, the member participates in Raft, so its peer
     /// port must be served. See <see cref="Published"/>.

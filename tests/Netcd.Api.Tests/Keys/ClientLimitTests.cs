@@ -26,6 +26,19 @@ public sealed class ClientLimitTests
     }
 
     [Fact]
+    public async Task A_refresh_that_would_create_its_key_counts_toward_the_rate()
+    {
+        await using var server = await ApiServer.StartAsync();
+        server.Member.Clients.Limits.Apply(LimitsFile.Parse("certificate app requests=1"));
+        var app = server.ConnectWithCertificate("app");
+        Assert.Equal(201, (await app.SendAsync("PUT", "/v2/keys/a", "value=1&ttl=60")).Status);
+
+        Assert.Equal(429, (await app.SendAsync("PUT", "/v2/keys/b", "refresh=true&ttl=60&prevExist=false")).Status);
+        Assert.Equal(200, (await app.SendAsync("PUT", "/v2/keys/a", "refresh=true&ttl=60&prevExist=true")).Status);
+        Assert.Equal(404, (await app.SendAsync("PUT", "/v2/keys/b", "refresh=true&ttl=60")).Status);
+    }
+
+    [Fact]
     public async Task A_watch_counts_until_it_ends()
     {
         await using var server = await ApiServer.StartAsync();

@@ -71,6 +71,7 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
         await root.PutAsync(Put, CancellationToken.None);
 
         await AssertRefusedAsync(root.PutAsync(Put, CancellationToken.None), "requests=1 of user root");
+        await AssertRefusedAsync(root.CallAsync<LockResponse>(new LockRequest(), CancellationToken.None), "requests=1 of user root");
     }
 
     [Fact]
@@ -106,6 +107,18 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
         await Task.WhenAll([.. Enumerable.Range(0, 40).Select(_ => _app.PutAsync(large, CancellationToken.None))]);
 
         Assert.Equal(revision + 40, _member.V3.Store.CurrentRevision);
+    }
+
+    [Fact]
+    public async Task Every_read_of_a_flood_is_served_under_contention()
+    {
+        await _app.PutAsync(new(Put) { Value = ByteString.CopyFrom(new byte[100_000]) }, CancellationToken.None);
+        _member.Clients.ReportContention();
+
+        var ranges = await Task.WhenAll(
+            Enumerable.Range(0, 40).Select(_ => _app.RangeAsync(new() { Key = Put.Key }, CancellationToken.None)));
+
+        Assert.All(ranges, static range => Assert.Single(range.Kvs));
     }
 
     private static async Task AssertRefusedAsync(Task call, string limit)

@@ -26,6 +26,19 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    public void A_candidate_knows_whether_a_transfer_or_a_timeout_started_its_election()
+    {
+        var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);
+        member.Step(FakePeers.Heartbeat(FakePeers.Two, term: 1, commit: 0));
+
+        member.Step(FakePeers.TimeoutNow(FakePeers.Two, term: 1));
+        Assert.Equal(CampaignReason.Transfer, member.Node.CampaignReason);
+
+        member.Node.Campaign();
+        Assert.Equal(CampaignReason.Timeout, member.Node.CampaignReason);
+    }
+
+    [Fact]
     public void Thesis_3_10_a_vote_request_in_a_transfer_carries_the_transfer_context()
     {
         var member = MemberUnderTest.Of(voterCount: 3, RaftClusterOptions.PreVoting);

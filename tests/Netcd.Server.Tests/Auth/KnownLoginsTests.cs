@@ -5,8 +5,8 @@ namespace Netcd.Server.Tests.Auth;
 
 public sealed class KnownLoginsTests
 {
-    private static readonly LoginOrigin Home = new(0, 1);
-    private static readonly LoginOrigin Elsewhere = new(0, 2);
+    private static readonly ClientKey Home = new(0, 1);
+    private static readonly ClientKey Elsewhere = new(0, 2);
 
     private readonly TestClock _clock = new(new DateTimeOffset(2026, 11, 25, 0, 0, 0, TimeSpan.Zero));
     private readonly KnownLogins _known;
@@ -53,16 +53,16 @@ public sealed class KnownLoginsTests
         RecordLogin("once", Home);
         for (var i = 0; i < 5 * KnownLogins.GenerationSize; i++)
         {
-            RecordLogin("wanderer", new LoginOrigin((ulong)i, 0));
+            RecordLogin("wanderer", new ClientKey((ulong)i, 0));
             RecordLogin("u", Home);
         }
 
         var retained = Enumerable.Range(0, 5 * KnownLogins.GenerationSize)
-            .Count(i => _known.Contains("wanderer", new LoginOrigin((ulong)i, 0)));
+            .Count(i => _known.Contains("wanderer", new ClientKey((ulong)i, 0)));
         Assert.InRange(retained, KnownLogins.GenerationSize - 1, (2 * KnownLogins.GenerationSize) - 1);
         Assert.True(_known.Contains("u", Home));
         Assert.False(_known.Contains("once", Home));
     }
 
-    private void RecordLogin(string user, LoginOrigin origin) => _known.Record(user, origin, _clock.GetTimestamp());
+    private void RecordLogin(string user, ClientKey origin) => _known.Record(user, origin, _clock.GetTimestamp());
 }

@@ -194,7 +194,7 @@ public sealed class LoginQueueTests : IDisposable
     }
 
     /// <summary>Maps each name of up to eight characters to a distinct origin.</summary>
-    private static LoginOrigin OriginOf(string name) =>
+    private static ClientKey OriginOf(string name) =>
         new(name.Aggregate(0UL, (number, letter) => (number << 8) | letter), 0);
 
     private bool Verify(ReadOnlySpan<byte> password, string hash)

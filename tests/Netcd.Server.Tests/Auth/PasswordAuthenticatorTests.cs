@@ -10,8 +10,8 @@ namespace Netcd.Server.Tests.Auth;
 /// <summary>When bcrypt runs and when a cached digest is used instead. In these tests a hash is "right:" plus the password.</summary>
 public sealed class PasswordAuthenticatorTests
 {
-    private static readonly LoginOrigin Home = LoginOrigin.Of(IPAddress.Parse("192.0.2.1"));
-    private static readonly LoginOrigin Elsewhere = LoginOrigin.Of(IPAddress.Parse("192.0.2.2"));
+    private static readonly ClientKey Home = ClientKey.Of(new IPEndPoint(IPAddress.Parse("192.0.2.1"), 0));
+    private static readonly ClientKey Elsewhere = ClientKey.Of(new IPEndPoint(IPAddress.Parse("192.0.2.2"), 0));
 
     private readonly V2Store _store = new();
     private readonly TestClock _clock = new(new DateTimeOffset(2026, 11, 25, 0, 0, 0, TimeSpan.Zero));
@@ -197,7 +197,7 @@ public sealed class PasswordAuthenticatorTests
         await entered.WaitAsync();
         gate.Wait();
         var guesses = Enumerable.Range(0, 20)
-            .Select(i => Check(check, i % 2 == 0 ? "u" : "x", $"{i}", new LoginOrigin(0, (ulong)i)))
+            .Select(i => Check(check, i % 2 == 0 ? "u" : "x", $"{i}", new ClientKey(0, (ulong)i)))
             .ToArray();
         await entered.WaitAsync();
 
@@ -255,7 +255,7 @@ public sealed class PasswordAuthenticatorTests
         return (check, entered, gate);
     }
 
-    private static Task<LoginResult> Check(PasswordAuthenticator check, string name, string password, LoginOrigin origin) =>
+    private static Task<LoginResult> Check(PasswordAuthenticator check, string name, string password, ClientKey origin) =>
         check.CheckAsync(
             Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(password), origin, from => from, _ => CancellationToken.None)
         .AsTask();

@@ -33,7 +33,8 @@ public sealed class V2QuotaTests
         Assert.Contains("delete keys", Assert.IsType<ProposalResult.Failed>(await PutAsync("/new")).Cause, StringComparison.Ordinal);
         Assert.True(running.Log.Has("v2 writes are refused"));
         var role = RunningMember.Put("/role", Large) with { Path = KeyPath.Parse("/2/roles/large") };
-        Assert.IsType<ProposalResult.Failed>(await running.Member.Proposals.ProposeAsync(role, CancellationToken.None));
+        var refusal = await running.Member.Proposals.ProposeAsync(role, CancellationToken.None);
+        Assert.True(Assert.IsType<ProposalResult.Failed>(refusal).IsRefusal);
         Assert.IsType<ProposalResult.V2Applied>(await PutAsync("/k0"));
         await running.ExecuteAsync(new V2Command { Method = V2Method.Delete, Path = KeyPath.Parse("/1/k0") });
         Assert.IsType<ProposalResult.V2Applied>(await PutAsync("/new"));

@@ -10,7 +10,7 @@ namespace Netcd.Server.Tests.Proposals;
 public sealed class WriteSchedulerTests : IDisposable
 {
     private const int PeriodTicks = 10;
-    private const int Window = (int)(WriteScheduler.WindowMin / WriteScheduler.WriteCost);
+    private const int Window = (int)(WriteScheduler.WindowMin / Requester.RequestCost);
 
     private readonly DriverInbox _inbox = new();
     private readonly RecordingLog _log = new();
@@ -24,7 +24,7 @@ public sealed class WriteSchedulerTests : IDisposable
         var clock = new TestClock(DateTimeOffset.UnixEpoch);
         _pending = new PendingProposals(clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
         _clients = new ClientTable(PeriodTicks, clock, _log);
-        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, clock, _log);
+        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks);
     }
 
     public void Dispose()
@@ -66,7 +66,7 @@ public sealed class WriteSchedulerTests : IDisposable
     {
         _clients.ReportContention();
         Submit("small", count: 2000);
-        Submit("large", count: 40, bytes: 9 * (int)WriteScheduler.WriteCost);
+        Submit("large", count: 40, bytes: 9 * (int)Requester.RequestCost);
         Commit();
 
         var served = Commit().Concat(Commit()).ToList();

@@ -127,7 +127,7 @@ internal sealed class CallAuthenticator(Member member, V3Options options, Action
             name,
             password,
             call,
-            static call => call.Origin.Remote is IPEndPoint remote ? LoginOrigin.Of(remote.Address) : default,
+            static call => ClientKey.Of(call.Origin.Remote),
             static call => call.CancellationToken);
         return CompleteLoginAsync(name.ToArray(), verifying, call);
     }

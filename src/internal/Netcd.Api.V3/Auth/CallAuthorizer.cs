@@ -16,7 +16,7 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
 {
     private readonly MvccReader _store = member.V3.Store;
 
-    /// <summary>Enforces the access rule of a method. Permissions on keys are left to its handler.</summary>
+    /// <summary>Finds the user, and enforces the access rule of a method. Permissions on keys are left to its handler.</summary>
     public async ValueTask AdmitAsync(V3Call call, V3Access access)
     {
         var isLinearizable = access.IsLinearizable || (access.IsLinearizableWithAuth && _store.Auth.IsEnabled);
@@ -39,6 +39,10 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
             var isCurrent = isLinearizable || access.AllowsLearner;
             await RequireAsync(call, access.Right == V3Right.Root ? static a => a.CheckRoot() : static a => a.CheckUser(), isCurrent);
         }
+        else if (access.Right == V3Right.Keys && auth.IsEnabled)
+        {
+            await IdentifyEarlyAsync(call, auth);
+        }
     }
 
     /// <summary>Applies a check, and sets <see cref="V3Call.Identity"/> for the call's log entries.</summary>
@@ -58,8 +62,6 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
                 throw RpcErrors.Of(error);
             }
         }
-
-        CallAdmission.Admit(member, call);
     }
 
     /// <summary>Repeats the last check of a call, after users or roles have changed.</summary>
@@ -100,6 +102,12 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
             return null;
         }
 
+        if (call.EarlyLogin is var (verifiedAt, failure))
+        {
+            call.EarlyLogin = null;
+            call.Principal = verifiedAt != _store.Auth ? null : failure is null ? call.Principal : throw failure;
+        }
+
         // A stream outlives its token, so each new watch is authenticated anew.
         if (call.Principal is null || (call.Method.HasRequestStream && !call.Principal.IsLasting))
         {
@@ -117,6 +125,22 @@ internal sealed class CallAuthorizer(Member member, CallAuthenticator authentica
         call.Identity = call.Principal?.At(auth) ?? default;
         var isDeletedUser = call.Principal is { IsByCertificate: false, PasswordHash: null }; // Its JWT is still valid.
         return check(new V3Authorizer(auth, _store.Leases, call.Identity)) ?? (isDeletedUser ? V3Error.PermissionDenied : null);
+    }
+
+    /// <summary>Finds the user for the call's admission. A failure waits for the handler's check, where etcd reports it.</summary>
+    private async ValueTask IdentifyEarlyAsync(V3Call call, V3AuthState auth)
+    {
+        RpcException? failure = null;
+        try
+        {
+            await IdentifyAsync(call);
+        }
+        catch (RpcException refused)
+        {
+            failure = refused;
+        }
+
+        call.EarlyLogin = call.Method.HasRequestStream ? null : (auth, failure);
     }
 
     private async ValueTask IdentifyAsync(V3Call call)

@@ -3,18 +3,13 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Calls;
 
-/// <summary>The one place where a v3 call is attributed to its client, and checked against that client's rate limits.</summary>
+/// <summary>The one place where a v3 call is attributed to its client, is checked against its rate limits, and waits its turn.</summary>
 internal static class CallAdmission
 {
-    /// <summary>Admits a call, as soon as its user is known. Further calls do nothing.</summary>
+    /// <summary>Admits a call whose user is known. Completes when it may run: a write waits for its turn only as a proposal.</summary>
     /// <exception cref="Grpc.Core.RpcException">The client is beyond a limit.</exception>
-    public static void Admit(Member member, V3Call call)
+    public static Task AdmitAsync(Member member, V3Call call)
     {
-        if (call.Requester.IsClient)
-        {
-            return;
-        }
-
         var isUrgent = call.Method.IsUrgent || (call.Method.IsMetered && member.V3.Quota.IsAlarmActive && OnlyDeletes(call.Request));
         if (isUrgent)
         {
@@ -25,6 +20,10 @@ internal static class CallAdmission
         {
             throw RpcErrors.OverLimit(refusal);
         }
+
+        return call.Request is RangeRequest or TxnRequest { IsReadOnly: true }
+            ? member.Clients.Reads.WaitForTurnAsync(call.Requester)
+            : Task.CompletedTask;
     }
 
     /// <summary>Counts a call that has ended. One that was rejected before its admission counts too.</summary>

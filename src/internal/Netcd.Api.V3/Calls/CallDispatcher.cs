@@ -80,11 +80,7 @@ internal sealed class CallDispatcher(Member member, CallAuthorizer authorizer, R
         }
 
         await authorizer.AdmitAsync(call, access);
-        if (access.Right != V3Right.Keys || !member.V3.Store.Auth.IsEnabled)
-        {
-            CallAdmission.Admit(member, call); // Otherwise the user is known only when the handler checks its keys.
-        }
-
+        await CallAdmission.AdmitAsync(member, call);
         if (call.Origin.IsPastDeadline)
         {
             throw new OperationCanceledException();

@@ -12,8 +12,6 @@ internal sealed class StreamLeaderMonitor(Member member)
 {
     private const int ElectionTimeoutsMax = 3; // As in etcd.
 
-    private static readonly TimeSpan ElectionPollInterval = TimeSpan.FromMilliseconds(10);
-
     /// <summary>Gives an election time to end, and returns whether there is a leader.</summary>
     /// <remarks>
     /// A stopping etcd disconnects its clients and then transfers the leadership, so they open their streams here during that election. A
@@ -21,13 +19,9 @@ internal sealed class StreamLeaderMonitor(Member member)
     /// </remarks>
     public async Task<bool> WaitForElectionAsync(CancellationToken cancellationToken)
     {
-        var startedAt = member.Clock.GetTimestamp();
-        while (member.Progress.Leader == MemberId.None && member.Clock.GetElapsedTime(startedAt) < member.ElectionTimeout / 2)
-        {
-            await Task.Delay(ElectionPollInterval, member.Clock, cancellationToken);
-        }
-
-        return member.Progress.Leader != MemberId.None;
+        var hasLeader = await member.WaitForLeaderAsync(Task.Delay(member.ElectionTimeout / 2, member.Clock, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return hasLeader;
     }
 
     /// <summary>Runs a stream until it completes or the leader is lost.</summary>

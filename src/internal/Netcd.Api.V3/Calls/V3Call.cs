@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Grpc.Core;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Methods;
 using Netcd.Api.V3.Responses;
@@ -44,6 +45,9 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     /// <summary>The v3 user that the credentials prove. Null before the first check, and without credentials.</summary>
     public Principal? Principal { get; set; }
 
+    /// <summary>The outcome of the login before admission. The first check takes it over, unless users or roles have changed.</summary>
+    public (V3AuthState Auth, RpcException? Failure)? EarlyLogin { get; set; }
+
     /// <summary>The caller as of the last check. It goes into the header of the call's log entries.</summary>
     public V3Identity Identity { get; set; }
 
@@ -51,7 +55,7 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
     public PermissionCheck? Check { get; set; }
 
     /// <summary>Receives and decodes the next <see cref="Request"/>. Returns false at the end.</summary>
-    /// <exception cref="Grpc.Core.RpcException">The request is malformed or too large.</exception>
+    /// <exception cref="RpcException">The request is malformed or too large.</exception>
     public async ValueTask<bool> ReceiveAsync(CancellationToken cancellationToken)
     {
         if (await transport.ReceiveAsync(cancellationToken) is not { } bytes)

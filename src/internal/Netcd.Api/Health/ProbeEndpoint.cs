@@ -90,6 +90,7 @@ internal sealed class ProbeEndpoint
 
     private static async ValueTask<string?> CheckLinearizableReadAsync(Member member)
     {
+        member.Clients.ReportContention(); // A read index waits for the writes in flight.
         try
         {
             var failed = await member.Proposals.ConfirmLeadershipAsync(CancellationToken.None).AsTask().WaitAsync(

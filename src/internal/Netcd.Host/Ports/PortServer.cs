@@ -4,7 +4,9 @@ using Netcd.Host.Tls;
 using Netcd.Http;
 using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
+using Netcd.Http.Requests;
 using Netcd.Http.Tls;
+using Netcd.Server.Memory;
 
 namespace Netcd.Host.Ports;
 
@@ -13,6 +15,9 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
 {
     private static readonly byte[] TlsHandshake = [22]; // The type of the first record (RFC 8446 §5.1).
     private static readonly byte[] Http2Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray(); // RFC 9113 §3.4.
+
+    /// <summary>All ports share it, since they share the memory of the process.</summary>
+    private static readonly BodyMemoryLimiter BodyMemory = BodyMemoryLimiter.ForHeap(MemoryBudget.OfThisProcess.BodyHeapBytesMax);
 
     /// <summary>Resets all connections when it is canceled, as the exit of the process would.</summary>
     public CancellationToken Abort { get; init; }
@@ -56,7 +61,7 @@ public sealed class PortServer(ListenPorts ports, PortLimits limits, IRejectedCo
     {
         var time = TimeProvider.System;
         var listener = port.Kind == PortKind.Peer ? new PeerPortRejections(rejections) : rejections;
-        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), listener);
+        ConnectionHandler http = new HttpConnectionHandler(api, time, loggers.CreateLogger<HttpConnectionHandler>(), listener, BodyMemory);
         if (http2 is not null)
         {
             http = new ProtocolMultiplexer([(Http2Preface, new BridgingHttp2Handler(http2, http, time))], http, time);

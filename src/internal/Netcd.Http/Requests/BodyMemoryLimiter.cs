@@ -7,7 +7,7 @@ namespace Netcd.Http.Requests;
 /// <param name="freeBytes">Returns the memory currently available.</param>
 /// <param name="time">The clock for the wait.</param>
 #pragma warning disable CA1001 // The semaphore needs no disposal unless its wait handle is used.
-internal sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
+public sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
 #pragma warning restore CA1001
 {
     /// <summary>Smaller bodies are always admitted.</summary>
@@ -25,8 +25,9 @@ internal sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
     private readonly Lock _lock = new();
     private long _reservedBytes;
 
-    /// <summary>The instance that all ports share, since they share the process's memory.</summary>
-    public static BodyMemoryLimiter Shared { get; } = new(GetFreeBytes, TimeProvider.System);
+    /// <summary>Returns a limiter that lets bodies fill the heap of this process up to a size.</summary>
+    public static BodyMemoryLimiter ForHeap(long bytesMax) =>
+        new(() => bytesMax - GC.GetTotalMemory(forceFullCollection: false), TimeProvider.System);
 
     /// <summary>Waits until memory can be reserved for a body. Returns false on timeout.</summary>
     public ValueTask<bool> TryReserveAsync(long bodyBytes) =>
@@ -90,12 +91,5 @@ internal sealed class BodyMemoryLimiter(Func<long> freeBytes, TimeProvider time)
             _reservedBytes += bodyBytes * Copies;
             return true;
         }
-    }
-
-    /// <summary>Keeps an eighth of the memory limit for the member's other work.</summary>
-    private static long GetFreeBytes()
-    {
-        var limitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        return limitBytes - (limitBytes / 8) - GC.GetTotalMemory(forceFullCollection: false);
     }
 }

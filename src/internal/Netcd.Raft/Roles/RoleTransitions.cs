@@ -17,6 +17,8 @@ internal sealed class RoleTransitions
     /// <summary>The leader's state, or null in any other role.</summary>
     public LeaderState? Leadership { get; private set; }
 
+    public CampaignReason CampaignReason { get; private set; }
+
     /// <summary>
     /// Counts one tick. A leader without a quorum steps down, and other members campaign when their election timeout elapses.
     /// </summary>
@@ -69,6 +71,7 @@ internal sealed class RoleTransitions
             return;
         }
 
+        CampaignReason = _member.Timer.SuspectsLeader ? CampaignReason.LeaderSuspected : CampaignReason.Timeout;
         if (_member.Timer.SuspectsLeader)
         {
             BecomePreCandidate(); // Whatever the setting: one member's suspicion must not raise the term.
@@ -89,6 +92,7 @@ internal sealed class RoleTransitions
     {
         if (_member.Role == RaftRole.Follower && CanCampaign)
         {
+            CampaignReason = CampaignReason.Transfer;
             BecomeCandidate(_member.Config.CheckQuorum ? TermRules.TransferContext : ReadOnlyMemory<byte>.Empty);
         }
     }

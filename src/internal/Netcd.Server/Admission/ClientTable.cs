@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Netcd.Server.Logging;
 
 namespace Netcd.Server.Admission;
 
@@ -16,23 +17,29 @@ public sealed class ClientTable
     private readonly ConcurrentDictionary<ClientKey, TrackedClient> _clients = new();
     private readonly TrackedClient _others = new("other clients");
     private readonly int _periodTicks;
-    private TrackedClient? _last; // A race only moves the start of a contention by a request.
-    private volatile int _contendedTicks;
+    private readonly ILogger _logger;
+    private long? _loggedAt;
     private int _count;
     private int _ticksSinceSweep;
 
-    /// <param name="periodTicks">How long a contention lasts after its last sign.</param>
+    /// <param name="periodTicks">The ticks of an election timeout.</param>
     /// <param name="time">The clock of the rate limits.</param>
-    /// <param name="logger">Logs who is beyond a limit.</param>
-    internal ClientTable(int periodTicks, TimeProvider time, ILogger logger) =>
-        (_periodTicks, Limits) = (periodTicks, new ClientLimits(time, logger));
+    /// <param name="logger">Logs who is held back or beyond a limit.</param>
+    internal ClientTable(int periodTicks, TimeProvider time, ILogger logger)
+    {
+        (_periodTicks, _logger) = (periodTicks, logger);
+        Limits = new ClientLimits(time, logger);
+        Contention = new Contention(periodTicks);
+        Reads = new ReadScheduler(Contention);
+    }
 
     public ClientLimits Limits { get; }
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Whether a flood would delay somebody else now.</summary>
-    internal bool IsContended => _contendedTicks > 0;
+    public ReadScheduler Reads { get; }
+
+    internal Contention Contention { get; }
 
     /// <summary>Finds the client of a request. Allocates only for a new client.</summary>
     /// <param name="user">The verified user, if any.</param>
@@ -42,32 +49,15 @@ public sealed class ClientTable
     public Requester Identify(string? user, string? certificate, EndPoint? remote, bool isMetered)
     {
         var from = remote as IPEndPoint;
-        var key = user is not null ? new ClientKey(user, Certificate: null, Address: default)
-            : !string.IsNullOrEmpty(certificate) ? new ClientKey(User: null, certificate, Address: default)
-            : new ClientKey(User: null, Certificate: null, from is null ? default : LoginOrigin.Of(from.Address));
+        var key = ClientKey.Of(user, certificate, from);
         var client = _clients.TryGetValue(key, out var known) ? known : Add(key, from?.Address);
-        if (_last != client)
-        {
-            if (_last is not null)
-            {
-                ReportContention();
-            }
-
-            _last = client;
-        }
-
         var connection = (from?.Port ?? 0) % ClientWrites.ConnectionSlots;
+        Contention.OnRequest(client, connection);
         return new Requester(client, connection, Limits.Find(user, certificate, from?.Address), isMetered);
     }
 
-    /// <summary>Keeps floods out of the log for a while, because of a request that must not wait behind one.</summary>
-    public void ReportContention()
-    {
-        if (_contendedTicks != _periodTicks)
-        {
-            _contendedTicks = _periodTicks;
-        }
-    }
+    /// <summary>Holds floods back for a while, because of a request that must not wait behind one.</summary>
+    public void ReportContention() => Contention.Report();
 
     /// <summary>Returns the usage of all clients, that with the most requests first.</summary>
     public IReadOnlyList<ClientUsage> ReadUsage() =>
@@ -76,10 +66,25 @@ public sealed class ClientTable
             .Where(static usage => usage.Requests > 0).OrderByDescending(static usage => usage.Requests),
     ];
 
+    /// <summary>Logs the client that is held back most, unless that was done recently. Driver thread.</summary>
+    internal void LogHeld((object Client, int Count) longest)
+    {
+        if (_loggedAt is not { } loggedAt || Limits.Time.GetElapsedTime(loggedAt) >= ClientLimits.LogInterval)
+        {
+            _loggedAt = Limits.Time.GetTimestamp();
+            MemberLog.HeldBack(_logger, ((TrackedClient)longest.Client).Name, longest.Count);
+        }
+    }
+
     /// <summary>Ends a contention in time, and forgets idle clients. Driver thread.</summary>
     internal void Tick()
     {
-        _contendedTicks = Math.Max(_contendedTicks - 1, 0);
+        Contention.Tick();
+        if (Reads.Tick() is { } longest)
+        {
+            LogHeld(longest);
+        }
+
         if (++_ticksSinceSweep < SweepPeriods * _periodTicks)
         {
             return;

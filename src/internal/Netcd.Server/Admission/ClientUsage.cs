@@ -6,7 +6,7 @@ namespace Netcd.Server.Admission;
 /// <param name="Bytes">The size of its requests and responses.</param>
 /// <param name="Time">The total duration of its requests, without watches and other streams.</param>
 /// <param name="Watches">Its open watches.</param>
-/// <param name="Held">Its writes that waited for those of other clients.</param>
+/// <param name="Held">Its requests that waited for those of other clients.</param>
 /// <param name="OverLimit">Its requests beyond a limit.</param>
 /// <param name="Prefixes">The prefixes of most of its recent requests, the busiest first.</param>
 public sealed record ClientUsage(

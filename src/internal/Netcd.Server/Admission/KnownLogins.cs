@@ -26,7 +26,7 @@ internal sealed class KnownLogins(TimeProvider time)
     /// <param name="user">The user's name.</param>
     /// <param name="origin">The client's origin.</param>
     /// <param name="now">The time provider's timestamp.</param>
-    public void Record(string user, LoginOrigin origin, long now)
+    public void Record(string user, ClientKey origin, long now)
     {
         var current = _current;
         if (!current.Pairs.ContainsKey((user, origin)) || IsOld(current, now))
@@ -36,14 +36,14 @@ internal sealed class KnownLogins(TimeProvider time)
     }
 
     /// <summary>Whether this user has recently logged in from this origin.</summary>
-    public bool Contains(string user, LoginOrigin origin) => IsIn(_current, (user, origin)) || IsIn(_previous, (user, origin));
+    public bool Contains(string user, ClientKey origin) => IsIn(_current, (user, origin)) || IsIn(_previous, (user, origin));
 
-    private bool IsIn(Generation generation, (string User, LoginOrigin Origin) pair) =>
+    private bool IsIn(Generation generation, (string User, ClientKey Origin) pair) =>
         time.GetElapsedTime(generation.Since) <= 2 * GenerationAge && generation.Pairs.ContainsKey(pair);
 
     private bool IsOld(Generation generation, long now) => time.GetElapsedTime(generation.Since, now) > GenerationAge;
 
-    private void Add((string User, LoginOrigin Origin) pair, long now)
+    private void Add((string User, ClientKey Origin) pair, long now)
     {
         lock (_gate)
         {
@@ -59,6 +59,6 @@ internal sealed class KnownLogins(TimeProvider time)
 
     private sealed record Generation(long Since)
     {
-        public ConcurrentDictionary<(string User, LoginOrigin Origin), bool> Pairs { get; } = new();
+        public ConcurrentDictionary<(string User, ClientKey Origin), bool> Pairs { get; } = new();
     }
 }

@@ -13,12 +13,12 @@ internal sealed class LoginLane
     /// </summary>
     private const int ShareOfFree = 3;
 
-    private readonly FairQueue<LoginOrigin, LoginAttempt> _waiting = new();
+    private readonly FairQueue<ClientKey, LoginAttempt> _waiting = new();
 
     public bool IsEmpty => _waiting.Count == 0;
 
     /// <summary>Returns false if this origin's share is full.</summary>
-    public bool TryAdd(LoginOrigin origin, LoginAttempt attempt)
+    public bool TryAdd(ClientKey origin, LoginAttempt attempt)
     {
         if (_waiting.CountOf(origin) >= ShareOfFree * (WaitingMax - _waiting.Count))
         {

@@ -34,7 +34,7 @@ internal sealed class LoginQueue(int threadsMax, PasswordVerifier verify)
     /// <param name="hash">The bcrypt hash to compare with.</param>
     /// <param name="cancellationToken">Cancels the wait. An attempt without waiters is not verified.</param>
     public Task<bool>? VerifyAsync(
-        LoginOrigin origin,
+        ClientKey origin,
         bool isKnown,
         ReadOnlySpan<byte> digest,
         ReadOnlySpan<byte> password,

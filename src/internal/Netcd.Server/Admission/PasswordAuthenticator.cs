@@ -56,7 +56,7 @@ public sealed class PasswordAuthenticator
         ReadOnlySpan<byte> name,
         ReadOnlySpan<byte> password,
         T request,
-        Func<T, LoginOrigin> origin,
+        Func<T, ClientKey> origin,
         Func<T, CancellationToken> aborted)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
@@ -92,7 +92,7 @@ public sealed class PasswordAuthenticator
     }
 
     private async Task<LoginResult> FinishAsync(
-        byte[] name, LoginOrigin from, UserRecord? record, byte[] digest, Task<bool> verifying)
+        byte[] name, ClientKey from, UserRecord? record, byte[] digest, Task<bool> verifying)
     {
         var isMatch = await verifying;
 

@@ -6,6 +6,9 @@ namespace Netcd.Server.Admission;
 /// <remarks>A refusal is returned as the message for the client, and null admits.</remarks>
 public readonly record struct Requester
 {
+    /// <summary>A request costs its size plus this: handling it takes about as long as handling so many bytes.</summary>
+    internal const long RequestCost = 2048;
+
     private readonly LimitAccount? _account;
 
     internal Requester(TrackedClient client, int connection, LimitAccount? account, bool isMetered) =>
@@ -39,6 +42,7 @@ public readonly record struct Requester
         Client?.CountBytes(bytes);
         if (IsMetered)
         {
+            Client?.Reads.OnResponse(bytes);
             _account?.ChargeBytes(bytes);
         }
     }

@@ -21,6 +21,8 @@ internal sealed class TrackedClient(string name)
     /// <summary>Its writes in flight. Only the write scheduler uses it, under its lock.</summary>
     public ClientWrites? Writes { get; set; }
 
+    public ClientReads Reads { get; } = new();
+
     public void CountRequest(ReadOnlySpan<byte> key)
     {
         var number = Interlocked.Increment(ref _requests);

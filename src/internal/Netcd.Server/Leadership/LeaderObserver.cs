@@ -19,11 +19,22 @@ internal sealed class LeaderObserver(
     /// <summary>Raft's current progress. Any thread.</summary>
     public RaftProgress Progress => progress;
 
+    /// <summary>Waits until a leader is known or <paramref name="end"/> completes. Returns whether one is known. Any thread.</summary>
+    public async Task<bool> WaitForLeaderAsync(Task end)
+    {
+        for (var change = NextChange; progress.Leader == MemberId.None && !end.IsCompleted; change = NextChange)
+        {
+            await Task.WhenAny(change, end);
+        }
+
+        return progress.Leader != MemberId.None;
+    }
+
     public void Publish(RaftNode node)
     {
         if (node.Role == RaftRole.Candidate && progress.Role != RaftRole.Candidate)
         {
-            MemberLog.BecameCandidate(logger, self, node.Term);
+            MemberLog.BecameCandidate(logger, self, node.Term, Describe(node.CampaignReason));
         }
         else if (node.Role == RaftRole.Leader && progress.Role != RaftRole.Leader)
         {
@@ -58,4 +69,11 @@ internal sealed class LeaderObserver(
         clock.Observe(_leader);
         Interlocked.Exchange(ref _nextChange, new TaskCompletionSource<MemberId>(threads.CompletionOptions)).SetResult(_leader);
     }
+
+    private static string Describe(CampaignReason reason) => reason switch
+    {
+        CampaignReason.Transfer => "the leader transferred the leadership to it",
+        CampaignReason.LeaderSuspected => "the leader's process seems to have exited",
+        _ => "it heard from no leader for an election timeout",
+    };
 }

@@ -67,9 +67,8 @@ internal static partial class MemberLog
             + "to add it. If the directory was restored from a backup, start it once with --force-new-cluster")]
     public static partial void NotAmongMembers(ILogger logger, MemberId member, ClusterId cluster);
 
-    [LoggerMessage(EventId = 3054, Level = LogLevel.Information,
-        Message = "{Self} became candidate at term {Term}: it heard from no leader for an election timeout")]
-    public static partial void BecameCandidate(ILogger logger, MemberId self, ulong term);
+    [LoggerMessage(EventId = 3054, Level = LogLevel.Information, Message = "{Self} became candidate at term {Term}: {Reason}")]
+    public static partial void BecameCandidate(ILogger logger, MemberId self, ulong term, string reason);
 
     [LoggerMessage(EventId = 3077, Level = LogLevel.Information, Message = "{Self} became leader at term {Term}")]
     public static partial void BecameLeader(ILogger logger, MemberId self, ulong term);
@@ -383,7 +382,7 @@ internal static partial class MemberLog
     public static partial void V2KeysFull(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 3901, Level = LogLevel.Information,
-        Message = "{Client} is held back so that other clients are served: {Count} of its writes wait. 'netcdctl top' shows more")]
+        Message = "{Client} is held back so that other clients are served: {Count} of its requests wait. 'netcdctl top' shows more")]
     public static partial void HeldBack(ILogger logger, string client, int count);
 
     [LoggerMessage(EventId = 3902, Level = LogLevel.Warning, Message = "{Client} is {Outcome}: {Limit}")]

@@ -68,12 +68,8 @@ internal sealed class ClusterProposer(
     {
         using var wait = new CancellationTokenSource(); // Stops the timer after the wait.
         var end = Task.WhenAny(Task.Delay(requestTimeout, time, wait.Token), life.Completion);
-        for (var change = leaders.NextChange; leaders.Progress.Leader == MemberId.None && !end.IsCompleted; change = leaders.NextChange)
-        {
-            await Task.WhenAny(change, end);
-        }
-
+        var hasLeader = await leaders.WaitForLeaderAsync(end);
         wait.Cancel();
-        return leaders.Progress.Leader != MemberId.None && !life.Completion.IsCompleted;
+        return hasLeader && !life.Completion.IsCompleted;
     }
 }

@@ -36,6 +36,9 @@ public readonly record struct MemoryBudget(long LimitBytes)
     /// <summary>The limit for large v3 requests while they are received, decoded and executed.</summary>
     public long RequestBytesMax => LimitBytes / 4;
 
+    /// <summary>How far large HTTP/1.1 bodies may fill the heap. The rest is kept for the member's other work.</summary>
+    public long BodyHeapBytesMax => LimitBytes - (LimitBytes / 8);
+
     /// <summary>Returns the limit for v2 keys: half of what v3 leaves, since a member that installs a snapshot holds two trees.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>
     public long V2BytesMax(long storeBytes) => Math.Max((StoreBytesMax - storeBytes) / 2, LimitBytes / 16);

@@ -28,7 +28,11 @@ public abstract record ProposalResult
 
     /// <summary>The proposal timed out, or the member could not accept it. It may still be committed later.</summary>
     /// <param name="Cause">etcd's error message.</param>
-    public sealed record Failed(string Cause) : ProposalResult;
+    public sealed record Failed(string Cause) : ProposalResult
+    {
+        /// <summary>Whether netcd has refused to propose it, for a cause that etcd does not have and that the client must see.</summary>
+        public bool IsRefusal { get; init; }
+    }
 
     public static readonly Completed Done = new();
 

@@ -55,5 +55,5 @@ internal sealed class V2Gate(
             : null;
     }
 
-    private static ProposalResult.Failed NotCapable(string reason) => new($"etcdserver: not capable: {reason}");
+    private static ProposalResult.Failed NotCapable(string reason) => new($"etcdserver: not capable: {reason}") { IsRefusal = true };
 }

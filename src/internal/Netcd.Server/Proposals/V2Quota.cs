@@ -53,7 +53,7 @@ internal sealed class V2Quota(V2Store store, MvccReader v3, MemoryBudget memory,
             MemberLog.V2KeysFull(logger, reason);
         }
 
-        return new ProposalResult.Failed($"etcdserver: no space: {reason}");
+        return new ProposalResult.Failed($"etcdserver: no space: {reason}") { IsRefusal = true };
     }
 
     public void Release(long bytes) => Interlocked.Add(ref _reservedBytes, -bytes);

@@ -1,6 +1,4 @@
-using Microsoft.Extensions.Logging;
 using Netcd.Server.Admission;
-using Netcd.Server.Logging;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Proposals;
@@ -14,16 +12,10 @@ namespace Netcd.Server.Proposals;
 /// <param name="pending">Their waiters, which time out here as anywhere.</param>
 /// <param name="clients">Knows whether clients compete.</param>
 /// <param name="periodTicks">The longest wait, and how long a busy connection is remembered.</param>
-/// <param name="time">The clock of the log line.</param>
-/// <param name="logger">Logs who is held back.</param>
-internal sealed class WriteScheduler(
-    DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, TimeProvider time, ILogger logger)
+internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks)
 {
-    /// <summary>A write costs its size plus this: handling it takes about as long as handling so many bytes.</summary>
-    internal const long WriteCost = 2048;
-
     /// <summary>The smallest window: a few milliseconds of work, and enough for an efficient group commit.</summary>
-    internal const long WindowMin = 128 * WriteCost;
+    internal const long WindowMin = 128 * Requester.RequestCost;
 
     /// <summary>The window is at least this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
     private const int RoundsMax = 16;
@@ -40,11 +32,10 @@ internal sealed class WriteScheduler(
     private long _writesInTick;
     private long _foreignWritesSeen;
     private long _heldCount;
-    private long? _loggedAt;
 
     public long HeldCount => Volatile.Read(ref _heldCount);
 
-    private bool HasRoom => !clients.IsContended || _inFlightCost < Math.Max(WindowMin, _unfinishedCost / RoundsMax);
+    private bool HasRoom => !clients.Contention.IsActive || _inFlightCost < Math.Max(WindowMin, _unfinishedCost / RoundsMax);
 
     /// <summary>Posts a proposal now or later. Dispose of the result when its waiter has completed or given up.</summary>
     public Turn Submit(Proposal proposal, in Requester from)
@@ -55,7 +46,7 @@ internal sealed class WriteScheduler(
             return default;
         }
 
-        var cost = WriteCost + proposal.Data.Length;
+        var cost = Requester.RequestCost + proposal.Data.Length;
         ClientWrites writes;
         lock (_gate)
         {
@@ -100,11 +91,9 @@ internal sealed class WriteScheduler(
 
             (_tick, _writesInTick) = (_tick + 1, 0);
             PostHeld();
-            if (_held.Count > 0 && (_loggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= ClientLimits.LogInterval))
+            if (_held.Count > 0)
             {
-                _loggedAt = time.GetTimestamp();
-                var (client, count) = _held.FindLongest();
-                MemberLog.HeldBack(logger, ((TrackedClient)client).Name, count);
+                clients.LogHeld(_held.FindLongest());
             }
         }
     }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Api.Audit;
@@ -88,6 +87,5 @@ internal sealed class BasicAuthenticator(FailedLoginLogger failedLogins)
     private static CancellationToken CancellationOf(HttpExchange exchange) =>
         exchange.Method is RequestMethod.Get or RequestMethod.Head ? exchange.Aborted : CancellationToken.None;
 
-    private static LoginOrigin OriginOf(HttpExchange exchange) =>
-        exchange.RemoteEndPoint is IPEndPoint from ? LoginOrigin.Of(from.Address) : default;
+    private static ClientKey OriginOf(HttpExchange exchange) => ClientKey.Of(exchange.RemoteEndPoint);
 }

@@ -362,10 +362,9 @@ internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, V3AuthG
                 JsonErrorResponse.WriteBytes(
                     exchange, V2AuthResponse.StatusOf(refused.Reason), [.. "auth: "u8, .. refused.Message.Span]);
                 break;
-            case V2AuthResult<T>.Failed failed:
+            case V2AuthResult<T>.Failed { Failure: var failed }:
                 ApiLog.AuthChangeFailed(logger, change, failed.Cause);
-                var isRefused = failed.Cause.StartsWith("etcdserver: not capable", StringComparison.Ordinal); // etcd has no such refusal.
-                JsonErrorResponse.Write(exchange, statusCode: 500, isRefused ? failed.Cause : "Internal Server Error");
+                JsonErrorResponse.Write(exchange, statusCode: 500, failed.IsRefusal ? failed.Cause : "Internal Server Error");
                 break;
         }
     }

@@ -114,36 +114,23 @@ internal sealed class V2KeysEndpoint(
         _ => V2Errors.AuthRequired,
     });
 
-    /// <summary>The one place where a request is attributed to its client, and checked against that client's limits.</summary>
     private ValueTask Admit(HttpExchange exchange, V2Request request, StoreNode? authVersion)
     {
-        var isRefresh = exchange.Method == RequestMethod.Put && request is { Refresh: true, PrevExist: not false };
-        var isUrgent = isRefresh || (exchange.Method == RequestMethod.Delete && member.IsV2NearlyFull);
-        if (isUrgent)
+        if (V2Admission.Admit(member, exchange, request, out var requester) is not { } turn)
         {
-            member.Clients.ReportContention();
-        }
-
-        var certificate = exchange.ClientCommonName is { } name && !exchange.IsRelayed ? name : null;
-        var requester = member.Clients.Identify(exchange.User, certificate, exchange.RemoteEndPoint, isMetered: !isUrgent);
-        var key = exchange.Path[Prefix.Length..];
-        var path = KeySpaces.Client.Append(key);
-        var isWatch = exchange.Method == RequestMethod.Get && request.Wait && !request.Quorum;
-        if ((requester.Admit(key, key.Length + request.Value.Length) ?? (isWatch ? requester.AdmitWatch() : null)) is { } refusal)
-        {
-            V2ResponseWriter.WriteError(exchange, V2Errors.OverLimit(refusal));
-            exchange.StatusCode = 429;
-            exchange.AddHeader("Retry-After"u8, "1"u8);
             return ValueTask.CompletedTask;
         }
 
-        if (isWatch)
+        var path = KeySpaces.Client.Append(exchange.Path[Prefix.Length..]);
+        if (V2Admission.IsWatch(exchange, request))
         {
             return WatchAsync(exchange, path, request, requester with { IsMetered = false }); // Others cause its events.
         }
 
         var started = Stopwatch.GetTimestamp();
-        var executing = Dispatch(exchange, path, request, authVersion, requester);
+        var executing = turn.IsCompleted
+            ? Dispatch(exchange, path, request, authVersion, requester)
+            : DispatchInTurnAsync(turn, exchange, path, request, authVersion, requester);
         if (!executing.IsCompletedSuccessfully)
         {
             return CountWhenDoneAsync(executing, exchange, requester, started);
@@ -196,6 +183,13 @@ internal sealed class V2KeysEndpoint(
             default:
                 return WriteAsync(exchange, kind, path, request, authVersion, requester);
         }
+    }
+
+    private async ValueTask DispatchInTurnAsync(
+        Task turn, HttpExchange exchange, KeyPath path, V2Request request, StoreNode? authVersion, Requester requester)
+    {
+        await turn;
+        await Dispatch(exchange, path, request, authVersion, requester);
     }
 
     private static bool IsTooDeep(KeyPath path) => (long)path.Span.Length * path.Depth > LengthTimesDepthMax;

@@ -239,9 +239,9 @@ public sealed class V2AuthAdmin(Proposer proposals, V2AuthRecords records, ILogg
         {
             return await change();
         }
-        catch (V2AuthNotReplicatedException failure)
+        catch (V2AuthNotReplicatedException exception)
         {
-            return new V2AuthResult<T>.Failed(failure.Message);
+            return new V2AuthResult<T>.Failed(exception.Failure);
         }
         finally
         {

@@ -16,7 +16,7 @@ internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
     {
         if (await proposals.ConfirmLeadershipAsync(CancellationToken.None) is { } failed)
         {
-            throw new V2AuthNotReplicatedException(failed.Cause);
+            throw new V2AuthNotReplicatedException(failed);
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class V2AuthCommands(Proposer proposals, V2AuthRecords records)
         await proposals.ProposeAsync(command, CancellationToken.None) switch
         {
             ProposalResult.V2Applied applied => applied.Result is V2WriteResult.Done,
-            ProposalResult.Failed failed => throw new V2AuthNotReplicatedException(failed.Cause),
+            ProposalResult.Failed failed => throw new V2AuthNotReplicatedException(failed),
             _ => true,
         };
 }

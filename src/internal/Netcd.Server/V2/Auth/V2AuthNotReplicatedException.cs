@@ -1,4 +1,9 @@
+using Netcd.Server.Proposals;
+
 namespace Netcd.Server.V2.Auth;
 
-/// <summary>The cluster did not apply a change to users or roles in time. The message is etcd's cause.</summary>
-internal sealed class V2AuthNotReplicatedException(string cause) : IOException(cause);
+/// <summary>The cluster refused a change to users or roles, or did not apply it in time.</summary>
+internal sealed class V2AuthNotReplicatedException(ProposalResult.Failed failure) : IOException(failure.Cause)
+{
+    public ProposalResult.Failed Failure => failure;
+}

@@ -1,3 +1,5 @@
+using Netcd.Server.Proposals;
+
 namespace Netcd.Server.V2.Auth;
 
 /// <summary>The result of a change to users, roles or the auth switch.</summary>
@@ -17,8 +19,8 @@ public abstract record V2AuthResult<T>
     /// <param name="Message">etcd's message. It may echo a name from the request, which need not be UTF-8.</param>
     public sealed record Rejected(V2AuthErrorKind Reason, ReadOnlyMemory<byte> Message) : V2AuthResult<T>;
 
-    /// <summary>The cluster did not respond in time. The change may still be applied.</summary>
-    public sealed record Failed(string Cause) : V2AuthResult<T>;
+    /// <summary>The change was not applied in time. Unless it was refused, it may still be.</summary>
+    public sealed record Failed(ProposalResult.Failed Failure) : V2AuthResult<T>;
 }
 
 /// <summary>Why a change to users, roles or the auth switch was rejected.</summary>

@@ -3,13 +3,13 @@ using Netcd.Server.Admission;
 
 namespace Netcd.Server.Tests.Auth;
 
-public sealed class LoginOriginTests
+public sealed class ClientKeyTests
 {
     [Theory]
     [InlineData("192.0.2.1", "192.0.2.1")]
     [InlineData("192.0.2.1", "::ffff:192.0.2.1")]
     [InlineData("2001:db8:1:2::1", "2001:db8:1:2:ffff:ffff:ffff:ffff")]
-    public void One_address_or_network_is_one_origin(string one, string other) => Assert.Equal(Of(one), Of(other));
+    public void One_address_or_network_is_one_client(string one, string other) => Assert.Equal(Of(one), Of(other));
 
     [Theory]
     [InlineData("192.0.2.1", "192.0.2.2")]
@@ -17,7 +17,7 @@ public sealed class LoginOriginTests
     [InlineData("2001:db8:1:2::1", "2001:db8:1:3::1")]
     [InlineData("0.0.0.0", "::")]
     [InlineData("127.0.0.1", "::1")]
-    public void Different_addresses_or_networks_are_different_origins(string one, string other) => Assert.NotEqual(Of(one), Of(other));
+    public void Different_addresses_or_networks_are_different_clients(string one, string other) => Assert.NotEqual(Of(one), Of(other));
 
-    private static LoginOrigin Of(string address) => LoginOrigin.Of(IPAddress.Parse(address));
+    private static ClientKey Of(string address) => ClientKey.Of(new IPEndPoint(IPAddress.Parse(address), 0));
 }

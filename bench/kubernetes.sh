@@ -1,6 +1,8 @@
 #!/bin/sh
 # Measures the store's CPU time while a real kube-apiserver creates and updates objects: netcd, then etcd 3.5.
 #   bench/kubernetes.sh [--objects N] [--writers N] [--rounds N]
+# Or floods the store beside a controller manager, which must keep the lease of its leader election.
+#   bench/kubernetes.sh flood [--seconds N]      also needs h2load
 # NETCD_PROGRAM names the netcd to measure; without it, the native file is built. Needs what eng/kubernetes.sh needs.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -10,4 +12,9 @@ if [ -z "${NETCD_PROGRAM:-}" ]; then
         --verbosity quiet
     export NETCD_PROGRAM="$root/artifacts/load-test/netcd/netcd"
 fi
-KUBERNETES_SCRIPT=measure.py exec "$root/eng/kubernetes.sh" "$@"
+script=measure.py
+if [ "${1:-}" = flood ]; then
+    script=flood.py
+    shift
+fi
+KUBERNETES_SCRIPT=$script exec "$root/eng/kubernetes.sh" "$@"

@@ -23,6 +23,7 @@ internal sealed class KeyValueWorkload(string name, IKeyApi api, Func<IPEndPoint
                 new("requests/s", result.RequestsPerSecond, Better.Higher),
                 new("server CPU us/request", cpu.TotalMicroseconds / result.Latencies.Count, Better.Lower),
                 new("p99 ms", result.Latencies.PercentileMs(percent: 99), Better.Lower),
+                new("p99.9 ms", result.Latencies.PercentileMs(percent: 99.9), Better.Lower),
                 new("RSS MB", server.RssMB, Better.Lower),
             ],
             result.ErrorCount);

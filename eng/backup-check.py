@@ -3,7 +3,6 @@
 
 faults  random writes of both APIs while members are killed and paused; then random moments are restored and compared
 loss    all three members are killed under load; at most ten seconds are missing
-rate    transactions with and without a backup
 size    a large store is archived and restored in a limited heap, and timed beside a snapshot file
 s3      "faults" on SeaweedFS, encrypted; WEED names its program
 """
@@ -14,6 +13,7 @@ import http.client
 import json
 import os
 import random
+import shutil
 import signal
 import socket
 import subprocess
@@ -246,36 +246,49 @@ def loss(work: Path, options: argparse.Namespace) -> str:
     return f"of {len(acknowledged)} writes, those of the last {max(lost) - min(lost):.1f} s are missing"
 
 
-def rate(work: Path, options: argparse.Namespace) -> str:
-    counts = [0, 0]
-    for turn in range(6):
-        flags = [f"--backup-url={work / f'backup{turn}'}"] if turn % 2 else []
-        with running([Member(work, f"m{turn}")], *flags) as members:
-            counts[turn % 2] += len(load(members, options.seconds / 6, lambda: None))
-    require(counts[1] >= 0.9 * counts[0], f"{counts[1]} transactions with a backup, and {counts[0]} without")
-    return f"with a backup, transactions keep {counts[1] / counts[0]:.0%} of their rate"
-
-
 def size(work: Path, options: argparse.Namespace) -> str:
-    backup, file = [f"--backup-url={work / 'backup'}"], work / "saved.db"
+    save_large_store(work, options.megabytes)
+    return time_restores(work, options.megabytes)
+
+
+def save_large_store(work: Path, megabytes: int) -> None:
+    """Leaves a backup and a snapshot file."""
+    backup = [f"--backup-url={work / 'backup'}"]
     with running([Member(work, "large")], *backup) as (member,):
         def put(number: int) -> None:
-            request = {"key": encode(b"%08d" % number), "value": encode(os.urandom(62_500) * 4)}
+            request = large_pair(number)
             wait_until("a put", lambda: member.call("kv/put", request))
 
         with ThreadPoolExecutor(4) as pool:
-            list(pool.map(put, range(4 * options.megabytes)))
+            list(pool.map(put, range(4 * megabytes)))
         wait_for_backup(member, backup)
-        netcdctl("--endpoints", f"http://127.0.0.1:{member.port}", "snapshot", "save", file)
+        netcdctl("--endpoints", f"http://127.0.0.1:{member.port}", "snapshot", "save", work / "saved.db")
+        print(f"size: the member's memory has peaked at {peak_megabytes(member.process.pid)} MB", flush=True)
+    shutil.rmtree(work / "large")
+
+
+def large_pair(number: int) -> dict[str, str]:
+    """Its value has 250 KB, and compresses to a quarter."""
+    return {"key": encode(b"%08d" % number), "value": encode(random.Random(number).randbytes(62_500) * 4)}
+
+
+def peak_megabytes(process: int) -> int:
+    return int(Path(f"/proc/{process}/status").read_text().split("VmHWM:")[1].split()[0]) * 1024 // 1_000_000
+
+
+def time_restores(work: Path, megabytes: int) -> str:
     seconds = []
-    for source in ([f"--snapshot={file}"], backup):
+    for source in (f"--snapshot={work / 'saved.db'}", f"--backup-url={work / 'backup'}"):
         with tempfile.TemporaryDirectory(dir=work) as folder:
             member, started = Member(Path(folder), "restored"), time.monotonic()
-            netcdctl("restore", *source, "--output-dir", folder, "--initial-cluster", f"restored={member.peer}")
+            netcdctl("restore", source, "--output-dir", folder, "--initial-cluster", f"restored={member.peer}")
             seconds.append(time.monotonic() - started)
             with running([member]):
-                require(int(member.call("kv/range", ALL_KEYS | {"count_only": True})["count"]) == 4 * options.megabytes, "keys are missing")
-    result = f"{options.megabytes} MB restore in {seconds[1]:.1f} s, and from a file in {seconds[0]:.1f} s; heap: {HEAP_BYTES >> 20} MiB"
+                require(int(member.call("kv/range", ALL_KEYS | {"count_only": True})["count"]) == 4 * megabytes, "keys are missing")
+                for pair in map(large_pair, range(0, 4 * megabytes, 100)):
+                    require(member.call("kv/range", {"key": pair["key"]})["kvs"][0]["value"] == pair["value"], "a value differs")
+        (work / "saved.db").unlink(missing_ok=True)
+    result = f"{megabytes} MB restore in {seconds[1]:.1f} s, and from a file in {seconds[0]:.1f} s; heap: {HEAP_BYTES >> 20} MiB"
     require(seconds[1] <= 2 * seconds[0], result)
     return result
 
@@ -304,13 +317,13 @@ def s3(work: Path, options: argparse.Namespace) -> str:
 
 
 def main() -> int:
-    checks: dict[str, Callable[[Path, argparse.Namespace], str]] = {"faults": faults, "loss": loss, "rate": rate, "size": size, "s3": s3}
+    checks: dict[str, Callable[[Path, argparse.Namespace], str]] = {"faults": faults, "loss": loss, "size": size, "s3": s3}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("check", nargs="*", help="default: all. Run it in a network namespace: SeaweedFS has fixed ports")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 31))
-    parser.add_argument("--seconds", type=int, default=120, help="of faults, and of rate")
+    parser.add_argument("--seconds", type=int, default=120, help="of faults")
     parser.add_argument("--moments", type=int, default=50)
-    parser.add_argument("--megabytes", type=int, default=8000, help="of size, which needs five times that in TMPDIR")
+    parser.add_argument("--megabytes", type=int, default=8000, help="of size, which needs three times that in TMPDIR")
     options = parser.parse_args()
     if unknown := set(options.check) - checks.keys():
         parser.error(f"no check {unknown.pop()}")

@@ -2,6 +2,7 @@ using System.Globalization;
 using Netcd.Disk.Objects;
 using Netcd.Flags;
 using Netcd.GoText;
+using Netcd.S3;
 using Netcd.Server.Options;
 
 namespace Netcd.Configuration;
@@ -21,13 +22,16 @@ internal static class BackupFlags
     public static IReadOnlyList<Flag> All { get; } = [Url, Retention, KeyFile];
 
     public static ArchiveOptions? Read(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
-        ? new ArchiveOptions(url) { KeyFile = flags.Get(KeyFile), Retention = flags.Get(Retention) }
+        ? new ArchiveOptions(url) { KeyFile = flags.Get(KeyFile), Retention = flags.Get(Retention), OpenBucket = OpenBucket }
         : null;
 
     public static IEnumerable<string> Problems(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
         ? ObjectStores.FindProblem(url) is { } problem ? [$"{flags.NameOf(Url)} is invalid: {problem}"] : flags.LateProblems(Retention)
         : flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"]
         : [];
+
+    private static S3ObjectStore OpenBucket(string bucket, string prefix) =>
+        new(bucket, prefix, static name => Environment.GetEnvironmentVariable(name) ?? "");
 
     private static TimeSpan? ParseRetention(string text) =>
         text is [.. var number, 'd'] && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var days) && days > 0

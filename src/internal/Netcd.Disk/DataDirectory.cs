@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
+using Netcd.Disk.Objects;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Raft;
@@ -90,6 +91,9 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>The etcd releases with which this member has shared its log.</summary>
     public EtcdReleaseMarkers EtcdReleases { get; }
+
+    /// <summary>The histories of a continuous backup that are this cluster's.</summary>
+    public BackupHistoryMarkers BackupHistories => new(_fileSystem, _layout.Member);
 
     /// <summary>The path of the file with the v3 keys, for messages.</summary>
     public string BackendPath => _backend.FilePath;
@@ -241,6 +245,9 @@ public sealed class DataDirectory : IDisposable
         var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
         return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) : null;
     }
+
+    /// <summary>Starts a queue for a slow upload. Thread-safe.</summary>
+    public SpoolFile CreateSpool() => new(_fileSystem, _layout.Snapshots);
 
     /// <summary>
     /// Replaces the log with a received snapshot, which the next startup loads. Call it on the WAL's thread. Durable on return; an

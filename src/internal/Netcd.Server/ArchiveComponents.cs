@@ -15,13 +15,16 @@ internal static class ArchiveComponents
         var wal = new DirectoryReader(files, options.ForDirectory(instruments: null));
         var bases = new BaseWriter(
             archive, shared.State, shared.Node, tail, shared.Inbox, shared.Lifetime,
+            abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), shared.Clock, wanted.UploadInterval, abandoned),
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(options.ElectionTimeout) : 0, shared.Logger);
         return new Archiver(
             archive,
             wanted,
             tail,
             new WriterChoice(shared.Membership, shared.Progress, shared.PeerCapabilities, shared.Peers),
-            new ChainFinder(archive, tail, wal, shared.Membership.ClusterId, shared.Progress, shared.Proposals, shared.Logger),
+            new ChainFinder(
+                archive, tail, wal, shared.Directory.BackupHistories, shared.Membership.ClusterId, shared.Progress, shared.Proposals,
+                shared.Logger),
             bases,
             shared.State.V3Store,
             shared.Clock,

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Google.Protobuf;
 using Netcd.Client.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
@@ -17,7 +18,7 @@ public sealed class ArchiveCommandTests : IDisposable
     private static readonly ServerProgram NetcdProgram = ServerProgram.Netcd(typeof(ArchiveCommandTests).Assembly);
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly S3Mock _s3 = new() { IsFaulty = true };
+    private readonly S3Mock _s3 = new() { FaultyMethods = ["PUT"] };
     private string[] _backup = [];
 
     public void Dispose()
@@ -88,7 +89,9 @@ public sealed class ArchiveCommandTests : IDisposable
     public async Task One_netcd_among_etcds_keeps_a_backup_that_etcd_restores()
     {
         _backup = ["--backup-url", _directory.Child("backup")];
-        var (first, second) = (Options("etcd"), Options("netcd") with { ElectionMs = 5000 }); // So the etcd leads.
+
+        // The etcd leads, and stays the leader while both members hash a password on a busy machine.
+        var (first, second) = (Options("etcd") with { ElectionMs = 4000 }, Options("netcd") with { ElectionMs = 40_000 });
         var members = $"etcd={first.PeerUrl},netcd={second.PeerUrl}";
         var starting = StartAsync(
             NetcdProgram, second with { InitialCluster = members, Extra = ["--initial-election-tick-advance=false"] });
@@ -117,23 +120,55 @@ public sealed class ArchiveCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task An_undo_leaves_a_key_alone_that_changes_meanwhile()
+    public async Task An_undo_leaves_alone_what_changes_during_its_replay_or_its_writes()
     {
-        _backup = ["--backup-url", _directory.Child("backup")];
+        _backup = ["--backup-url", $"s3://{S3Mock.Bucket}"];
         using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = _directory.Child("data") });
         await WaitForAsync("1 base");
-        await Task.WhenAll(Enumerable.Range(10, 60).Select(number => member.PutAsync($"k{number}", "new")));
+        foreach (var (value, key) in from value in (string[])["old", "wrong"] from key in "abc" select (value, key))
+        {
+            await member.V2.Keys.SetAsync($"/k/{key}", value);
+            await member.PutAsync($"k/{key}", value);
+        }
+
+        await WaitForAsync("(revision 7,");
+        foreach (var api in (string[])["v2", "v3"])
+        {
+            _s3.BeforeRead = key =>
+            {
+                if (key.StartsWith("parts/", StringComparison.Ordinal))
+                {
+                    _s3.BeforeRead = null;
+                    var v2 = member.V2.Keys;
+                    Task.WaitAll(api == "v2"
+                        ? [v2.SetAsync("/k/a", "new"), v2.DeleteAsync("/k/b"), v2.SetAsync("/k/d", "new")]
+                        : [member.PutAsync("k/a", "new"), DeleteAsync("k/b"), member.PutAsync("k/d", "new")]);
+                }
+            };
+
+            var result = await RunAsync("--endpoints", member.Url, "undo", "k", "--api", api, "--revision", "4");
+
+            Assert.True(result.ExitCode == 4 && result.Errors.Contains("3 keys changed", StringComparison.Ordinal), result.ToString());
+        }
+
+        var nodes = (await member.V2.Keys.GetAsync("/k", new ReadOptions { Sorted = true })).Node.Nodes;
+        Assert.Equal("/k/a=new /k/c=old /k/d=new", string.Join(' ', nodes.Select(static node => $"{node.Key}={node.Value}")));
+        Assert.Equal("a=new c=old d=new", await member.ListAsync("k/"));
+
+        await Task.WhenAll(Enumerable.Range(10, 60).Select(number => member.PutAsync($"m{number}", "new")));
 
         // The first line of output comes after the read, and between two transactions.
-        using var output = new InterruptedWriter(() => member.PutAsync("k69", "meanwhile").Wait());
+        using var output = new InterruptedWriter(() => member.PutAsync("m69", "meanwhile").Wait());
         using var errors = new StringWriter();
         using var console = new Terminal(Stream.Null, output, errors);
         var exitCode = await Program.RunAsync(
-            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "k", "--revision", "1", .. _backup], console,
+            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "m", "--revision", "1", .. _backup], console,
             _s3.Variables);
 
-        Assert.Equal((4, "69=meanwhile"), (exitCode, await member.ListAsync("k")));
-        Assert.Contains("! k69: changed meanwhile", output.ToString(), StringComparison.Ordinal);
+        Assert.Equal((4, "69=meanwhile"), (exitCode, await member.ListAsync("m")));
+        Assert.Contains("! m69: changed meanwhile", output.ToString(), StringComparison.Ordinal);
+
+        Task DeleteAsync(string key) => member.V3.Keys.DeleteAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(key) });
     }
 
     [Theory]

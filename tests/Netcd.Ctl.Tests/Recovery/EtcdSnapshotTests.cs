@@ -198,7 +198,7 @@ public sealed class EtcdSnapshotTests : IDisposable
             await EtcdctlV3.RunAsync(options, "put", "k", "v");
             await Assert.ThrowsAnyAsync<Exception>(() => EtcdctlV3.RunAsync(options, "put", "large", new string('x', 100_000)));
             await EtcdctlV3.RunAsync(options, "snapshot", "save", snapshot);
-            var refused = await Assert.ThrowsAsync<CommandException>(() => DirectoryBackup.RunAsync(backup, _console));
+            var refused = await Assert.ThrowsAsync<CommandException>(() => BackupCommand.RunAsync(backup, _console));
             Assert.Contains("timed out waiting to acquire lock", refused.Message, StringComparison.Ordinal);
             defrag = OfflineDefrag.RunAsync(options.DataDir, _console);
             Assert.False(defrag.IsCompleted);
@@ -210,7 +210,7 @@ public sealed class EtcdSnapshotTests : IDisposable
         Assert.True(new FileInfo(db).Length < 100_000);
         Assert.Equal(
             $"Saved to {backup.BackupDir}: 0 v2 keys; 1 v3 key at revision 2, 0 leases, 0 users and 0 roles, with the alarm NOSPACE.",
-            (await DirectoryBackup.RunAsync(backup, _console)).ToString());
+            (await BackupCommand.RunAsync(backup, _console)).ToString());
         var restored = new ServerOptions { DataDir = _directory.Child("restored") };
         await SnapshotRestore.RunAsync(OptionsFor(snapshot, restored), _console);
         foreach (var (program, copy) in new[]

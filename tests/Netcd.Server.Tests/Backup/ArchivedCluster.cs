@@ -4,6 +4,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
@@ -34,10 +35,21 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     /// <summary>Whether every call of a member to the store fails.</summary>
     public bool IsDown { get => _isDown; set => _isDown = value; }
 
+    /// <summary>Gets the name of each object that a member creates. It may block or throw.</summary>
+    public Action<string>? BeforeCreate { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public static async Task<ArchivedCluster> StartAsync(
         ArchiveOptions archive, Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
-        var started = new ArchivedCluster(archive);
+        var started = await StartAsync(archive, adapt, isDown: false, names);
+        await started.WaitForArchiveAsync();
+        return started;
+    }
+
+    public static async Task<ArchivedCluster> StartAsync(
+        ArchiveOptions archive, Func<MemberOptions, MemberOptions> adapt, bool isDown, params string[] names)
+    {
+        var started = new ArchivedCluster(archive) { IsDown = isDown };
         archive = archive with { UploadInterval = TimeSpan.FromMilliseconds(10), WrapStore = store => new FaultyStore(store, started) };
         var cluster = started.Cluster = await RunningCluster.BootstrapAsync(
             options => adapt(options with { ServesV3 = true, Archive = archive, SegmentBytes = 500_000 }));
@@ -48,8 +60,19 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         }
 
         await cluster.PublishedAsync();
-        await started.WaitForArchiveAsync();
         return started;
+    }
+
+    /// <summary>Leaves the member room for 4 MiB of writes that the backup lacks.</summary>
+    public static MemberOptions WithShortTail(MemberOptions options) => options with { Memory = new MemoryBudget(64 * MemoryBudget.MiB) };
+
+    /// <summary>Writes more than <see cref="WithShortTail"/> keeps.</summary>
+    public async Task OverflowAsync()
+    {
+        for (var i = 0; i < 20; i++)
+        {
+            await PutAsync("large", new string((char)('a' + i), 256 * 1024));
+        }
     }
 
     /// <summary>Lists the keys, leases and users of both stores.</summary>
@@ -123,6 +146,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
         public bool TryCreate(string name, ReadOnlyMemory<byte> content)
         {
+            owner.BeforeCreate?.Invoke(name);
             var isCreated = Working.TryCreate(name, content);
             return Interlocked.Increment(ref owner._uploads) % 7 == 0 && name.StartsWith("log/", StringComparison.Ordinal)
                 ? throw new IOException("The response is lost.")

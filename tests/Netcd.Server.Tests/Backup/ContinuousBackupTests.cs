@@ -4,7 +4,6 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Memory;
 using Netcd.Server.Options;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
@@ -100,18 +99,23 @@ public sealed class ContinuousBackupTests : IDisposable
         Assert.Contains("It ends at", Refusal(() => run.Restore(new() { Revision = 99 }, history)), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task After_a_long_outage_the_backup_goes_on_from_a_new_base_and_names_the_gap()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task After_a_long_outage_the_backup_goes_on_from_a_new_base_and_names_the_gap(int members)
     {
-        await using var run = await ArchivedCluster.StartAsync(
-            Archive, static options => options with { Memory = new MemoryBudget(64 * MemoryBudget.MiB) }, "a");
+        await using var run = await ArchivedCluster.StartAsync(Archive, ArchivedCluster.WithShortTail, Names[..members]);
+        var marker = $"/data/member/backup-{run.ReadSpans()[0].Chain.HistoryId}";
+        await Poll.UntilAsync("all know the history", () => Names[..members].All(name => run.Cluster.DiskOf(name).FileExists(marker)));
         run.IsDown = true;
-        for (var i = 0; i < 24; i++)
+        await run.OverflowAsync();
+        var writer = await run.Cluster.LeaderAsync();
+        await Poll.UntilAsync("the lag shows", () => writer.ArchiveStatus!.BehindSince is not null && run.Log.Has("is down"));
+        if (members > 1)
         {
-            await run.PutAsync("large", new string((char)('a' + i), 256 * 1024));
+            await run.Cluster.StopAsync(Names.Single(name => run.Cluster[name] == writer));
         }
 
-        await Poll.UntilAsync("the lag shows", () => run.Cluster["a"].ArchiveStatus!.BehindSince is not null && run.Log.Has("is down"));
         run.IsDown = false;
         await run.WaitForArchiveAsync();
         await run.PutAsync("small", "1");
@@ -119,7 +123,7 @@ public sealed class ContinuousBackupTests : IDisposable
 
         var history = run.ReadSpans();
         Assert.Equal((2, 1), (history.Count, history.DistinctBy(static span => span.Chain.History).Count()));
-        Assert.Equal((1, 1L), (run.Log.Count("lacks the moments between"), run.Cluster["a"].ArchiveStatus!.Gaps));
+        Assert.Equal((1, 1L), (run.Log.Count("lacks the moments between"), run.Cluster.FindLeader()!.ArchiveStatus!.Gaps));
         Assert.Contains("has a gap between", Refusal(() => run.Restore(new() { Revision = 10 }, history)), StringComparison.Ordinal);
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), history));
     }
@@ -208,7 +212,7 @@ public sealed class ContinuousBackupTests : IDisposable
         Assert.Equal(3, run.Verify());
         run.Store.Objects.Delete(name);
         Assert.EndsWith("is missing.", Refusal(() => run.Verify()), StringComparison.Ordinal);
-        run.Store.TryCreate(name, content);
+        run.Store.Objects.TryCreate(name, run.Store.Seal(name, content));
         Assert.Contains("differ from those", Refusal(() => run.Verify()), StringComparison.Ordinal);
     }
 

@@ -78,14 +78,13 @@ public class ForceNewClusterChangesTests
         Assert.Equal(Url, Assert.Single(Assert.Single(view.Members.Values).PeerUrls));
     }
 
-    private static RecoveredMembership Recover(params ConfChange[] changes) => RecoveredMembership.Of(
-        new PersistedRaftState
-        {
-            HardState = new HardState(Term: 1, MemberId.None, Commit: (ulong)changes.Length),
-            Entries = [.. changes.Select((change, position) => EntryOf(change, (ulong)position + 1))],
-        },
-        new ClusterState(new V2Store()),
-        etcdReleaseAt: static _ => null);
+    private static RecoveredMembership Recover(params ConfChange[] changes)
+    {
+        var cluster = new ClusterState(new V2Store());
+        return changes.Select((change, position) => EntryOf(change, (ulong)position + 1)).Aggregate(
+            new RecoveredMembership(cluster.View, Configuration.Empty),
+            (recovered, entry) => recovered.With(entry, cluster, etcdRelease: null));
+    }
 
     private static ConfChange Change(ConfChangeType type, MemberId member, string url) => new()
     {

@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.TestKit.Network;
 
-/// <summary>One bucket of S3 on the loopback, with short pages. If it is faulty, two of five requests fail, one after its effect.</summary>
+/// <summary>One bucket of S3 on the loopback, with short pages. Two of five faulty requests fail, one after its effect.</summary>
 public sealed class S3Mock : IDisposable
 {
     public const string Bucket = "backups";
@@ -18,6 +18,7 @@ public sealed class S3Mock : IDisposable
 
     public S3Mock()
     {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true"); // The SDK in this process reads it there.
         _listener.Prefixes.Add($"{Url}/");
         _listener.Start();
         new Thread(Serve) { IsBackground = true }.Start();
@@ -25,7 +26,11 @@ public sealed class S3Mock : IDisposable
 
     public string Url { get; } = $"http://127.0.0.1:{FreePorts.Take()}";
 
-    public bool IsFaulty { get; init; }
+    /// <summary>The HTTP methods that are faulty.</summary>
+    public string[] FaultyMethods { get; init; } = [];
+
+    /// <summary>Gets the key of each object before it is read.</summary>
+    public Action<string>? BeforeRead { get; set; }
 
     /// <summary>The bucket's region. A request that is signed for another is redirected.</summary>
     public string Region { get; init; } = "us-east-1";
@@ -38,6 +43,7 @@ public sealed class S3Mock : IDisposable
     {
         ["AWS_ENDPOINT_URL"] = Url,
         ["AWS_ENDPOINT_URL_S3"] = Url,
+        ["AWS_REGION"] = Region,
         ["AWS_ACCESS_KEY_ID"] = KeyId,
         ["AWS_SECRET_ACCESS_KEY"] = "test-secret",
         ["AWS_EC2_METADATA_DISABLED"] = "true",
@@ -71,14 +77,15 @@ public sealed class S3Mock : IDisposable
         using var content = new MemoryStream();
         request.InputStream.CopyTo(content);
         var (path, authorization) = (Uri.UnescapeDataString(request.Url!.AbsolutePath), request.Headers["Authorization"] ?? "");
-        if (path == "/role" || request.HttpMethod == "POST")
+        if (RoleIssuerMock.Handle(request, Encoding.UTF8.GetString(content.ToArray())) is { } issued)
         {
-            return IssueCredentials(path == "/role", authorization + Encoding.UTF8.GetString(content.ToArray()));
+            return issued;
         }
 
         // Counted by target, so that the requests of other threads cannot make every retry of one fail.
         var target = $"{request.HttpMethod} {request.RawUrl}";
-        var turn = IsFaulty ? (_requests[target] = _requests.GetValueOrDefault(target, _requests.Count) + 1) % 5 : 0;
+        var isFaulty = FaultyMethods.Contains(request.HttpMethod);
+        var turn = isFaulty ? (_requests[target] = _requests.GetValueOrDefault(target, _requests.Count) + 1) % 5 : 0;
         LastToken = request.Headers["x-amz-security-token"];
         var response = !authorization.Contains($"Credential={KeyId}/", StringComparison.Ordinal) ? Error(403, "InvalidAccessKeyId")
             : !authorization.Contains($"/{Region}/s3/", StringComparison.Ordinal) ? Error(301, "PermanentRedirect")
@@ -101,6 +108,7 @@ public sealed class S3Mock : IDisposable
                 _objects.Remove(key);
                 return (204, []);
             case "GET" when key.Length > 0:
+                BeforeRead?.Invoke(key);
                 return _objects.TryGetValue(key, out var found) ? (200, found) : Error(404, "NoSuchKey");
             default:
                 var query = request.QueryString;
@@ -116,12 +124,6 @@ public sealed class S3Mock : IDisposable
                     + "</ListBucketResult>"));
         }
     }
-
-    /// <summary>Stands in for the agent of a container, and for STS. Both want the token <c>test-identity</c>.</summary>
-    private static (int Status, byte[] Body) IssueCredentials(bool isContainer, string request) =>
-        !request.Contains("test-identity", StringComparison.Ordinal) ? Error(403, "AccessDenied") : (200, Encoding.UTF8.GetBytes(isContainer
-            ? $$"""{"AccessKeyId":"{{KeyId}}","SecretAccessKey":"test-secret","Token":"container"}"""
-            : $"<AccessKeyId>{KeyId}</AccessKeyId><SecretAccessKey>test-secret</SecretAccessKey><SessionToken>web</SessionToken>"));
 
     private static (int Status, byte[] Body) Error(int status, string code) =>
         (status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code></Error>"));

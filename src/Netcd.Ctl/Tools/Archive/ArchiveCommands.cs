@@ -50,7 +50,7 @@ internal static class ArchiveCommands
     public static Command Undo { get; } = new("undo", "put the keys with a prefix back as a continuous backup has them")
     {
         Arguments = "<prefix>",
-        Description = "Keys that were created later are deleted. A key that changes after it was compared is left alone.",
+        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone.",
         IsEtcdctlCommand = false,
         Flags =
         [
@@ -83,17 +83,22 @@ internal static class ArchiveCommands
         {
             try
             {
-                run(call, session, ArchiveSpan.Read(session.Store, history));
+                run(call, session, ArchiveSpan.Read(session.Store, history, fault => Report(history.Key, fault)));
             }
             catch (Exception problem) when (problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem)))
             {
-                session.EndProgress();
-                call.Console.Errors.WriteLine($"Error:  history {history.Key}: {problem.Message}");
-                exitCode = ExitCode.ClusterNotHealthy;
+                Report(history.Key, problem.Message);
             }
         }
 
         return Task.FromResult(exitCode);
+
+        void Report(string history, string fault)
+        {
+            session.EndProgress();
+            call.Console.Errors.WriteLine($"Error:  history {history}: {fault}");
+            exitCode = ExitCode.ClusterNotHealthy;
+        }
     }
 
     private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> history)

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.S3;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
@@ -41,7 +42,11 @@ internal sealed class ArchiveSession : IDisposable
             : throw ArchiveFlags.Error("--backup-url is missing: the value that the members have");
         try
         {
-            var options = new ArchiveOptions(url) { KeyFile = call.Flags.Text("backup-key-file"), ReadVariable = call.Variable };
+            var options = new ArchiveOptions(url)
+            {
+                KeyFile = call.Flags.Text("backup-key-file"),
+                OpenBucket = (bucket, prefix) => new S3ObjectStore(bucket, prefix, call.Variable),
+            };
             using var session = new ArchiveSession(call, ArchiveStore.Open(options));
             return await run(session);
         }

@@ -38,6 +38,11 @@ internal static class ChangesCommand
                         Print(call, replay, isV2, key, isDeletion ? "DELETE" : "PUT");
                     }
                 }
+
+                if (span.Damage is { } damage && !until.IsBefore(span.Last))
+                {
+                    call.Console.Errors.WriteLine($"The changes right after {span.Last} cannot be read. {damage}");
+                }
             }
 
             return Task.FromResult(ExitCode.Success);

@@ -7,6 +7,7 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>The <c>undo</c> command: writes the keys of a moment into the running cluster, as new changes.</summary>
+/// <remarks>It reads the cluster before the backup, since a replay may take minutes. What changes from then on is left alone.</remarks>
 internal static class UndoCommand
 {
     private const string Repeat = "The command can be repeated.\n";
@@ -21,33 +22,9 @@ internal static class UndoCommand
             ? throw ArchiveFlags.Error("give the moment with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it")
             : ArchiveSession.RunAsync(call, async session =>
             {
-                var span = moment.FindIn(session.ReadHistory());
-                using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
-                var (report, isAfterEnd) = (new UndoReport(call), moment.Time > span.Last.Time);
                 try
                 {
-                    if (isV2)
-                    {
-                        using var cluster = await V2Session.OpenAsync(call);
-                        var undo = new V2Undo(cluster.Client, moment.Time ?? replay.Point.Time, report);
-                        if (isAfterEnd && await undo.ReadIndexAsync(prefix) > span.Last.V2Index)
-                        {
-                            throw BackupIsBehind(span);
-                        }
-
-                        await undo.RunAsync(replay.V2Store, prefix);
-                    }
-                    else
-                    {
-                        using var client = V3Clients.Open(call);
-                        var undo = new V3Undo(client, replay.V3Store, report);
-                        if (isAfterEnd && await undo.ReadRevisionAsync(prefix) > span.Last.Revision)
-                        {
-                            throw BackupIsBehind(span);
-                        }
-
-                        await undo.RunAsync(prefix, span.Chain.Cluster);
-                    }
+                    return await (isV2 ? RunV2Async(call, session, moment, prefix) : RunV3Async(call, session, moment, prefix));
                 }
                 catch (NetcdV3Exception problem)
                 {
@@ -57,13 +34,38 @@ internal static class UndoCommand
                 {
                     throw new CommandException(ExitCode.ServerError, Repeat + FailureMessages.Describe(call, problem));
                 }
-
-                return report.Finish(replay.Point);
             });
     }
 
+    private static async Task<int> RunV2Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
+    {
+        using var cluster = await V2Session.OpenAsync(call);
+        var report = new UndoReport(call);
+        var undo = new V2Undo(cluster.Client, prefix, report);
+        var index = await undo.ReadStartAsync();
+        var span = FindSpan(session, moment, end => index > end.V2Index);
+        using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
+        await undo.RunAsync(replay.V2Store, moment.Time ?? replay.Point.Time);
+        return report.Finish(replay.Point);
+    }
+
+    private static async Task<int> RunV3Async(Invocation call, ArchiveSession session, ArchiveMoment moment, byte[] prefix)
+    {
+        using var client = V3Clients.Open(call);
+        var report = new UndoReport(call);
+        var undo = new V3Undo(client, prefix, report);
+        var revision = await undo.ReadStartAsync();
+        var span = FindSpan(session, moment, end => revision > end.Revision);
+        using var replay = session.Replay(span, moment, ArchiveSession.ScratchFolder);
+        await undo.RunAsync(replay.V3Store, span.Chain.Cluster);
+        return report.Finish(replay.Point);
+    }
+
     /// <summary>The writes that the backup lacks may be older than the moment, and would be undone too.</summary>
-    private static ArchiveException BackupIsBehind(ArchiveSpan span) => new(
-        $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
-            + $"To undo them all, give --at {span.Last.TimeText}.");
+    private static ArchiveSpan FindSpan(ArchiveSession session, ArchiveMoment moment, Func<ArchivePoint, bool> hasWritesAfter) =>
+        moment.FindIn(session.ReadHistory()) is var span && moment.Time > span.Last.Time && hasWritesAfter(span.Last)
+            ? throw new ArchiveException(
+                $"The backup ends at {span.Last}, and the cluster has later writes. Repeat the command when the backup has them. "
+                    + $"To undo them all, give --at {span.Last.TimeText}.")
+            : span;
 }

@@ -10,39 +10,61 @@ namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Compares a v2 key or directory of a cluster with that of a moment, and writes the difference.</summary>
 /// <param name="client">The cluster.</param>
-/// <param name="moment">The time of the backup's state. A key gets the TTL that it had left then.</param>
+/// <param name="top">The key or directory.</param>
 /// <param name="report">Gets each difference.</param>
-internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoReport report)
+internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
 {
     private const char Replacement = '\ufffd';
 
+    private readonly HashSet<string> _startKeys = new(StringComparer.Ordinal);
+    private ulong _startIndex;
+    private DateTimeOffset _moment;
+
+    private string TopKey => KeyPath.Parse(top).ToString();
+
     public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
 
-    public async Task<ulong> ReadIndexAsync(byte[] key)
+    /// <summary>Reads which keys exist, so that later changes can be told. Returns the cluster's index.</summary>
+    public async Task<ulong> ReadStartAsync()
     {
-        try
+        (var node, _startIndex) = await ReadAsync(TopKey);
+        for (var pending = new Stack<KeyNode>(node is null ? [] : [node]); pending.TryPop(out var next);)
         {
-            return (await client.Keys.GetAsync(KeyPath.Parse(key).ToString(), new ReadOptions { Quorum = true })).StoreIndex;
+            _startKeys.Add(next.Key);
+            next.Nodes.ToList().ForEach(pending.Push);
         }
-        catch (NetcdException missing) when (IsMissing(missing))
-        {
-            return missing.Index;
-        }
+
+        return _startIndex;
     }
 
-    public async Task RunAsync(V2StoreReader archived, byte[] top)
+    /// <param name="archived">The backup's state.</param>
+    /// <param name="moment">Its time. A key gets the TTL that it had left then.</param>
+    public async Task RunAsync(V2StoreReader archived, DateTimeOffset moment)
     {
-        var key = KeyPath.Parse(top).ToString();
-        await PutBackAsync(key, await ReadAsync(key), archived.Peek(PathOf(top)));
+        _moment = moment;
+        await PutBackAsync(TopKey, (await ReadAsync(TopKey)).Node, archived.Peek(PathOf(top)));
     }
 
     private static bool IsMissing(NetcdException error) => error.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory;
+
+    /// <summary>Compares one key, or one directory without its children.</summary>
+    private static bool IsAsWanted(KeyNode? present, StoreNode? wanted) =>
+        present is null || wanted is not { } node ? present is null && wanted is null
+        : node.Value is not { } value ? present.IsDirectory
+        : !present.IsDirectory && Utf8.IsValid(value) && present.Value == Encoding.UTF8.GetString(value)
+            && present.Expiration is null == (node.ExpirationNs == 0);
 
     private async Task PutBackAsync(string key, KeyNode? present, StoreNode? wanted)
     {
         if (key.Contains(Replacement, StringComparison.Ordinal))
         {
             report.Note($"{SingleLine.Escape(key)} is left alone: a listing does not show a name that is not UTF-8.");
+            return;
+        }
+
+        if ((present is null ? _startKeys.Contains(key) : present.ModifiedIndex > _startIndex) && !IsAsWanted(present, wanted))
+        {
+            report.Add(key, present: null, wanted: null, isConflict: true);
             return;
         }
 
@@ -62,12 +84,11 @@ internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoRepo
             PreviousExists = present is null ? false : null,
             PreviousIndex = present?.ModifiedIndex ?? 0,
             TimeToLive = node.ExpirationNs == 0 ? null : TimeSpan.FromSeconds(
-                Math.Max(1, Math.Ceiling((node.ExpirationNs / 1e9) - (moment - DateTimeOffset.UnixEpoch).TotalSeconds))),
+                Math.Max(1, Math.Ceiling((node.ExpirationNs / 1e9) - (_moment - DateTimeOffset.UnixEpoch).TotalSeconds))),
         };
         if (node.Value is { } value)
         {
-            if (present is null || !Utf8.IsValid(value) || present.Value != Encoding.UTF8.GetString(value)
-                || present.Expiration is null != (node.ExpirationNs == 0))
+            if (!IsAsWanted(present, node))
             {
                 await WriteAsync(key, present, value, () => client.Keys.SetAsync(key, value, options));
             }
@@ -85,7 +106,8 @@ internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoRepo
         {
             var path = $"{key.TrimEnd('/')}/{Encoding.UTF8.GetString(child.Path.Name)}";
             listed.Remove(path, out var found);
-            await PutBackAsync(path, child.Path.Name is [(byte)'_', ..] ? await ReadAsync(path) : found, child); // Listings omit those.
+            var isHidden = child.Path.Name is [(byte)'_', ..]; // Listings omit those.
+            await PutBackAsync(path, isHidden ? (await ReadAsync(path)).Node : found, child);
         }
 
         foreach (var later in listed.Values)
@@ -121,15 +143,16 @@ internal sealed class V2Undo(NetcdClient client, DateTimeOffset moment, UndoRepo
         report.Add(key, present is null ? null : Encoding.UTF8.GetBytes(present.Value ?? ""), wanted, isConflict);
     }
 
-    private async Task<KeyNode?> ReadAsync(string key)
+    private async Task<(KeyNode? Node, ulong Index)> ReadAsync(string key)
     {
         try
         {
-            return (await client.Keys.GetAsync(key, new ReadOptions { Recursive = true, Sorted = true, Quorum = true })).Node;
+            var response = await client.Keys.GetAsync(key, new ReadOptions { Recursive = true, Sorted = true, Quorum = true });
+            return (response.Node, response.StoreIndex);
         }
         catch (NetcdException missing) when (IsMissing(missing))
         {
-            return null;
+            return (null, missing.Index);
         }
     }
 }

@@ -69,7 +69,7 @@ internal static class OfflineCommands
             new(FlagKind.Text, "backup-wal-dir", "Path to the backup wal dir"),
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data", "true"),
         ],
-        Run = call => SucceedAsync(DirectoryBackup.RunAsync(
+        Run = call => SucceedAsync(BackupCommand.RunAsync(
             new BackupOptions(call.Flags.Text("data-dir"), call.Flags.Text("backup-dir"))
             {
                 WalDir = call.Flags.Text("wal-dir"),

@@ -36,6 +36,9 @@ public interface IFileSystem
     /// </summary>
     IDisposable? TryLockDirectory(string path);
 
+    /// <summary>Returns the space that this user can still fill on a directory's disk.</summary>
+    long FreeBytes(string directory) => long.MaxValue;
+
     /// <summary>Makes the directory's entries durable (fsync).</summary>
     void SyncDirectory(string path);
 }

@@ -44,6 +44,8 @@ public sealed class PhysicalFileSystem : IFileSystem
 
     public IDisposable? TryLockDirectory(string path) => SystemErrors.Guard(path, "open", () => Files.TryLockDirectory(path));
 
+    public long FreeBytes(string directory) => SystemErrors.Guard(directory, "measure", () => Files.FreeBytes(directory));
+
     public void SyncDirectory(string path) => SystemErrors.Guard(path, "sync", Files.SyncDirectory);
 
     /// <summary>Returns null if the path does not exist. File.Exists would also return false when the lookup fails.</summary>

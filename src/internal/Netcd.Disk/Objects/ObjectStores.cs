@@ -18,10 +18,10 @@ public static class ObjectStores
 
     /// <summary>Opens a store without accessing it.</summary>
     /// <param name="url">A URL without a <see cref="FindProblem">problem</see>.</param>
-    /// <param name="readVariable">Returns an environment variable; empty if it is not set.</param>
+    /// <param name="openBucket">Opens a bucket with a prefix, which is empty or ends with a slash.</param>
     /// <exception cref="IOException">The settings of S3 are invalid.</exception>
-    public static IObjectStore Open(string url, Func<string, string> readVariable) => IsS3(url) && SplitS3(url) is var (bucket, prefix)
-        ? new S3ObjectStore(bucket, prefix, new AwsSettings(readVariable))
+    public static IObjectStore Open(string url, Func<string, string, IObjectStore> openBucket) =>
+        IsS3(url) && SplitS3(url) is var (bucket, prefix) ? openBucket(bucket, prefix)
         : new DirectoryObjectStore(Path.GetFullPath(PathOf(url)));
 
     private static bool IsS3(string url) => url.StartsWith(S3Scheme, StringComparison.OrdinalIgnoreCase);

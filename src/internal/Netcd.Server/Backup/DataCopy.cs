@@ -23,7 +23,6 @@ namespace Netcd.Server.Backup;
 public sealed class DataCopy
 {
     private const int EntriesPerSave = 1000;
-    private const int ChunkBytes = 1024 * 1024;
 
     private readonly SnapshotMetadata _snapshot;
     private readonly V2StoreSnapshot _v2Store;
@@ -115,16 +114,8 @@ public sealed class DataCopy
             using (var file = Files.Open(temporary, FileOpenMode.CreatePrivate))
             {
                 using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-                var offset = 0L;
-                var output = new ChunkWriter(ChunkBytes, chunk =>
-                {
-                    hash.AppendData(chunk.Span);
-                    file.Write(offset, chunk.Span);
-                    offset += chunk.Length;
-                });
-                SnapshotBackend.Write(_snapshot.Id.Index, _cluster, _v3Buckets, output);
-                output.Flush();
-                file.Write(offset, hash.GetHashAndReset());
+                ChunkWriter.Fill(file, output => SnapshotBackend.Write(_snapshot.Id.Index, _cluster, _v3Buckets, output), hash);
+                file.Write(file.Length, hash.GetHashAndReset());
                 file.Sync();
             }
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
@@ -14,7 +13,6 @@ using Netcd.Server.Memory;
 using Netcd.Server.State;
 using Netcd.Server.V2;
 using Netcd.Store.V2;
-using Netcd.Wire;
 
 namespace Netcd.Server.Backup;
 
@@ -23,8 +21,6 @@ public sealed class LogReplay : IDisposable
 {
     /// <summary>That of the default election timeout.</summary>
     internal const long DefaultLeaseTtlSecondsMin = 2;
-
-    private const int ChunkBytes = 1024 * 1024;
 
     /// <summary>That of a small member, whatever the machine has: nobody reads old values here.</summary>
     private static readonly MemoryBudget Memory =
@@ -90,14 +86,7 @@ public sealed class LogReplay : IDisposable
                 File.Delete(path); // So that a killed process leaves no values behind.
             }
 
-            var offset = 0L;
-            var output = new ChunkWriter(ChunkBytes, chunk =>
-            {
-                file.Write(offset, chunk.Span);
-                offset += chunk.Length;
-            });
-            writeBackend(output);
-            output.Flush();
+            ChunkWriter.Fill(file, writeBackend, hash: null);
             BackendStore? store = null;
             var state = AppliedState.Load(
                 v2Data, (buckets, visit) => (store = BackendStore.Open(new ScratchFile(file), buckets, visit)).Index, keepsValues: false);
@@ -130,35 +119,32 @@ public sealed class LogReplay : IDisposable
     /// <exception cref="EntryNotApplicableException">The entry is malformed.</exception>
     internal void Apply(Entry entry, ApplyRules defaultRules, long nowNs)
     {
-        try
+        if (DecodedEntry.Guard(entry, entry => ApplyOrDecodeV3(entry, nowNs)) is { } v3)
         {
-            if (entry.Type == EntryType.ConfChange)
-            {
-                State.Cluster.Apply(ConfChangeCodec.Decode(entry.Data.Span), entry.Index, etcd: null, nowNs);
-                return;
-            }
-
-            var envelope = EntryEnvelope.Decode(entry.Data);
-            var v2 = V2CommandCodec.Decode(envelope);
-            if (ClusterCommandCodec.Decode(envelope, v2) is { } change)
-            {
-                State.Cluster.Apply(change, nowNs);
-            }
-            else if (v2 is not null)
-            {
-                _v2.Apply(v2, entry.Index, nowNs);
-            }
-            else if (_v3 is not null && V3CommandCodec.Decode(envelope) is { } v3
-                && !(UnservedV3Request.CreatesUsers(envelope) && State.HasInactiveUsers && !UnservedV3Request.CreatesNetcdUsers(envelope)))
-            {
-                var rules = v3.Rules == ApplyRules.None ? defaultRules : v3.Rules | (defaultRules & ApplyRules.HonorsEmptyKeys);
-                _v3.Apply(v3, hasWaiter: false, rules);
-                LimitMemory(entry.Index);
-            }
+            var rules = v3.Rules == ApplyRules.None ? defaultRules : v3.Rules | (defaultRules & ApplyRules.HonorsEmptyKeys);
+            _v3?.Apply(v3, hasWaiter: false, rules);
+            LimitMemory(entry.Index);
         }
-        catch (Exception malformed) when (malformed is WireFormatException or JsonException)
+    }
+
+    private V3Command? ApplyOrDecodeV3(Entry entry, long nowNs)
+    {
+        if (entry.Type == EntryType.ConfChange)
         {
-            throw new EntryNotApplicableException(entry.Id, malformed.Message);
+            State.Cluster.Apply(ConfChangeCodec.Decode(entry.Data.Span), entry.Index, etcd: null, nowNs);
+            return null;
+        }
+
+        switch (DecodedEntry.Of(entry))
+        {
+            case { Cluster: { } change }:
+                State.Cluster.Apply(change, nowNs);
+                return null;
+            case { V2: { } v2 }:
+                _v2.Apply(v2, entry.Index, nowNs);
+                return null;
+            case var other:
+                return _v3 is null || (State.HasInactiveUsers && other.CreatesUsersOfEtcd) ? null : V3CommandCodec.Decode(other.Envelope);
         }
     }
 

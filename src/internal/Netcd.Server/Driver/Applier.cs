@@ -10,7 +10,6 @@ using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.Server.V2;
 using Netcd.Server.V3;
-using Netcd.Wire;
 
 namespace Netcd.Server.Driver;
 
@@ -53,7 +52,8 @@ internal sealed class Applier(
     public V2Command? ApplyCommand(Entry entry, long nowNs)
     {
         membershipLog.BeginEntry(entry.Index);
-        var (envelope, v2, cluster) = DecodeOrThrow(entry, static e => Decode(e));
+        var decoded = DecodedEntry.Of(entry);
+        var (envelope, v2, cluster) = decoded;
         if (cluster is not null)
         {
             ApplyCluster(cluster, entry.Id, nowNs);
@@ -72,8 +72,7 @@ internal sealed class Applier(
             throw new EntryNotApplicableException(entry.Id, UnservedV3Request.UsersNotKeptError);
         }
 
-        if (UnservedV3Request.CreatesUsers(envelope) && v3Applier is { HasInactiveUsers: true }
-            && !UnservedV3Request.CreatesNetcdUsers(envelope))
+        if (v3Applier is { HasInactiveUsers: true } && decoded.CreatesUsersOfEtcd)
         {
             SkipV3Write(entry.Id, UnservedV3Request.InactiveUsersError); // An etcd adds to users that this member has not loaded.
         }
@@ -87,21 +86,14 @@ internal sealed class Applier(
         }
 
         return null;
-
-        static (EntryEnvelope, V2Command?, ClusterCommand?) Decode(Entry entry)
-        {
-            var envelope = EntryEnvelope.Decode(entry.Data);
-            var v2 = V2CommandCodec.Decode(envelope);
-            return (envelope, v2, ClusterCommandCodec.Decode(envelope, v2));
-        }
     }
 
     /// <summary>Applies a configuration change entry. Returns the change, or null if it was rejected.</summary>
     public ConfChange? ApplyConfChange(Entry entry, long nowNs)
     {
         membershipLog.BeginEntry(entry.Index);
-        var change = DecodeOrThrow(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
-        var result = DecodeOrThrow(entry, _ => membership.Apply(change, entry.Index, etcdReleaseAt(entry.Index), nowNs));
+        var change = DecodedEntry.Guard(entry, static e => ConfChangeCodec.Decode(e.Data.Span));
+        var result = DecodedEntry.Guard(entry, _ => membership.Apply(change, entry.Index, etcdReleaseAt(entry.Index), nowNs));
         pending.Complete(change.RequestId, new ProposalResult.ConfChangeApplied(result));
         if (result is MembershipResult.Done done)
         {
@@ -169,19 +161,6 @@ internal sealed class Applier(
         {
             _hasLoggedV3Skip = true;
             MemberLog.V3RequestsPassedOver(logger, entry.Index);
-        }
-    }
-
-    /// <summary>Runs a decoder, and adds the entry's ID to any format error.</summary>
-    private static T DecodeOrThrow<T>(Entry entry, Func<Entry, T> decode)
-    {
-        try
-        {
-            return decode(entry);
-        }
-        catch (Exception malformed) when (malformed is WireFormatException or JsonException)
-        {
-            throw new EntryNotApplicableException(entry.Id, malformed.Message);
         }
     }
 }

@@ -423,9 +423,8 @@ internal static partial class MemberLog
     public static partial void ArchiveFailed(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 3953, Level = LogLevel.Warning,
-        Message = "the backup lacks the moments between {From} and {To}: this member no longer has those writes. "
-            + "It goes on from a new base")]
-    public static partial void ArchiveGap(ILogger logger, string from, string to);
+        Message = "the backup lacks the moments between {From} and {To}. {Reason} It goes on from a new base")]
+    public static partial void ArchiveGap(ILogger logger, string from, string to, string reason);
 
     [LoggerMessage(EventId = 3954, Level = LogLevel.Warning,
         Message = "a backup with this cluster's ID is left as it is, and not continued: {Reason}")]

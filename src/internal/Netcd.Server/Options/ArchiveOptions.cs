@@ -12,8 +12,8 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>How far back a restore can go (<c>--backup-retention</c>).</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Returns an environment variable; empty if it is not set.</summary>
-    public Func<string, string> ReadVariable { get; init; } = static name => Environment.GetEnvironmentVariable(name) ?? "";
+    /// <summary>Opens a bucket with a prefix. Only the executables have S3, so that the packages do not depend on AWS's.</summary>
+    public Func<string, string, IObjectStore> OpenBucket { get; init; } = static (_, _) => throw new IOException("This program has no S3.");
 
     /// <summary>Lets a test put faults between the member and the store.</summary>
     internal Func<IObjectStore, IObjectStore> WrapStore { get; init; } = static store => store;

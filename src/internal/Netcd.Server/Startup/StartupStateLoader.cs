@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
+using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Logging;
@@ -61,19 +62,9 @@ internal sealed class StartupStateLoader(
     {
         var (identity, state, applied) = MemberRecovery.Recover(directory, options.Memory, logger);
         state = state with { Entries = CanonicalEntries.Of(state.Entries, out var lastAmbiguous) };
-        var entries = options.ForceNewCluster
-            ? state.Entries.TakeWhile(entry => entry.Index <= state.HardState.Commit) // The flag discards uncommitted entries.
-            : state.Entries;
-        V3WriteCheck.CheckLog(options.DataDirectory, entries, applied, directory.KeepsV3Data, options.AllowV3Keys);
         var releases = new EtcdReleaseHistory(directory.EtcdReleases);
         applied.Cluster.LearnersMax = options.LearnersMax;
-        var recovered = RecoveredMembership.Of(state, applied.Cluster, releases.ReleaseOfChangeAt);
-        foreach (var version in entries.Select(ClusterVersionEntry.Read).Prepend(applied.Cluster.View.Version).OfType<string>())
-        {
-            VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
-            recovered = recovered with { View = recovered.View with { Version = version } };
-        }
-
+        var recovered = PreviewLog(state, applied, releases);
         var survey = await CheckPeersAsync(identity, recovered.View, cancellationToken);
         if (options is { CorruptionChecks.ChecksAtStart: true, ForceNewCluster: false }
             && directory is { KeepsV3Data: true, IsFromEtcd: true })
@@ -137,6 +128,35 @@ internal sealed class StartupStateLoader(
 
         MemberLog.Restarting(logger, identity.Member, identity.Cluster, start.State.HardState.Commit);
         return start;
+    }
+
+    /// <summary>Finds the members and the version that the log leads to, and refuses a log that this member cannot apply.</summary>
+    private RecoveredMembership PreviewLog(PersistedRaftState state, AppliedState applied, EtcdReleaseHistory releases)
+    {
+        var (recovered, commit) = (new RecoveredMembership(applied.Cluster.View, state.Configuration), state.HardState.Commit);
+        SetVersion(recovered.View.Version);
+
+        // Uncommitted entries will most likely be committed, unless the flag discards them.
+        foreach (var entry in state.Entries.TakeWhile(entry => !options.ForceNewCluster || entry.Index <= commit))
+        {
+            V3WriteCheck.Check(options.DataDirectory, entry, applied, directory.KeepsV3Data, options.AllowV3Keys);
+            SetVersion(ClusterVersionEntry.Read(entry));
+            if (entry.Type == EntryType.ConfChange && entry.Index <= commit)
+            {
+                recovered = recovered.With(entry, applied.Cluster, releases.ReleaseOfChangeAt(entry.Index));
+            }
+        }
+
+        return recovered;
+
+        void SetVersion(string? version)
+        {
+            if (version is not null)
+            {
+                VersionGate.Check(version, AnnouncedVersion.For(directory.Dialect));
+                recovered = recovered with { View = recovered.View with { Version = version } };
+            }
+        }
     }
 
     /// <summary>Queries the peers before a restart: for their versions if one may be etcd 3.5 or later, or for a live quorum.</summary>

@@ -11,18 +11,14 @@ namespace Netcd.Server.Startup;
 /// </summary>
 internal static class V3WriteCheck
 {
-    /// <summary>Checks all entries, since uncommitted ones will most likely be committed.</summary>
-    /// <exception cref="MemberStartException">The log has such a write.</exception>
-    public static void CheckLog(string path, IEnumerable<Entry> entries, AppliedState applied, bool keepsV3Data, bool allowV3)
+    /// <exception cref="MemberStartException">The entry is such a write.</exception>
+    public static void Check(string path, Entry entry, AppliedState applied, bool keepsV3Data, bool allowV3)
     {
-        foreach (var entry in entries)
+        if (entry.Type == EntryType.Normal && FindError(entry, applied, keepsV3Data, allowV3) is { } error)
         {
-            if (entry.Type == EntryType.Normal && FindError(entry, applied, keepsV3Data, allowV3) is { } error)
-            {
-                throw new MemberStartException(
-                    $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: {error} "
-                    + $"(--data-dir {path})");
-            }
+            throw new MemberStartException(
+                $"the log entry at index {entry.Index} of term {entry.Id.Term} in the data directory cannot be applied: {error} "
+                + $"(--data-dir {path})");
         }
     }
 

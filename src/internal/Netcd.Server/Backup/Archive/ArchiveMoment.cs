@@ -31,13 +31,13 @@ public sealed record ArchiveMoment
             throw new ArchiveException($"The backup does not go back to {this}. It starts at {history[0].First}.");
         }
 
-        // After the last write, an idle cluster stays as it is. Before a gap, it is known to have changed.
+        // After the last write, an idle cluster stays as it is. Before a gap or a damaged object, it is known to have changed.
         var (found, isLast) = (history[count - 1], count == history.Count);
-        return Revision > found.Last.Revision || (found.Last.V2Index > 0 && V2Index > found.Last.V2Index)
-            || (Time > found.Last.Time && !isLast)
-            ? throw new ArchiveException(isLast
-                ? $"The backup does not have {this}. It ends at {found.Last}."
-                : $"The backup does not have {this}. It has a gap between {found.Last} and {history[count].First}.")
-            : found;
+        var isLater = Revision > found.Last.Revision || (found.Last.V2Index > 0 && V2Index > found.Last.V2Index)
+            || ((Time > found.Last.Time || this == new ArchiveMoment()) && (!isLast || found.Damage is not null));
+        return !isLater ? found : throw new ArchiveException($"The backup does not have {this}. " + (
+            !isLast ? $"It has a gap between {found.Last} and {history[count].First}."
+            : found.Damage is { } damage ? $"{damage} For the last moment before it, give --at {found.Last.TimeText}."
+            : $"It ends at {found.Last}."));
     }
 }

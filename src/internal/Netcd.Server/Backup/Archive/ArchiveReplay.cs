@@ -22,6 +22,7 @@ public sealed class ArchiveReplay : IDisposable
     private readonly Action<long> _onRead;
     private ChainHead _head;
     private LogSegment? _segment;
+    private Task<LogSegment>? _nextSegment;
     private int _position;
     private Entry? _last;
 
@@ -63,8 +64,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <exception cref="IOException">An object cannot be read or used.</exception>
     public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, ArchiveMoment moment, string near, Action<long> onRead)
     {
-        var start = span.Bases.Skip(1).Reverse().FirstOrDefault(name => moment.Follows(archive.ReadManifest(name).Point), span.Bases[0]);
-        var replay = new ArchiveReplay(archive, span, start, near, onRead);
+        var replay = OpenBase(archive, span, moment, near, onRead);
         try
         {
             while (replay.MoveNext(moment))
@@ -138,6 +138,27 @@ public sealed class ArchiveReplay : IDisposable
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
+    /// <summary>Loads the newest base before a moment that is whole.</summary>
+    private static ArchiveReplay OpenBase(ArchiveStore archive, ArchiveSpan span, ArchiveMoment moment, string near, Action<long> onRead)
+    {
+        foreach (var name in span.Bases.Skip(1).Reverse())
+        {
+            try
+            {
+                if (moment.Follows(archive.ReadManifest(name).Point))
+                {
+                    return new ArchiveReplay(archive, span, name, near, onRead);
+                }
+            }
+            catch (ArchiveException)
+            {
+                // The segments after an earlier base lead to the same state.
+            }
+        }
+
+        return new ArchiveReplay(archive, span, span.Bases[0], near, onRead);
+    }
+
     private ArchivedEntry? FindNext()
     {
         while (true)
@@ -155,7 +176,7 @@ public sealed class ArchiveReplay : IDisposable
                 return null;
             }
 
-            var segment = _archive.ReadSegment(_span.Chain, _head.NextIndex);
+            var segment = _nextSegment?.GetAwaiter().GetResult() ?? _archive.ReadSegment(_span.Chain, _head.NextIndex);
             if ((segment.Previous.Id, segment.Previous.RequestId) != (_head.Last.Id, _head.Last.RequestId)
                 || segment.Head.NextIndex <= _head.NextIndex)
             {
@@ -164,6 +185,9 @@ public sealed class ArchiveReplay : IDisposable
 
             _onRead(segment.Head.LogBytes - _head.LogBytes);
             (_segment, _position, _head) = (segment, 0, segment.Head);
+            _nextSegment = _head.Last.Id.Index < _span.Last.Id.Index
+                ? ReadAhead(() => _archive.ReadSegment(_span.Chain, segment.Head.NextIndex))
+                : null;
         }
     }
 
@@ -175,15 +199,18 @@ public sealed class ArchiveReplay : IDisposable
             while (number < end && ahead.Count <= PartsAhead)
             {
                 var name = _base.PartName(number++);
-                ahead.Enqueue(Task.Factory.StartNew(
-                    () => _archive.Read(name), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+                ahead.Enqueue(ReadAhead(() => _archive.Read(name)));
             }
 
-            var part = ahead.Dequeue().GetAwaiter().GetResult(); // The task has a thread of its own.
+            var part = ahead.Dequeue().GetAwaiter().GetResult();
             _onRead(part.Length);
             yield return part;
         }
     }
+
+    /// <summary>Each read gets a thread of its own, so the replay may block on it.</summary>
+    private static Task<T> ReadAhead<T>(Func<T> read) =>
+        Task.Factory.StartNew(read, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private void Compare(ArchivePoint recorded, LogSegment segment)
     {

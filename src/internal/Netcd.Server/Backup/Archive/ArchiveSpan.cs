@@ -8,20 +8,59 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 {
     public ChainName Chain => Bases[0].Chain;
 
-    /// <summary>Reads the spans of an archive, oldest first.</summary>
+    /// <summary>The fault of an object with later writes, if there is one.</summary>
+    public string? Damage { get; private init; }
+
+    /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the moments that need it.</summary>
     /// <param name="archive">The archive.</param>
     /// <param name="bases">Those of its bases to consider.</param>
-    public static IReadOnlyList<ArchiveSpan> Read(ArchiveStore archive, IEnumerable<BaseName> bases) =>
-    [
-        .. bases.GroupBy(static name => name.Chain).Select(chain =>
+    /// <param name="onFault">Gets the fault of each object that was passed over.</param>
+    /// <exception cref="ArchiveException">No base can be used, as with a wrong key.</exception>
+    public static IReadOnlyList<ArchiveSpan> Read(ArchiveStore archive, IEnumerable<BaseName> bases, Action<string>? onFault = null)
+    {
+        var (spans, faults) = (new List<ArchiveSpan>(), new List<string>());
+        foreach (var chain in bases.GroupBy(static name => name.Chain))
         {
-            var (first, newest) = (archive.ReadManifest(chain.First()).Point, archive.ReadManifest(chain.Last()));
-            var head = archive.ReadHead(chain.Key, newest.Head).Last;
+            if (ReadChain(archive, [.. chain], faults.Add) is { } span)
+            {
+                spans.Add(span);
+            }
+            else if (spans.Count > 0)
+            {
+                spans[^1] = spans[^1] with { Damage = faults[^1] };
+            }
+        }
 
-            // A base may be complete before the segments that lead to it.
-            var reached = chain.Where((name, position) => position == 0 || name.Index <= head.Id.Index
-                || archive.ReadManifest(name).Point.Id.Index <= head.Id.Index);
-            return new ArchiveSpan([.. reached], first, head.Id.Index > first.Id.Index ? head : first);
-        }),
-    ];
+        if (spans.Count == 0 && faults.Count > 0)
+        {
+            throw new ArchiveException(faults[0]);
+        }
+
+        faults.Distinct().ToList().ForEach(fault => onFault?.Invoke(fault));
+        return spans;
+    }
+
+    private static ArchiveSpan? ReadChain(ArchiveStore archive, BaseName[] bases, Action<string> onFault)
+    {
+        if (archive.FindUsable(bases, onFault) is not var (oldest, first))
+        {
+            return null;
+        }
+
+        var later = bases[(Array.IndexOf(bases, oldest) + 1)..];
+        var newest = archive.FindUsable(Enumerable.Reverse(later), onFault)?.Manifest ?? first;
+        var ((last, _, _), damage) = archive.ReadHead(oldest.Chain, newest.Head);
+        if (damage is not null)
+        {
+            onFault(damage);
+        }
+
+        // A base may be complete before the segments that lead to it.
+        var reached = later.Where(name =>
+            name.Index <= last.Id.Index || archive.FindUsable([name], onFault)?.Manifest.Point.Id.Index <= last.Id.Index);
+        return new ArchiveSpan([oldest, .. reached], first.Point, last.Id.Index > first.Point.Id.Index ? last : first.Point)
+        {
+            Damage = damage,
+        };
+    }
 }

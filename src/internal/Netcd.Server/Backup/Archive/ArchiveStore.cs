@@ -23,7 +23,7 @@ public sealed class ArchiveStore : IDisposable
         var seal = new ObjectSeal(options.KeyFile.Length > 0 ? ObjectSeal.ReadKey(options.KeyFile) : null);
         return ObjectStores.FindProblem(options.Url) is { } problem
             ? throw new IOException($"--backup-url is invalid: {problem}")
-            : new ArchiveStore(options.WrapStore(ObjectStores.Open(options.Url, options.ReadVariable)), seal);
+            : new ArchiveStore(options.WrapStore(ObjectStores.Open(options.Url, options.OpenBucket)), seal);
     }
 
     /// <summary>Lists the complete bases, in the order of their chains' starts and then of their indexes.</summary>
@@ -40,24 +40,57 @@ public sealed class ArchiveStore : IDisposable
     internal LogSegment ReadSegment(ChainName chain, ulong firstIndex) => Decode(chain.SegmentName(firstIndex), LogSegment.Read);
 
     /// <summary>Finds the end of a chain, from a point that it is known to have.</summary>
-    internal ChainHead ReadHead(ChainName chain, ChainHead known) =>
-        Objects.List(chain.LogFolder, after: chain.SegmentName(known.Last.Id.Index)).Select(ChainName.ParseSegment)
-            .LastOrDefault(static segment => segment is not null) is var (_, index)
-            ? ReadSegment(chain, index).Head
-            : known;
+    /// <returns>The end of the newest segment that can be used, and the fault of the one after it, if any.</returns>
+    internal (ChainHead Head, string? Damage) ReadHead(ChainName chain, ChainHead known)
+    {
+        string? damage = null;
+        var names = Objects.List(chain.LogFolder, after: chain.SegmentName(known.Last.Id.Index));
+        foreach (var (_, index) in names.Select(ChainName.ParseSegment).OfType<(ChainName, ulong)>().Reverse())
+        {
+            try
+            {
+                return (ReadSegment(chain, index).Head, damage);
+            }
+            catch (ArchiveException unusable)
+            {
+                damage = unusable.Message;
+            }
+        }
+
+        return (known, damage);
+    }
+
+    /// <summary>Returns the first of some bases whose manifest can be used, and reports the faults of those before it.</summary>
+    internal (BaseName Name, BaseManifest Manifest)? FindUsable(IEnumerable<BaseName> bases, Action<string> onFault)
+    {
+        foreach (var name in bases)
+        {
+            try
+            {
+                return (name, ReadManifest(name));
+            }
+            catch (ArchiveException unusable)
+            {
+                onFault(unusable.Message);
+            }
+        }
+
+        return null;
+    }
 
     /// <exception cref="ArchiveException">The object is missing or damaged, or the key does not fit.</exception>
     internal byte[] Read(string name) =>
         _seal.Open(name, Objects.Read(name) ?? throw new ArchiveException($"The backup's object {name} is missing."));
 
-    internal bool TryCreate(string name, ReadOnlySpan<byte> content) => Objects.TryCreate(name, _seal.Seal(name, content));
+    /// <summary>Returns an object as it is stored.</summary>
+    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => _seal.Seal(name, content);
 
-    internal bool TryCreate(string name, long bytesHint, Action<BinaryWriter> write)
+    internal ReadOnlyMemory<byte> Seal(string name, long bytesHint, Action<BinaryWriter> write)
     {
         var content = new MemoryStream((int)bytesHint);
         using var output = new BinaryWriter(content);
         write(output);
-        return TryCreate(name, content.GetBuffer().AsSpan(0, (int)content.Length));
+        return Seal(name, content.GetBuffer().AsSpan(0, (int)content.Length));
     }
 
     private T Decode<T>(string name, Func<BinaryReader, T> read)

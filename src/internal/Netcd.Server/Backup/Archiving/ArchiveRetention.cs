@@ -5,27 +5,31 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>Deletes the objects of one history that no kept moment needs. It leaves other histories and unknown names.</summary>
 internal static class ArchiveRetention
 {
-    /// <summary>After this time, nobody is still writing a base.</summary>
+    /// <summary>After this time, no former writer still works on a base. This member runs one job at a time.</summary>
     private const long AbandonedAfterMs = 24 * 3600 * 1000;
 
     /// <param name="archive">The archive.</param>
     /// <param name="current">The chain that is being written.</param>
+    /// <param name="isOwn">Returns whether a chain is known to be this cluster's.</param>
     /// <param name="oldestMs">The oldest moment to keep.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="cancellationToken">Ends the work early, which leaves every kept moment whole.</param>
-    /// <returns>False if someone has deleted all bases of the current chain.</returns>
-    public static bool Run(ArchiveStore archive, ChainName current, long oldestMs, long nowMs, CancellationToken cancellationToken)
+    /// <returns>Whether the current chain has a base.</returns>
+    public static bool Run(
+        ArchiveStore archive, ChainName current, Func<ChainName, bool> isOwn, long oldestMs, long nowMs,
+        CancellationToken cancellationToken)
     {
         var all = archive.ListBases();
-        if (!all.Any(name => name.Chain == current))
+        var own = all.Where(name => IsOfHistory(name.Chain) && name.Chain.StartMs <= current.StartMs).ToList();
+        if (own.Count == 0)
         {
             return false;
         }
 
-        var own = all.Where(name => IsOwn(name.Chain) && name.Chain.StartMs <= current.StartMs).ToList();
         var expired = own[..Math.Max(0, own.FindLastIndex(name => name.TakenMs <= oldestMs))].ToHashSet();
         var (oldest, kept) = (own[expired.Count], all.Except(expired).ToHashSet());
-        var (firstIndex, keptChains) = (archive.ReadManifest(oldest).Head.NextIndex, kept.Select(static name => name.Chain).ToHashSet());
+        var firstIndex = archive.ReadManifest(oldest).Head.NextIndex;
+        var keptChains = kept.Select(static name => name.Chain).Append(current).ToHashSet();
 
         // Manifests go first, so that no listed base lacks an object.
         Delete(expired.Select(static name => name.ManifestName));
@@ -34,14 +38,14 @@ internal static class ArchiveRetention
         Delete(archive.Objects.List(ArchiveStore.LogFolder, after: "").Where(name => ChainName.ParseSegment(name) is var (chain, index)
             && (chain == oldest.Chain ? index < firstIndex
                 : !keptChains.Contains(chain)
-                    && ((IsOwn(chain) && chain.StartMs < oldest.Chain.StartMs) || IsAbandoned(chain, chain.StartMs)))));
-        return true;
+                    && ((IsOfHistory(chain) && chain.StartMs < oldest.Chain.StartMs) || IsAbandoned(chain, chain.StartMs)))));
+        return own[^1].Chain == current;
 
-        bool IsOwn(ChainName chain) => (chain.Cluster, chain.History) == (current.Cluster, current.History);
+        bool IsOfHistory(ChainName chain) => (chain.Cluster, chain.History) == (current.Cluster, current.History);
 
         // The first base of a history may never have been finished.
-        bool IsAbandoned(ChainName chain, long startMs) => chain.Cluster == current.Cluster && nowMs - startMs > AbandonedAfterMs
-            && (IsOwn(chain) || !all.Any(name => name.Chain.History == chain.History));
+        bool IsAbandoned(ChainName chain, long startMs) => nowMs - startMs > AbandonedAfterMs
+            && (IsOfHistory(chain) || (!all.Any(name => name.Chain.History == chain.History) && isOwn(chain)));
 
         void Delete(IEnumerable<string> names)
         {

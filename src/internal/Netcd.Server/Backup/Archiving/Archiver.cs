@@ -31,13 +31,15 @@ internal sealed class Archiver(
     private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetentionInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LookPauseMax = TimeSpan.FromMinutes(1);
 
     private Task _running = Task.CompletedTask;
     private OpenChain? _chain;
-    private (Task<Action> Result, CancellationTokenSource Abandon)? _job;
+    private (Task<Action> Result, CancellationTokenSource Abandon, bool IsBase)? _job;
     private long _uploadedAt;
     private long _jobFailedAt;
     private long? _loggedAt;
+    private (long At, TimeSpan Pause) _lastLook;
     private long _retainedMs;
     private ulong _searchedIndex;
     private DateTimeOffset? _behindSince;
@@ -99,6 +101,11 @@ internal sealed class Archiver(
             Close();
             _behindSince = null;
             PublishStatus(pending: null);
+            if (!isLast)
+            {
+                LookForHistory();
+            }
+
             return false;
         }
 
@@ -108,14 +115,20 @@ internal sealed class Archiver(
             return false;
         }
 
+        var first = tail.ReadAfter(chain.Head.Last.Id.Index, bytes: 1);
         if (isChosen && !isLast)
         {
-            StartJob(chain);
+            StartJob(chain, mayStartBase: first is not null);
         }
 
-        if (tail.ReadAfter(chain.Head.Last.Id.Index, bytes: 1) is not { } first)
+        if (first is null)
         {
-            Close();
+            // A first base and a deletion may finish. Otherwise a store that is slower than the clients would never get either.
+            if (_job is not { } job || (job.IsBase && chain.Base is not null))
+            {
+                Close();
+            }
+
             return false;
         }
 
@@ -130,6 +143,26 @@ internal sealed class Archiver(
 
         Append(chain, entries);
         return true;
+    }
+
+    /// <summary>A member that does not write learns which history is its cluster's, while its log can still prove that.</summary>
+    private void LookForHistory()
+    {
+        if (finder.KnowsHistory || Stopwatch.GetElapsedTime(_lastLook.At) < _lastLook.Pause)
+        {
+            return;
+        }
+
+        var pause = _lastLook.Pause + options.UploadInterval;
+        _lastLook = (Stopwatch.GetTimestamp(), pause < LookPauseMax ? pause : LookPauseMax);
+        try
+        {
+            finder.Find(mayStart: false, NowMs, stopping);
+        }
+        catch (IOException)
+        {
+            // The writer reports a store that fails.
+        }
     }
 
     private OpenChain? Open(bool mayStart)
@@ -166,11 +199,12 @@ internal sealed class Archiver(
         var head = new ChainHead(entries[^1].Point, previous.Segments + 1, previous.LogBytes + bytes);
         var segment = new LogSegment(head, previous.Last, StateHashes.OfChanges(store, previous.Last, head.Last), entries);
         var startedAt = Stopwatch.GetTimestamp();
-        if (!archive.TryCreate(chain.Name.SegmentName(previous.NextIndex), bytes, segment.Write))
+        var name = chain.Name.SegmentName(previous.NextIndex);
+        if (!archive.Objects.TryCreate(name, archive.Seal(name, bytes, segment.Write)))
         {
             // Another writer was first, or the response to an earlier attempt was lost.
-            head = archive.ReadSegment(chain.Name, previous.NextIndex).Head;
-            if (tail.Contains(head.Last) != true)
+            (head, var damage) = archive.ReadHead(chain.Name, previous);
+            if (damage is not null || head == previous || tail.Contains(head.Last) != true)
             {
                 Close();
                 return;
@@ -186,7 +220,7 @@ internal sealed class Archiver(
     }
 
     /// <summary>Starts a base or a deletion if one is due. A job returns what this thread must do with its result.</summary>
-    private void StartJob(OpenChain chain)
+    private void StartJob(OpenChain chain, bool mayStartBase)
     {
         var retryDelay = options.UploadInterval * (chain.Base is null ? 1 : 30);
         if (_job is not null || (_jobFailedAt != 0 && Stopwatch.GetElapsedTime(_jobFailedAt) < retryDelay))
@@ -197,10 +231,10 @@ internal sealed class Archiver(
         var (head, nowMs) = (chain.Head, NowMs);
         var isRetentionDue = nowMs - _retainedMs >= RetentionInterval.TotalMilliseconds;
 
-        // The retention goes first: a base may fail because the store is full.
-        if (IsBaseDue(chain, nowMs) && (chain.Base is null || !isRetentionDue))
+        // The retention goes first, since a base may fail because the store is full. Only the first base of a chain is more urgent.
+        if (mayStartBase && IsBaseDue(chain, nowMs) && (!isRetentionDue || (chain.Base is null && _jobFailedAt == 0)))
         {
-            Start(abandoned =>
+            Start(isBase: true, abandoned =>
             {
                 var saved = bases.Write(chain.Name, head, nowMs, abandoned);
                 return () => OnBaseSaved(chain, saved);
@@ -210,13 +244,18 @@ internal sealed class Archiver(
         {
             var oldestMs = nowMs - (long)options.Retention.TotalMilliseconds;
             _retainedMs = nowMs;
-            Start(abandoned => ArchiveRetention.Run(archive, chain.Name, oldestMs, nowMs, abandoned) ? static () => { } : Close);
+            var hadBase = chain.Base is not null;
+            Start(isBase: false, abandoned =>
+            {
+                var hasBase = ArchiveRetention.Run(archive, chain.Name, finder.IsOwn, oldestMs, nowMs, abandoned);
+                return hadBase && !hasBase ? Close : static () => { }; // Someone has emptied the store.
+            });
         }
 
-        void Start(Func<CancellationToken, Action> job)
+        void Start(bool isBase, Func<CancellationToken, Action> job)
         {
             var abandon = new CancellationTokenSource();
-            _job = (StartThread(() => job(abandon.Token)), abandon);
+            _job = (StartThread(() => job(abandon.Token)), abandon, isBase);
         }
     }
 
@@ -228,7 +267,7 @@ internal sealed class Archiver(
 
     private void FinishJob()
     {
-        if (_job is not ({ IsCompleted: true } result, var abandon))
+        if (_job is not ({ IsCompleted: true } result, var abandon, _))
         {
             return;
         }
@@ -247,10 +286,10 @@ internal sealed class Archiver(
 
     private void OnBaseSaved(OpenChain chain, (BaseName Name, BaseManifest Manifest) saved)
     {
-        if (chain is { Base: null, GapFrom: { } from })
+        if (chain is { Base: null, Gap: var (from, reason) })
         {
             _gaps++;
-            MemberLog.ArchiveGap(logger, $"{from}", $"{saved.Manifest.Point}");
+            MemberLog.ArchiveGap(logger, $"{from}", $"{saved.Manifest.Point}", reason);
         }
 
         (chain.Base, _retainedMs) = (saved, 0);

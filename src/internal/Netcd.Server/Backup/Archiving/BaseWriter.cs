@@ -13,7 +13,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>Streams both stores of a running member into the archive, one part at a time. It blocks.</summary>
 internal sealed class BaseWriter(
     ArchiveStore archive, AppliedState state, RaftNode node, AppliedTail tail, DriverInbox inbox, MemberLifetime lifetime,
-    long leaseTtlSecondsMin, ILogger logger)
+    Func<CancellationToken, BaseUpload> startUpload, long leaseTtlSecondsMin, ILogger logger)
 {
     private const int PartBytes = 4 * 1024 * 1024;
 
@@ -23,6 +23,25 @@ internal sealed class BaseWriter(
     /// <param name="cancellationToken">Abandons the base.</param>
     /// <exception cref="IOException">The store has failed, or the member has nothing to save yet.</exception>
     public (BaseName Name, BaseManifest Manifest) Write(ChainName chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
+    {
+        using var upload = startUpload(cancellationToken);
+        var (name, manifest) = AddParts(upload, chain, head, nowMs, cancellationToken);
+        var stored = archive.Seal(name.ManifestName, bytesHint: 0, manifest.Write);
+        upload.Finish(name.ManifestName, stored);
+
+        // A second creation must fail. This finds a server that would let two writers overwrite each other.
+        if (archive.Objects.TryCreate(name.ManifestName, stored))
+        {
+            MemberLog.ArchiveOverwrites(logger);
+        }
+
+        MemberLog.ArchiveBaseSaved(logger, chain.HistoryId, name.Index);
+        return (name, manifest);
+    }
+
+    /// <summary>Only this step holds the frozen stores and their values.</summary>
+    private (BaseName, BaseManifest) AddParts(
+        BaseUpload upload, ChainName chain, ChainHead head, long nowMs, CancellationToken cancellationToken)
     {
         using var hold = state.V3Store.HoldValues();
         Image? captured = null;
@@ -34,38 +53,17 @@ internal sealed class BaseWriter(
         var (parts, bytes) = (0, 0L);
         var output = new ChunkWriter(PartBytes, part =>
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            archive.TryCreate(name.PartName(parts++), part.Span); // If it exists, the response to an earlier attempt was lost.
+            upload.Add(name.PartName(parts++), part.Span);
             bytes += part.Length;
         });
-        BaseManifest manifest;
-        try
-        {
-            image.State.WriteTo(output);
-            output.Flush();
-            var v2Parts = parts;
-            SnapshotBackend.Write(
-                image.Index, image.Cluster, [.. image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
-            output.Flush();
-            var hash = StateHashes.OfState(image.V2Roots, image.State.ReplicatedBuckets, cancellationToken);
-            manifest = new BaseManifest(point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash);
-        }
-        catch
-        {
-            Discard(name, parts);
-            throw;
-        }
-
-        archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write);
-
-        // A second creation must fail. This finds a server that would let two writers overwrite each other.
-        if (archive.TryCreate(name.ManifestName, bytesHint: 0, manifest.Write))
-        {
-            MemberLog.ArchiveOverwrites(logger);
-        }
-
-        MemberLog.ArchiveBaseSaved(logger, chain.HistoryId, name.Index);
-        return (name, manifest);
+        image.State.WriteTo(output);
+        output.Flush();
+        var v2Parts = parts;
+        SnapshotBackend.Write(
+            image.Index, image.Cluster, [.. image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens)], output);
+        output.Flush();
+        var hash = StateHashes.OfState(image.V2Roots, image.State.ReplicatedBuckets, cancellationToken);
+        return (name, new BaseManifest(point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash));
     }
 
     private Image? Capture() => node.AppliedIndex >= state.ConsistentIndex && tail.Last is { } last
@@ -73,22 +71,6 @@ internal sealed class BaseWriter(
             node.AppliedIndex, last with { Revision = state.V3Store.CurrentRevision }, state.Freeze(),
             state.Cluster.ToBackend(node.TermAt(node.AppliedIndex)), StateHashes.V2RootsOf(state.V2Store))
         : null;
-
-    /// <summary>Frees the space of an abandoned base at once: the store may be full.</summary>
-    private void Discard(BaseName name, int parts)
-    {
-        try
-        {
-            for (var number = 0; number < parts; number++)
-            {
-                archive.Objects.Delete(name.PartName(number));
-            }
-        }
-        catch (IOException)
-        {
-            // The retention removes them later.
-        }
-    }
 
     private sealed record Image(ulong Index, ArchivePoint Point, FrozenState State, BackendMembership Cluster, StoreNode[] V2Roots);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Netcd.Disk;
 using Netcd.Disk.Reading;
 using Netcd.Raft;
 using Netcd.Raft.Log;
@@ -11,56 +12,91 @@ using Netcd.Server.Proposals;
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>Decides where a member goes on: in the chain that ends with an entry of its own log, or else in a new one.</summary>
+/// <remarks>
+/// Cluster IDs repeat, so only such an entry proves that a history is this cluster's. The member records each proof on its disk, for the
+/// day when the history's last entry is older than its log.
+/// </remarks>
 internal sealed class ChainFinder(
-    ArchiveStore archive, AppliedTail tail, DirectoryReader wal, ClusterId cluster, RaftProgress progress, Proposer proposals,
-    ILogger logger)
+    ArchiveStore archive, AppliedTail tail, DirectoryReader wal, BackupHistoryMarkers histories, ClusterId cluster, RaftProgress progress,
+    Proposer proposals, ILogger logger)
 {
     /// <summary>The newest histories with this cluster's ID that are examined.</summary>
     private const int HistoriesMax = 8;
 
+    /// <summary>The history that this member has started last, while it has no base.</summary>
+    private uint? _unfinished;
+
+    /// <summary>Whether the member has found its cluster's history in the archive since its start.</summary>
+    public bool KnowsHistory { get; private set; }
+
+    /// <summary>Whether a chain is known to be this cluster's. Any thread.</summary>
+    public bool IsOwn(ChainName chain) => chain.Cluster == cluster.Value && histories.Contains(chain.HistoryId);
+
     /// <summary>Returns null if the member cannot tell yet, or would need a new chain and may not start one.</summary>
     public OpenChain? Find(bool mayStart, long nowMs, CancellationToken cancellationToken)
     {
-        var (chains, reasons) = (new List<OpenChain>(), new List<string>());
-        foreach (var name in archive.ListBases().Where(name => name.Chain.Cluster == cluster.Value).Reverse()
-            .DistinctBy(static name => name.Chain.History).Take(HistoriesMax))
+        var reasons = new List<string>();
+        var chains = ReadNewestChains(reasons);
+        if (chains.Find(found => tail.Contains(found.Chain.Head.Last) == true) is ({ } own, var damage))
         {
-            try
+            Record(own.Name, isOwn: true);
+            if (damage is null)
             {
-                var manifest = archive.ReadManifest(name);
-                chains.Add(new OpenChain(name.Chain, archive.ReadHead(name.Chain, manifest.Head)) { Base = (name, manifest) });
-            }
-            catch (ArchiveException unusable)
-            {
-                reasons.Add(unusable.Message);
+                return own;
             }
         }
 
-        if (chains.Find(chain => tail.Contains(chain.Head.Last) == true) is { } own)
-        {
-            return own;
-        }
+        KnowsHistory |= chains is [var (newest, _), ..] && IsOwn(newest.Name);
 
         // After this barrier, the member has applied all that its cluster could have archived before the listing.
-        if (!mayStart || proposals.ConfirmLeadershipAsync(cancellationToken).AsTask().GetAwaiter().GetResult() is not null
-            || tail.Last is not { } last)
+        return mayStart && proposals.ConfirmLeadershipAsync(cancellationToken).AsTask().GetAwaiter().GetResult() is null
+            && tail.Last is { } last
+            ? ContinueOrStart(chains, reasons, last, nowMs)
+            : null;
+    }
+
+    private List<(OpenChain Chain, string? Damage)> ReadNewestChains(List<string> reasons)
+    {
+        var chains = new List<(OpenChain, string?)>();
+        foreach (var history in archive.ListBases().Where(name => name.Chain.Cluster == cluster.Value).Reverse()
+            .GroupBy(static name => name.Chain.History).Take(HistoriesMax))
         {
-            return null;
+            _unfinished = _unfinished == history.Key ? null : _unfinished;
+            if (archive.FindUsable(history, reasons.Add) is var (name, manifest))
+            {
+                var (head, damage) = archive.ReadHead(name.Chain, manifest.Head);
+                chains.Add((new OpenChain(name.Chain, head) { Base = (name, manifest) }, damage));
+            }
         }
 
-        OpenChain? broken = null;
-        foreach (var chain in chains)
+        return chains;
+    }
+
+    private OpenChain ContinueOrStart(List<(OpenChain Chain, string? Damage)> chains, List<string> reasons, ArchivePoint last, long nowMs)
+    {
+        (OpenChain Chain, string? Damage)? broken = null;
+        foreach (var (chain, damage) in chains)
         {
-            switch (tail.Contains(chain.Head.Last) ?? ReadFromWal(chain.Head.Last))
+            var end = chain.Head.Last;
+            var isInLog = end.Id.Term > progress.Term ? false : tail.Contains(end) ?? ReadFromWal(end);
+            if (isInLog is { } isOwn)
             {
-                case true:
-                    return chain;
-                case null when chain.Head.Last.Id.Term <= progress.Term:
-                    broken ??= chain;
-                    break;
-                default:
-                    reasons.Add($"history {chain.Name.HistoryId} has writes that this cluster has not made.");
-                    break;
+                Record(chain.Name, isOwn);
+            }
+
+            if (isInLog == true && damage is null)
+            {
+                return chain;
+            }
+
+            if (IsOwn(chain.Name))
+            {
+                broken ??= (chain, damage);
+            }
+            else
+            {
+                reasons.Add($"history {chain.Name.HistoryId} has writes that this "
+                    + (isInLog is null ? "member does not know. It may be another cluster's." : "cluster has not made."));
             }
         }
 
@@ -69,12 +105,20 @@ internal sealed class ChainFinder(
             MemberLog.ArchiveNotContinued(logger, reason);
         }
 
-        var history = broken?.Name.History ?? BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint)));
-        var startMs = Math.Max(nowMs, (broken?.Name.StartMs ?? 0) + 1);
-        return new OpenChain(new ChainName(cluster.Value, history, startMs), new ChainHead(last, Segments: 0, LogBytes: 0))
+        var previous = broken?.Chain;
+        var history = previous?.Name.History ?? (_unfinished ??= BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
+        var name = new ChainName(cluster.Value, history, Math.Max(nowMs, (previous?.Name.StartMs ?? 0) + 1));
+        histories.Set(name.HistoryId, isOwn: true);
+        return new OpenChain(name, new ChainHead(last, Segments: 0, LogBytes: 0))
         {
-            GapFrom = broken?.Head.Last,
+            Gap = previous is null ? null : (previous.Head.Last, broken?.Damage ?? "This member no longer has those writes."),
         };
+    }
+
+    private void Record(ChainName chain, bool isOwn)
+    {
+        histories.Set(chain.HistoryId, isOwn);
+        KnowsHistory |= isOwn;
     }
 
     /// <summary>Extends the tail back to a point. A restart applies only what follows the snapshot, but the WAL has more.</summary>

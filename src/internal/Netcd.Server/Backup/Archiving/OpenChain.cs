@@ -12,6 +12,6 @@ internal sealed class OpenChain(ChainName name, ChainHead head)
     /// <summary>Its newest base; null until the first is complete.</summary>
     public (BaseName Name, BaseManifest Manifest)? Base { get; set; }
 
-    /// <summary>The end of the history's last chain, if a gap lies between the two.</summary>
-    public ArchivePoint? GapFrom { get; init; }
+    /// <summary>The end of the history's last chain, and why it could not go on. Null for the first.</summary>
+    public (ArchivePoint From, string Reason)? Gap { get; init; }
 }

@@ -1,0 +1,90 @@
+using System.Diagnostics.CodeAnalysis;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.SecurityToken;
+using Amazon.SSO;
+using Amazon.SSOOIDC;
+
+namespace Netcd.S3;
+
+/// <summary>Creates the SDK's client at its first use: finding the region may need the network, and must not delay a start.</summary>
+/// <remarks>Thread-safe. An endpoint and keys come from the caller's variables. The SDK finds all else in the process's own.</remarks>
+internal sealed class S3Clients : HttpClientFactory, IDisposable
+{
+    /// <summary>More than the SDK's default: a restore makes thousands of requests, and ends at the first that fails.</summary>
+    private const int RetriesMin = 4;
+
+    private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
+
+    private readonly Lock _gate = new();
+    private readonly Func<string, string> _readVariable;
+    private readonly string? _endpoint;
+    private readonly HttpClient _http;
+    private AmazonS3Client? _client;
+
+    public S3Clients(Func<string, string> readVariable)
+    {
+        _readVariable = readVariable;
+        _endpoint = Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
+        if (_endpoint is not null
+            && !(Uri.TryCreate(_endpoint, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" }))
+        {
+            throw new IOException("AWS_ENDPOINT_URL must be a URL such as https://host:9000, without a user.");
+        }
+
+        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        _http = new HttpClient(new StallTimeoutHandler(sockets, TimeProvider.System)) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    public AmazonS3Client Get()
+    {
+        using var scope = _gate.EnterScope();
+        return _client ??= Create();
+    }
+
+    public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _http;
+
+    public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
+
+    public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
+
+    public void Dispose()
+    {
+        _client?.Dispose();
+        _http.Dispose();
+    }
+
+    /// <remarks>
+    /// The SDK loads the clients for roles and SSO by name, so native code must keep them. Its registry for native code is no
+    /// substitute: it does not pass on the credentials of a <c>source_profile</c>.
+    /// </remarks>
+    [DynamicDependency(Constructors, typeof(AmazonSecurityTokenServiceClient))]
+    [DynamicDependency(Constructors, typeof(AmazonSecurityTokenServiceConfig))]
+    [DynamicDependency(Constructors, typeof(AmazonSSOClient))]
+    [DynamicDependency(Constructors, typeof(AmazonSSOConfig))]
+    [DynamicDependency(Constructors, typeof(AmazonSSOOIDCClient))]
+    [DynamicDependency(Constructors, typeof(AmazonSSOOIDCConfig))]
+    private AmazonS3Client Create()
+    {
+        var config = new AmazonS3Config
+        {
+            HttpClientFactory = this,
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED, // Every object has its own.
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        config.MaxErrorRetry = Math.Max(config.MaxErrorRetry, RetriesMin);
+        if ((_endpoint ?? config.ServiceURL) is { } endpoint)
+        {
+            // Other servers seldom have a host name for each bucket.
+            (config.ServiceURL, config.ForcePathStyle) = (endpoint, true);
+            config.AuthenticationRegion = Variable("AWS_REGION")
+                ?? FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName ?? "us-east-1";
+        }
+
+        return Variable("AWS_ACCESS_KEY_ID") is not { } id || Variable("AWS_SECRET_ACCESS_KEY") is not { } secret ? new(config)
+            : Variable("AWS_SESSION_TOKEN") is { } token ? new(id, secret, token, config)
+            : new(id, secret, config);
+    }
+
+    private string? Variable(string name) => _readVariable(name).Trim() is { Length: > 0 } value ? value : null;
+}

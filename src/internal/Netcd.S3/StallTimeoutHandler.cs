@@ -1,0 +1,85 @@
+using System.Net;
+using Netcd.Disk.Objects;
+
+namespace Netcd.S3;
+
+/// <summary>Ends a request that makes no progress, and lets a slow one take any time. It reads the whole response.</summary>
+/// <remarks>The SDK's own timeout is for a whole request. It retries after the <see cref="IOException"/> of this one.</remarks>
+internal sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider time) : DelegatingHandler(inner)
+{
+    private const int PieceBytes = 64 * 1024;
+
+    /// <summary>The socket's buffer hides the progress of an upload, so a larger one may stall for longer.</summary>
+    private const double BufferedBytesPerSecond = 128 * 1024;
+
+    /// <summary>Short, so that a retry still meets the backup's ten seconds.</summary>
+    private static readonly TimeSpan StallTimeMin = TimeSpan.FromSeconds(5);
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var limit = StallTimeMin + TimeSpan.FromSeconds((request.Content?.Headers.ContentLength ?? 0) / BufferedBytesPerSecond);
+        using var stalled = new CancellationTokenSource(limit, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stalled.Token, cancellationToken);
+        HttpResponseMessage? response = null;
+        try
+        {
+            request.Content = request.Content is { } body ? new WatchedContent(body, OnProgress, linked.Token) : null;
+            response = await base.SendAsync(request, linked.Token);
+            OnProgress();
+            response.Content = new WatchedContent(response.Content, OnProgress, linked.Token);
+            await response.Content.LoadIntoBufferAsync(IObjectStore.ObjectBytesMax, linked.Token);
+            response.Content.Headers.ContentLength = (await response.Content.ReadAsStreamAsync(linked.Token)).Length;
+            return response;
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or HttpRequestException or IOException)
+        {
+            response?.Dispose();
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new IOException(stalled.IsCancellationRequested ? "no response in time" : failure.GetBaseException().Message, failure);
+        }
+        finally
+        {
+            await Task.Yield(); // The SDK may block, and a member's socket threads serve its clients.
+        }
+
+        void OnProgress() => stalled.CancelAfter(limit);
+    }
+
+    private sealed class WatchedContent : HttpContent
+    {
+        private readonly HttpContent _content;
+        private readonly Action _onProgress;
+        private readonly CancellationToken _cancellationToken;
+
+        public WatchedContent(HttpContent content, Action onProgress, CancellationToken cancellationToken)
+        {
+            (_content, _onProgress, _cancellationToken) = (content, onProgress, cancellationToken);
+            foreach (var (name, values) in content.Headers.NonValidated)
+            {
+                Headers.TryAddWithoutValidation(name, values);
+            }
+        }
+
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
+        {
+            var (source, piece) = (await _content.ReadAsStreamAsync(_cancellationToken), new byte[PieceBytes]);
+            while (await source.ReadAsync(piece, _cancellationToken) is > 0 and var count)
+            {
+                await stream.WriteAsync(piece.AsMemory(0, count), _cancellationToken);
+                _onProgress();
+            }
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = _content.Headers.ContentLength ?? -1;
+            return length >= 0;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            _content.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}

@@ -1,0 +1,224 @@
+using System.Collections.Concurrent;
+using Netcd.Mvcc.Commands;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Options;
+using Netcd.TestKit.Processes;
+using Netcd.Wire;
+
+namespace Netcd.Server.Tests.Backup;
+
+/// <summary>Tests the continuous backup with a store that is damaged, slow, full or shared.</summary>
+public sealed class BackupFaultTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    private ArchiveOptions Archive => new(_directory.Child("backup"));
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task A_damaged_newest_segment_costs_only_its_own_moments()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await PutAndWaitAsync(run, "kept");
+        var (kept, lastKept) = (await run.DescribeAsync(), run.Store.Objects.List("log/", after: "")[^1]);
+        await PutAndWaitAsync(run, "lost");
+        await run.Cluster.StopAsync("a");
+        var damaged = run.Store.Objects.List("log/", lastKept).ToList();
+        damaged.ForEach(Damage);
+
+        var faults = new List<string>();
+        var history = ArchiveSpan.Read(run.Store, run.Store.ListBases(), faults.Add);
+        Assert.Contains($"{damaged[0]} is damaged", Assert.Single(faults), StringComparison.Ordinal);
+        Assert.Equal(kept, run.Restore(new() { Revision = 2 }, history));
+        Assert.Equal(kept, run.Restore(new() { Time = history[0].Last.Time }, history));
+        Assert.All(
+            [new(), new ArchiveMoment { Time = history[0].Last.Time.AddSeconds(1) }],
+            later => Assert.Contains(
+                faults[0], Assert.Throws<ArchiveException>(() => run.Restore(later, history)).Message, StringComparison.Ordinal));
+
+        await run.Cluster.RestartAsync("a");
+        await run.Cluster.PublishedAsync();
+        await PutAndWaitAsync(run, "later");
+        history = run.ReadSpans();
+        Assert.Equal((2, history[0].Chain.History), (history.Count, history[1].Chain.History));
+        Assert.Equal((kept, await run.DescribeAsync()), (run.Restore(new() { Revision = 2 }, history), run.Restore(new(), history)));
+    }
+
+    [Fact]
+    public async Task A_damaged_base_is_replaced_by_an_earlier_one()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive with { SegmentsPerBase = 1 }, static options => options, "a");
+        await PutAndWaitForBaseAsync(run);
+        var (state, newest) = (await run.DescribeAsync(), run.Store.ListBases()[^1]);
+
+        Assert.All([newest.PartName(1), newest.ManifestName], name =>
+        {
+            Damage(name);
+            Assert.Equal(state, run.Restore(new(), run.ReadSpans()));
+        });
+    }
+
+    [Fact]
+    public async Task A_cluster_that_cannot_disprove_the_history_of_one_with_its_id_leaves_it_alone()
+    {
+        IReadOnlyList<string> others;
+        await using (var first = await ArchivedCluster.StartAsync(Archive, static options => options, "a"))
+        {
+            var chain = first.ReadSpans()[0].Chain;
+            var unfinished = new BaseName(chain with { History = ~chain.History }, Index: 1, TakenMs: 1);
+            first.Store.Objects.TryCreate(unfinished.PartName(0), new byte[1]);
+            others = first.Store.Objects.List("", after: "");
+        }
+
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { SegmentsPerBase = 1, Retention = TimeSpan.FromHours(1) }, ArchivedCluster.WithShortTail, isDown: true, "a");
+        await run.OverflowAsync();
+        run.IsDown = false;
+        await run.WaitForArchiveAsync();
+        var oldest = run.Store.ListBases().MaxBy(static name => name.Index);
+        await PutAndWaitForBaseAsync(run);
+        await ExpireAsync(run, oldest);
+
+        Assert.All(others, name => Assert.NotNull(run.Store.Objects.Read(name)));
+        Assert.True(run.Log.Has("may be another cluster's"), run.Log.All);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_retention_runs_while_every_base_fails(bool isAfterGap)
+    {
+        await using var run = await ArchivedCluster.StartAsync(
+            Archive with { SegmentsPerBase = 1, Retention = TimeSpan.FromHours(1) }, ArchivedCluster.WithShortTail, "a");
+        var (oldest, refusals) = (run.Store.ListBases()[0], 0);
+        await PutAndWaitForBaseAsync(run);
+        run.BeforeCreate = name =>
+        {
+            if (isAfterGap || IsPart(name))
+            {
+                Interlocked.Add(ref refusals, IsPart(name) ? 1 : 0);
+                throw new IOException("The store is full.");
+            }
+        };
+        await (isAfterGap ? run.OverflowAsync() : run.PutAsync("a", "later"));
+        await Poll.UntilAsync("a base fails", () => Volatile.Read(ref refusals) > 0);
+
+        await ExpireAsync(run, oldest);
+
+        Assert.NotEmpty(run.Store.ListBases());
+    }
+
+    [Fact]
+    public async Task A_slow_base_outlasts_a_compaction_and_a_failed_part()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive with { SegmentsPerBase = 1 }, static options => options, "a");
+        await PutAndWaitForBaseAsync(run);
+        using var parts = new PartGate(run);
+        await run.PutAsync("large", new string('a', 100_000));
+        var name = await parts.WaitForAsync(attempts: 1);
+        var state = await run.DescribeAsync();
+        run.Cluster.Clock.Jump(TimeSpan.FromMinutes(2));
+        parts.Pass(fails: false);
+        await parts.WaitForAsync(attempts: 2);
+
+        await run.PutAsync("large", "small");
+        await run.ProposeAsync(EntryEnvelope.Decode(V3CommandCodec.EncodeCompaction(requestId: 0, revision: 4)));
+        await run.Cluster.TickAsync(30);
+        run.Cluster.Clock.Jump(TimeSpan.FromHours(1));
+        await run.Cluster.TickAsync(30);
+        Assert.Single(SpoolsOf(run));
+        parts.Pass(fails: true);
+        await parts.WaitForAsync(attempts: 3);
+        parts.Dispose();
+
+        await Poll.UntilAsync("the base is complete", () => run.Store.ListBases().Contains(name) && SpoolsOf(run) is []);
+        Assert.False(run.Log.Has("a slow range, watch or snapshot"), run.Log.All);
+        Assert.Equal(state, run.Restore(new() { Revision = 3 }, ArchiveSpan.Read(run.Store, [name])));
+
+        static string[] SpoolsOf(ArchivedCluster run) =>
+            [.. run.Cluster.DiskOf("a").List("/data/member/snap").Where(static file => file.Contains("backup", StringComparison.Ordinal))];
+    }
+
+    [Fact]
+    public async Task A_first_base_is_finished_although_the_writes_after_it_are_dropped()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, ArchivedCluster.WithShortTail, isDown: true, "a");
+        using var parts = new PartGate(run) { RefusesSegments = true };
+        run.IsDown = false;
+        var name = await parts.WaitForAsync(attempts: 1);
+        await run.OverflowAsync();
+        await run.OverflowAsync();
+        parts.Dispose();
+
+        await run.WaitForArchiveAsync();
+
+        Assert.Contains(name, run.Store.ListBases());
+    }
+
+    private static bool IsPart(string name) => name.StartsWith(ArchiveStore.PartFolder, StringComparison.Ordinal);
+
+    private static async Task PutAndWaitAsync(ArchivedCluster run, string key)
+    {
+        await run.PutAsync(key, "1");
+        await run.WaitForArchiveAsync();
+    }
+
+    private static async Task PutAndWaitForBaseAsync(ArchivedCluster run)
+    {
+        await PutAndWaitAsync(run, "a");
+        var revision = run.Cluster["a"].V3.Store.CurrentRevision;
+        await Poll.UntilAsync(
+            "a base has the write", () => run.Store.ListBases().Any(name => run.Store.ReadManifest(name).Point.Revision == revision));
+    }
+
+    private static Task ExpireAsync(ArchivedCluster run, BaseName name)
+    {
+        run.Cluster.Clock.Jump(TimeSpan.FromHours(2));
+        return Poll.UntilAsync("the old base is gone", () => run.Store.Objects.List(name.PartFolder, after: "") is []);
+    }
+
+    private void Damage(string name) => File.AppendAllText(Path.Combine(Archive.Url, name), "x");
+
+    /// <summary>From the next base on, holds back each upload of a part until the test lets it pass or disposes of the gate.</summary>
+    private sealed class PartGate : IDisposable
+    {
+        private readonly ArchivedCluster _run;
+        private readonly BlockingCollection<bool> _passes = [];
+        private readonly ConcurrentQueue<string> _attempts = [];
+
+        public PartGate(ArchivedCluster run)
+        {
+            _run = run;
+            run.BeforeCreate = name =>
+            {
+                var isHeld = IsPart(name) && (!_attempts.IsEmpty || name.EndsWith("/00000000", StringComparison.Ordinal));
+                if (isHeld)
+                {
+                    _attempts.Enqueue(name);
+                }
+
+                if (isHeld ? _passes.TryTake(out var fails, Timeout.Infinite) && fails : RefusesSegments)
+                {
+                    throw new IOException("The link is down.");
+                }
+            };
+        }
+
+        public bool RefusesSegments { get; init; }
+
+        public async Task<BaseName> WaitForAsync(int attempts)
+        {
+            await Poll.UntilAsync($"upload {attempts} of a part", () => _attempts.Count >= attempts);
+            return BaseName.Parse(_attempts.First())!.Value;
+        }
+
+        public void Pass(bool fails) => _passes.Add(fails);
+
+        public void Dispose()
+        {
+            _run.BeforeCreate = null;
+            _passes.CompleteAdding();
+        }
+    }
+}

@@ -14,9 +14,14 @@ public sealed class AccessibilityTests(BrowserFixture browser)
     public Task Every_view_passes_the_accessibility_checks() => browser.VisitAsync(async session =>
     {
         await session.Cluster.PutAsync("/app/colour", "red");
-        await session.V3.PutAsync("/app/size", "large", await session.V3.GrantAsync(ttl: 3600));
+        const string EachToken = "size: [large, 1, true] # comment";
+        var old = await session.V3.PutAsync("/app/size", "small");
+        await session.V3.PutAsync("/app/size", EachToken, await session.V3.GrantAsync(ttl: 3600));
+        await session.OpenAsync("v3/keys?key=/app/size");
+        await Expect(session.ValuePanel.Locator(".token-comment")).ToBeVisibleAsync();
+        await CheckAsync(session.Page, "a v3 key");
         foreach (var (view, text) in ((string, string)[])[
-            ("v3/keys?key=/app/size", "Mod revision"), ("v3/leases", "/app/size"), ("v3/storage", "Total"), ("v3/users", "All permissions"),
+            ("v3/leases", "/app/size"), ("v3/storage", "Total"), ("v3/users", "All permissions"),
             ("live/", "Pause"), ("members/", "may fail"),
             ("users/", "Check a permission"), ("keys/app/colour", "red")])
         {
@@ -25,9 +30,17 @@ public sealed class AccessibilityTests(BrowserFixture browser)
             await CheckAsync(session.Page, view);
         }
 
-        await session.ClickButtonAsync("Delete");
-        await Expect(session.Dialog).ToBeVisibleAsync();
-        await CheckAsync(session.Page, "a dialog");
+        foreach (var (view, button, text) in ((string, string, string)[])[
+            ("keys/app/colour", "Delete", "To confirm"),
+            ($"v3/keys?key=/app/size&revision={old}", $"Restore revision {old:N0}", "keeps its lease"),
+            ("v3/storage", "Download a snapshot", "only root"), ("v3/keys?key=/app/size", "Rename", "One transaction")])
+        {
+            await session.OpenAsync(view);
+            await session.ClickButtonAsync(button);
+            await Expect(session.Dialog).ToContainTextAsync(text);
+            await CheckAsync(session.Page, button);
+            await session.ConfirmAsync("Cancel");
+        }
     });
 
     /// <summary>Runs all rules in light mode, and only the contrast rule in dark mode.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.Console.Tests.V3;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
@@ -44,6 +45,8 @@ public sealed class ConsoleWithEtcdTests(BrowserFixture browser)
             await Expect(value).ToHaveTextAsync("huge");
             await page.GetByRole(AriaRole.Link, new() { Name = "Storage" }).ClickAsync();
             await Expect(page.GetByRole(AriaRole.Row, new() { Name = "/app/" })).ToContainTextAsync("13 B");
+            await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
+            Assert.Equal(4, await V3SnapshotTests.DownloadRevisionAsync(page));
             await page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
             await Expect(page.GetByText("v3 authentication is off")).ToBeVisibleAsync();
 

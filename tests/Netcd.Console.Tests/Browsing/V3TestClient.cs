@@ -10,12 +10,14 @@ namespace Netcd.Console.Tests.Browsing;
 internal sealed class V3TestClient(ServerProcess server, string? token = null)
 {
     /// <summary>Encodes an object as the Kubernetes API server stores it.</summary>
-    public static string KubernetesObject(string kind, string space, string name)
-    {
-        return "k8s\0" + Field(1, Field(1, "v1") + Field(2, kind)) + Field(2, Field(1, Field(1, name) + Field(3, space)));
+    public static string KubernetesObject(string kind, string space, string name, string metadata = "", string fields = "") =>
+        "k8s\0" + Field(1, Field(1, "v1") + Field(2, kind)) + Field(2, Field(1, Field(1, name) + Field(3, space) + metadata) + fields);
 
-        static string Field(int number, string content) => $"{(char)((number << 3) | 2)}{(char)content.Length}{content}";
-    }
+    /// <summary>Encodes a length-delimited protobuf field.</summary>
+    public static string Field(int number, string content) => Varint((number << 3) | 2) + Varint(content.Length) + content;
+
+    /// <summary>Encodes a protobuf field with an integer that is not negative.</summary>
+    public static string Number(int number, long value) => Varint(number << 3) + Varint(value);
 
     public async Task<JsonNode> CallAsync(string path, object request)
     {
@@ -63,6 +65,8 @@ internal sealed class V3TestClient(ServerProcess server, string? token = null)
         new(server, $"{(await CallAsync("auth/authenticate", new { name, password }))["token"]}");
 
     public static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
+
+    private static string Varint(long value) => value < 0x80 ? $"{(char)value}" : (char)((value & 0x7f) | 0x80) + Varint(value >> 7);
 
     private static long NumberOf(JsonNode? node) => node is null ? 0 : JsonSerializer.Deserialize<long>($"{node}");
 

@@ -121,7 +121,7 @@ public sealed class V3EditingTests(BrowserFixture browser)
         await session.OpenAsync("v3/keys?key=colour");
         await Expect(session.ValuePanel).ToHaveTextAsync("red");
 
-        await Expect(session.Main.GetByRole(AriaRole.Button, new() { NameRegex = new("^(Edit|Delete|New)$") })).ToHaveCountAsync(0);
+        await Expect(session.Main.GetByRole(AriaRole.Button, new() { NameRegex = new("^(Edit|Rename|Delete|New)$") })).ToHaveCountAsync(0);
         Assert.Equal("This page is in read-only mode.", await session.Page.EvaluateAsync<string>(
             "async () => (await import('./api/v3/kv.js')).putIfUnchanged('new', 'x', 0).catch((error) => error.message)"));
     });

@@ -125,20 +125,4 @@ public sealed class V3TreeTests(BrowserFixture browser)
         await Expect(session.ValuePanel).ToContainTextAsync("\"port\": 1");
         await Expect(session.Main.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToHaveCountAsync(0);
     });
-
-    [Fact]
-    public Task Kubernetes_objects_show_their_kind_and_name() => browser.VisitAsync(async session =>
-    {
-        await session.V3.PutAsync("a", V3TestClient.KubernetesObject("Pod", "shop", "web-1"));
-        await session.V3.PutAsync("b", """{"apiVersion":"example.org/v1","kind":"Widget","metadata":{"name":"blue"}}""");
-        await session.V3.PutAsync("c", "k8s:enc:aescbc:v1:key1:\u00ff");
-        await session.V3.PutAsync("d", "k8s\0\n\u00ff\u00ff");
-
-        await session.OpenAsync("v3/keys?key=a");
-
-        await Expect(session.Tree.Locator(".preview")).ToHaveTextAsync(
-            ["Pod shop/web-1", "Widget blue", "Kubernetes object, encrypted at rest", "binary, 7 B"]);
-        await Expect(session.Main.Locator(".facts").First.Locator("dd")).ToHaveTextAsync(["Pod", "shop/web-1", "v1"]);
-        await Expect(session.ValuePanel).ToContainTextAsync("1: \"web-1\"");
-    });
 }

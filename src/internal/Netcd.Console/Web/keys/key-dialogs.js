@@ -121,7 +121,10 @@ export function importInto(directory, ondone) {
 }
 
 /** First the questions, then the plan, then what it did: nothing is written before the reader has seen the plan. */
-export function planned({ title, first, makePlan, finish, isRenaming = false, writeSteps = carryOut }) {
+export function planned({
+  title, first, makePlan, finish, isRenaming = false, writeSteps = carryOut,
+  texts = { action: 'carryOut', done: 'written', stopped: 'stopped' },
+}) {
   let found = null;
   const control = new AbortController();
   const questions = h('div', { class: 'stack', oninput: forget }, first);
@@ -153,7 +156,7 @@ export function planned({ title, first, makePlan, finish, isRenaming = false, wr
     fill(answer, showPlan(made.steps), obstacle && h('p', { class: 'problem' }, t(obstacle)));
     if (!obstacle && (writes > 0 || isRenaming)) {
       found = made;
-      submit.textContent = writes > 0 ? t('carryOut', { n: writes }) : t('deleteOld');
+      submit.textContent = writes > 0 ? t(texts.action, { n: writes }) : t('deleteOld');
     }
   }
 
@@ -167,10 +170,10 @@ export function planned({ title, first, makePlan, finish, isRenaming = false, wr
     try {
       await writeSteps(made.steps, { onprogress, signal });
       await finish(made, signal);
-      tell(t('written', { n: written }));
+      tell(t(texts.done, { n: written }));
     } catch (failure) {
       if (signal.aborted) {
-        tell(t('stopped', { n: written }));
+        tell(t(texts.stopped, { n: written }));
         return;
       }
       forget();

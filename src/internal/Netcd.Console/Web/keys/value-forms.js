@@ -1,5 +1,6 @@
 // A value as people want to look at it.
-import { h, readable } from '../parts/element.js';
+import { fill, h, readable } from '../parts/element.js';
+import { highlight, jsonTokens, yamlTokens } from '../parts/highlight.js';
 import { t } from '../parts/words.js';
 
 /** More of a value is shown only when it is asked for. */
@@ -69,7 +70,11 @@ export async function show(value, form) {
     return [lostBytes(value), inPieces(value, (text) => readable(text), shownMax)];
   }
   try {
-    return inPieces(await (form === 'json' ? asJson(value) : asYaml(value)), (text) => readable(text), shownMax);
+    if (form === 'json') {
+      return inPieces(await asJson(value), (text, whole) => highlight(text, jsonTokens(whole)), shownMax);
+    }
+    const yaml = await import('../vendor/js-yaml.mjs');
+    return inPieces(asYaml(value, yaml), (text, whole) => highlight(text, yamlTokens(whole, yaml)), shownMax);
   } catch (problem) {
     return [
       h('p', { class: 'problem' }, t(form === 'json' ? 'notJson' : 'notYaml', { reason: problem.message.split('\n')[0] })),
@@ -90,13 +95,12 @@ async function asJson(value) {
   return JSON.stringify(found, (_, part) => (part instanceof LongNumber ? JSON.rawJSON?.(part.text) ?? part.text : part), 2);
 }
 
-async function asYaml(value) {
-  const yaml = await import('../vendor/js-yaml.mjs');
+function asYaml(value, yaml) {
   if (isJson(value)) {
     const found = JSON.parse(value, (_, part, { source } = {}) => (isLong(part, source) ? new LongNumber(source) : part));
     return yaml.dump(found, { schema: withLongNumbers(yaml.DUMP_SCHEMA, yaml), lineWidth: 100 });
   }
-  yaml.load(value); // Tells what is wrong.
+  yaml.loadAll(value); // Tells what is wrong.
   return value;
 }
 
@@ -127,14 +131,14 @@ const lostBytes = (value) => hasLostBytes(value) && h('p', { class: 'hint' }, t(
 
 export function inPieces(whole, write, piece) {
   const content = typeof whole === 'string' && hasWindowsLineEnds(whole) ? whole.replaceAll('\r\n', '\n') : whole;
-  const shown = h('pre', { tabindex: 0, dir: 'auto' }, write(content.slice(0, piece)));
+  const shown = h('pre', { tabindex: 0, dir: 'auto' }, write(content.slice(0, piece), content));
   if (content.length <= piece) {
     return shown;
   }
   const more = h('button', {
     type: 'button',
     onclick: () => {
-      shown.textContent = write(content);
+      fill(shown, write(content, content));
       more.remove();
     },
   }, t('showAll'));

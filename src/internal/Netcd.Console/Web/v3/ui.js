@@ -46,8 +46,8 @@ export const named = /** @type {any} */ (element.named);
 export const field = /** @type {any} */ (dialog.field);
 
 /**
- * @type {(options: { title: string, action: string, body: unknown, act: (data: FormData) => Promise<void>, isDangerous?: boolean })
- *   => { submit: HTMLButtonElement }}
+ * @type {(options: { title: string, action: string, body: unknown, act: (data: FormData) => Promise<void>, isDangerous?: boolean,
+ *   isWide?: boolean, onclose?: () => void }) => { submit: HTMLButtonElement }}
  */
 export const ask = /** @type {any} */ (dialog.ask);
 

@@ -30,7 +30,7 @@ export class V3Error extends Error {
 /** @param {unknown} error @param {...string} kinds */
 export const isV3Error = (error, ...kinds) => error instanceof V3Error && kinds.includes(error.kind);
 
-/** @typedef {{ isWrite?: boolean, signal?: AbortSignal }} CallOptions */
+/** @typedef {{ isWrite?: boolean, signal?: AbortSignal, waitsForEver?: boolean }} CallOptions */
 
 /** @type {{ login: unknown, token: Promise<string> } | null} */
 let session = null;
@@ -39,12 +39,15 @@ let session = null;
 export const authenticate = async (name, password) =>
   (await (await post('auth/authenticate', JSON.stringify({ name, password }), '', {})).json()).token;
 
+/** Makes a unary call. @param {string} path @param {object} request @param {CallOptions} options @returns {Promise<any>} */
+export const call = (path, request = {}, options = {}) =>
+  withValidToken(async () => (await post(path, JSON.stringify(request), await getToken(), options)).json());
+
 /**
- * Makes a unary call. An expired token is replaced once: the server has rejected the request, so nothing is applied twice.
- * @param {string} path @param {object} request @param {CallOptions} options @returns {Promise<any>}
+ * Replaces an expired token once, and sends again: the server has rejected the request, so nothing is applied twice.
+ * @template Result @param {() => Promise<Result>} send
  */
-export async function call(path, request = {}, options = {}) {
-  const send = async () => (await post(path, JSON.stringify(request), await getToken(), options)).json();
+export async function withValidToken(send) {
   try {
     return await send();
   } catch (error) {
@@ -71,8 +74,9 @@ export function dropToken() {
  * Sends requests on one stream, and yields its responses.
  * @param {string} path @param {object[]} requests @param {AbortSignal} signal @returns {AsyncGenerator<any>}
  */
-export async function* stream(path, requests, signal) {
-  const response = await post(path, requests.map((request) => JSON.stringify(request)).join('\n'), await getToken(), { signal });
+export async function* stream(path, requests, signal, waitsForEver = false) {
+  const body = requests.map((request) => JSON.stringify(request)).join('\n');
+  const response = await post(path, body, await getToken(), { signal, waitsForEver });
   const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
   try {
     let partial = '';
@@ -124,9 +128,9 @@ async function getToken() {
 }
 
 /** @param {string} path @param {string} body @param {string} authorization @param {CallOptions} options @returns {Promise<Response>} */
-async function post(path, body, authorization, { isWrite = false, signal }) {
+async function post(path, body, authorization, { isWrite = false, signal, waitsForEver }) {
   try {
-    return await open('POST', `v3/${path}`, /** @type {object} */ ({ body, authorization, isWrite, signal }));
+    return await open('POST', `v3/${path}`, /** @type {object} */ ({ body, authorization, isWrite, signal, waitsForEver }));
   } catch (error) {
     throw error instanceof Refusal ? new V3Error(error.message) : error;
   }

@@ -80,12 +80,16 @@ export async function getAll(keys) {
 }
 
 /**
- * Writes all keys, or none if one has changed.
+ * Writes and deletes all keys, or none if one has changed.
  * @param {{ key: Bytes, value: Bytes, lease: string | null, modRevision: number }[]} puts
+ * @param {{ key: Bytes, modRevision: number }[]} deletes
  */
-export async function putAllIfUnchanged(puts) {
-  const compare = puts.map(({ key, modRevision }) => isAt(key, modRevision));
-  const success = puts.map(({ key, value, lease }) => ({ request_put: { key: btoa(key), value: btoa(value), ...(lease && { lease }) } }));
+export async function writeAllIfUnchanged(puts, deletes) {
+  const compare = [...puts, ...deletes].map(({ key, modRevision }) => isAt(key, modRevision));
+  const success = [
+    ...puts.map(({ key, value, lease }) => ({ request_put: { key: btoa(key), value: btoa(value), ...(lease && { lease }) } })),
+    ...deletes.map(({ key }) => ({ request_delete_range: { key: btoa(key) } })),
+  ];
   return (await write('kv/txn', { compare, success })).succeeded === true;
 }
 

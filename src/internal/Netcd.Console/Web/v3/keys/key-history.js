@@ -5,6 +5,7 @@ import { addressOf } from '../address.js';
 import { button, explain, fill, h, hint, preview, t } from '../ui.js';
 import { diffTable } from '../values/diff.js';
 import { summarize } from '../values/value-text.js';
+import { restoreButton } from './restore-dialog.js';
 
 /** @import { KeyValue } from '../../api/v3/kv.js' */
 
@@ -77,7 +78,9 @@ function entry(kv, previous, isOpen) {
   const body = h('div', { class: 'stack' });
   const ontoggle = () => body.hasChildNodes() || fill(body,
     previous && diffTable([title(previous), title(kv)], previous.value, kv.value),
-    h('a', { href: addressOf('keys', { key: kv.key, revision: kv.modRevision }) }, t('viewAt', { revision: kv.modRevision })));
+    h('div', { class: 'actions' },
+      restoreButton(kv),
+      h('a', { href: addressOf('keys', { key: kv.key, revision: kv.modRevision }) }, t('viewAt', { revision: kv.modRevision }))));
   return h('li', null, h('details', { open: isOpen, ontoggle },
     h('summary', null, h('strong', null, title(kv)), ' ',
       h('span', { class: 'tag' }, kv.version === 1 ? t('action_create') : t('versionNumber', { n: kv.version })), ' ',

@@ -12,7 +12,8 @@ import { backToTree, breadcrumbs } from './breadcrumbs.js';
 import { askToDelete } from './key-dialogs.js';
 import { KeyEditor } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
-import { askToCopy, askToExport } from './subtree-dialogs.js';
+import { restoreButton } from './restore-dialog.js';
+import { askToCopy, askToExport, askToRename } from './subtree-dialogs.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
 /** @import { KeyValue } from '../../api/v3/kv.js' */
@@ -104,9 +105,11 @@ export class KeyPane {
         [t('createRevision'), number(kv.createRevision)],
         kv.lease && [t('lease'), h('a', { href: addressOf('leases', { lease: formatId(kv.lease) }) }, formatId(kv.lease))],
       ]),
+      this.revision !== 0 && h('div', { class: 'actions' }, restoreButton(kv)),
       this.revision === 0 && h('div', { class: 'actions' },
         button(t('edit'), () => this.#edit(kv), 'primary writes'),
         button(t('copy'), () => askToCopy(source), 'writes'),
+        button(t('rename'), () => askToRename(source), 'writes'),
         button(t('export'), () => askToExport(source)),
         button(t('delete'), () => askToDelete(kv), 'danger writes')),
       isEncrypted(kv.value) && hint(t('encryptedObject')),

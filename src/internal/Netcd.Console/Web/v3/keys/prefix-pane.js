@@ -6,7 +6,7 @@ import { addressOf } from '../address.js';
 import { button, facts, fill, h, hint, number, problem, refill, t } from '../ui.js';
 import { backToTree, breadcrumbs } from './breadcrumbs.js';
 import { askToCreate, askToDeletePrefix } from './key-dialogs.js';
-import { askToCopy, askToExport, askToImport } from './subtree-dialogs.js';
+import { askToCopy, askToExport, askToImport, askToRename } from './subtree-dialogs.js';
 
 /** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
@@ -59,6 +59,7 @@ export class PrefixPane {
           button(t('import'), () => askToImport(prefix), 'writes'),
           counted.count > 0 && button(t('export'), () => askToExport(source)),
           prefix !== '' && counted.count > 0 && button(t('copy'), () => askToCopy(source), 'writes'),
+          prefix !== '' && counted.count > 0 && button(t('rename'), () => askToRename(source), 'writes'),
           prefix !== '' && counted.count > 0 && button(t('delete'), () => askToDeletePrefix(prefix), 'danger writes'),
           counted.count > 0 && h('a', { href: addressOf('storage', { prefix }) }, t('whatFillsIt'))),
         revision === 0 && prefix === '' && counted.count === 0 && this.#howToBegin());

@@ -1,6 +1,6 @@
 // The keys with a prefix: as entries, as a file that netcdctl reads too, and as the writes that create them elsewhere.
 import { decodeUtf8, encodeUtf8, formatKey } from '../../api/v3/bytes.js';
-import { getAll, putAllIfUnchanged, readPage } from '../../api/v3/kv.js';
+import { getAll, readPage, writeAllIfUnchanged } from '../../api/v3/kv.js';
 import { getLease, grantLease } from '../../api/v3/leases.js';
 import { fieldsOf, formatFile, parseFile } from '../../keys/subtree.js';
 import { readEach, t } from '../ui.js';
@@ -12,16 +12,18 @@ import { readEach, t } from '../ui.js';
  * @property {Bytes} path the key without the prefix
  * @property {Bytes} value
  * @property {string | null} lease of a key that is read from the cluster
+ * @property {number} [modRevision] of a key that is read from the cluster
  * @property {number} ttl of a key that is read from a file; 0 for none
  */
 
 /**
  * @typedef {object} Step
  * @property {string} key as it is shown
- * @property {'create' | 'change' | 'same'} kind
+ * @property {'create' | 'change' | 'same' | 'blocked'} kind
  * @property {Entry} entry
  * @property {Bytes} target
  * @property {number} modRevision of the target; 0 if it does not exist
+ * @property {{ key: Bytes, modRevision: number }} [source] the key that a rename deletes
  */
 
 const pageSize = 500;
@@ -43,8 +45,8 @@ export async function readEntries(scope, range, prefix, revision) {
   for (let next = /** @type {Bytes | null} */ (range.from); next !== null;) {
     const page = await readPage(scope, { from: next, end: range.end }, { limit: pageSize, revision });
     ({ next, revision } = page);
-    for (const { key, value, lease } of page.kvs) {
-      entries.push({ path: key.slice(prefix.length), value, lease, ttl: 0 });
+    for (const { key, value, lease, modRevision } of page.kvs) {
+      entries.push({ path: key.slice(prefix.length), value, lease, modRevision, ttl: 0 });
       size += key.length + value.length;
     }
     if (entries.length > keysMax || size > bytesMax) {
@@ -98,11 +100,11 @@ export async function plan(entries, prefix) {
   }
   /** @type {Step[]} */
   const steps = [];
-  for (const batch of batchesOf(entries, ({ path }) => prefix.length + path.length)) {
+  for (const batch of batchesOf(entries, batchKeysMax, ({ path }) => prefix.length + path.length)) {
     const found = await getAll(batch.map(({ path }) => prefix + path));
     steps.push(...batch.map((entry, index) => {
       const [target, old] = [prefix + entry.path, found[index]];
-      const isSame = old?.value === entry.value && Boolean(old.lease) === Boolean(entry.lease ?? entry.ttl);
+      const isSame = old?.value === entry.value && (entry.ttl ? old.lease !== null : old.lease === entry.lease);
       /** @type {Step['kind']} */
       const kind = isSame ? 'same' : old ? 'change' : 'create';
       return { key: formatKey(target), kind, entry, target, modRevision: old?.modRevision ?? 0 };
@@ -110,6 +112,16 @@ export async function plan(entries, prefix) {
   }
   return steps;
 }
+
+/**
+ * Plans to move the entries from one prefix to another. A rename overwrites nothing.
+ * @param {Entry[]} entries @param {Bytes} from @param {Bytes} to @returns {Promise<Step[]>}
+ */
+export const planRename = async (entries, from, to) => (await plan(entries, to)).map((step) => ({
+  ...step,
+  kind: step.kind === 'create' ? 'create' : 'blocked',
+  source: { key: from + step.entry.path, modRevision: step.entry.modRevision ?? 0 },
+}));
 
 /**
  * Writes a plan in transactions, each only if its keys are as the plan found them. Keys with the same TTL share a new lease.
@@ -120,7 +132,9 @@ export async function writeSteps(steps, { onprogress, signal }) {
   /** @type {Map<number, string>} */
   const leases = new Map();
   let done = 0;
-  for (const batch of batchesOf(open, ({ target, entry }) => 2 * target.length + entry.value.length)) {
+  const stepsMax = open.some(({ source }) => source) ? batchKeysMax / 2 : batchKeysMax;
+  const sizeOf = (/** @type {Step} */ { target, source, entry }) => 2 * (target.length + (source?.key.length ?? 0)) + entry.value.length;
+  for (const batch of batchesOf(open, stepsMax, sizeOf)) {
     onprogress(done, open.length);
     try {
       signal.throwIfAborted();
@@ -131,24 +145,24 @@ export async function writeSteps(steps, { onprogress, signal }) {
         }
         puts.push({ key: target, value, modRevision, lease: lease ?? leases.get(ttl) ?? null });
       }
-      if (!await putAllIfUnchanged(puts)) {
+      if (!await writeAllIfUnchanged(puts, batch.flatMap(({ source }) => source ?? []))) {
         throw new Error(t('planOutdated'));
       }
     } catch (error) {
-      throw Object.assign(/** @type {Error} */ (error), { key: batch[0].key });
+      throw Object.assign(/** @type {Error} */ (error), { key: formatKey(batch[0].source?.key ?? batch[0].target) });
     }
     done += batch.length;
   }
   onprogress(done, open.length);
 }
 
-/** @template Item @param {Item[]} items @param {(item: Item) => number} sizeOf */
-function* batchesOf(items, sizeOf) {
+/** @template Item @param {Item[]} items @param {number} itemsMax @param {(item: Item) => number} sizeOf */
+function* batchesOf(items, itemsMax, sizeOf) {
   /** @type {Item[]} */
   let batch = [];
   let size = 0;
   for (const item of items) {
-    if (batch.length === batchKeysMax || (batch.length > 0 && size + sizeOf(item) > batchBytesMax)) {
+    if (batch.length === itemsMax || (batch.length > 0 && size + sizeOf(item) > batchBytesMax)) {
       yield batch;
       [batch, size] = [[], 0];
     }

@@ -3,6 +3,7 @@ import { formatId } from '../../api/v3/leases.js';
 import { compact, disarm, listAlarms, readStatus } from '../../api/v3/maintenance.js';
 import { currentTarget, parseRevision } from '../address.js';
 import { ask, button, bytes, facts, field, h, hint, notify, number, problem, refill, t, textInput, textOf } from '../ui.js';
+import { askForSnapshot } from './snapshot-dialog.js';
 import { UsagePanel } from './usage-panel.js';
 
 /** @import { Alarm, StoreStatus } from '../../api/v3/maintenance.js' */
@@ -91,7 +92,9 @@ export function storageView(page) {
         [t('compactedRevision'), compacted === null ? t('unknown') : compacted === 0 ? t('none') : number(compacted)],
         [t('alarms'), alarms.length === 0 ? t('none') : number(alarms.length)],
       ]),
-      button(t('compact'), () => askToCompact(revision), 'writes'));
+      h('div', { class: 'actions' },
+        button(t('snapshotTitle'), askForSnapshot),
+        button(t('compact'), () => askToCompact(revision), 'writes')));
   }
 
   /** @param {number | null} current */

@@ -23,6 +23,9 @@ export function valueTabs(value, choice, history) {
     h('button', { type: 'button', role: 'tab', 'aria-controls': 'value', onclick: () => choose(choice.form = form) }, t(`form_${form}`)));
   let shown = '';
   choose(choice.form && forms.includes(choice.form) ? choice.form : text === null ? forms[0] : bestForm(text));
+  if (!choice.form && text !== null) {
+    isYaml(text).then((isValid) => (isValid && !choice.form ? choose('yaml') : undefined));
+  }
   return [h('div', { role: 'tablist', class: 'tabs', 'aria-label': t('showAs'), onkeydown: moveTab }, tabs), panel];
 
   /** @param {string} form */
@@ -50,5 +53,21 @@ export function valueTabs(value, choice, history) {
       default:
         return inPieces(form === 'base64' ? btoa(value) : text ?? toLines(value), readable, charactersShownMax);
     }
+  }
+}
+
+/** Almost any text is a YAML string, so it must start like a mapping or a list. Only then is the parser loaded. @param {string} text */
+async function isYaml(text) {
+  const firstLine = text.slice(0, 10_000).split('\n').find((line) => !/^\s*(#|---|$)/.test(line)) ?? '';
+  if (text.length > charactersShownMax || !/^\ufeff?(-|[\w./-]+:)(\s|$)/.test(firstLine)) {
+    return false;
+  }
+  try {
+    /** @type {any} */
+    const yaml = await import('../../vendor/js-yaml.mjs');
+    yaml.loadAll(text);
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -2,7 +2,7 @@
 import { decodeUtf8, encodeUtf8, toArray } from '../../api/v3/bytes.js';
 import { fromEditor, hexDump, indent, isJson, toEditor } from '../../keys/value-forms.js';
 import { bytes, t } from '../ui.js';
-import { identify, isEncrypted, parseEnvelope } from './kubernetes.js';
+import { envelopeSchema, identify, isEncrypted, parseEnvelope } from './kubernetes.js';
 import { formatMessage } from './protobuf.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
@@ -23,7 +23,8 @@ export function summarize(value) {
 /** Returns the value as lines that compare well. @param {Bytes} value @returns {string} */
 export function toLines(value) {
   const [text, envelope] = [asText(value), parseEnvelope(value)];
-  return envelope ? formatMessage(envelope) : text === null ? hexDump(toArray(value)) : isJson(text) ? indent(text) : text;
+  return envelope ? formatMessage(envelope, envelopeSchema).join('\n')
+    : text === null ? hexDump(toArray(value)) : isJson(text) ? indent(text) : text;
 }
 
 export const encodings = ['text', 'hex', 'base64'];

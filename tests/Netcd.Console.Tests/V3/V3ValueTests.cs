@@ -1,0 +1,79 @@
+using Netcd.Console.Tests.Browsing;
+using static Microsoft.Playwright.Assertions;
+using static Netcd.Console.Tests.Browsing.V3TestClient;
+
+namespace Netcd.Console.Tests.V3;
+
+[Collection(BrowserCollection.Name)]
+public sealed class V3ValueTests(BrowserFixture browser)
+{
+    /// <summary>Shows a value, and returns its text with each token as <c>«kind text»</c>.</summary>
+    private const string HighlightScript = """
+        async ([value, form]) => {
+          const shown = [await (await import('./keys/value-forms.js')).show(value, form)].flat().find((one) => one.matches('pre'));
+          return [...shown.childNodes].map((node) => node.data ?? `«${node.className.replace('token-', '')} ${node.innerText}»`).join('');
+        }
+        """;
+
+    private static readonly (string Form, string Value, string Expected)[] Highlights =
+    [
+        ("json", """{"a\":":-1.5e3}""", "{\n  «name \"a\\\":\"»: «number -1.5e3»\n}"),
+        ("json", """["true 1",null]""", "[\n  «string \"true 1\"»,\n  «literal null»\n]"),
+        ("json", "\"\u202e\"", "«string \"\\u202e\"»"),
+        ("json", "{,}", "{,}"),
+        ("yaml", "a: 1 # one\r\n'b': \"# 2\"\r\n", "«name a»: «number 1» «comment # one»\n«name 'b'»: «string \"# 2\"»\n"),
+        ("yaml", "a: | # c\n  b: 1\n  # d\ne: x#y", "«name a»: | «comment # c»\n«string   b: 1\n  # d\n»«name e»: «string x#y»"),
+        ("yaml", "- &x {a: ~, b}\n- c: *x\n  d:\n  e: ''",
+            "- &x {«name a»: «literal ~», «name b»}\n- «name c»: *x\n  «name d»:\n  «name e»: «string ''»"),
+        ("yaml", "a: http://b:80\n---\n[1.0.0]", "«name a»: «string http://b:80»\n---\n[«string 1.0.0»]"),
+        ("yaml", "a: [", "a: ["),
+    ];
+
+    [Fact]
+    public Task JSON_and_YAML_are_highlighted_and_stay_text() => browser.VisitAsync(async session =>
+    {
+        await session.V3.PutAsync("config", "# Settings\nlogo: <img src=x>");
+        await session.OpenAsync("v3/keys?key=config");
+        await Expect(session.ValuePanel.Locator("pre *")).ToHaveTextAsync(["# Settings", "logo", "<img src=x>"]);
+
+        foreach (var (form, value, expected) in Highlights)
+        {
+            Assert.Equal(expected, await session.Page.EvaluateAsync<string>(HighlightScript, new[] { value, form }));
+        }
+
+        // A value that is cut within a token.
+        var large = $"\"{new string('x', 100_000)}\"";
+        Assert.Equal($"«string {large[..100_000]}»", await session.Page.EvaluateAsync<string>(HighlightScript, new[] { large, "json" }));
+    });
+
+    [Fact]
+    public Task Kubernetes_objects_show_their_metadata_by_name() => browser.VisitAsync(async session =>
+    {
+        var metadata = Field(2, "") + Number(7, 3) + Field(8, Number(1, 1_700_000_000)) + Field(9, Number(1, long.MaxValue))
+            + Field(11, Field(1, "app") + Field(2, "web")) + Field(13, Field(1, "ReplicaSet") + Number(6, 1)) + Number(14, 5)
+            + Field(17, Field(1, "kubectl") + Field(7, Field(1, """{"f:spec":{}}"""))) + Field(99, "new");
+        await session.V3.PutAsync("a", KubernetesObject("Pod", "shop", "web-1", metadata, Field(2, Field(1, "spec"))));
+        await session.V3.PutAsync("b", """{"apiVersion":"example.org/v1","kind":"Widget","metadata":{"name":"blue"}}""");
+        await session.V3.PutAsync("c", "k8s:enc:aescbc:v1:key1:\u00ff");
+        await session.V3.PutAsync("d", "k8s\0\n\u00ff\u00ff");
+
+        await session.OpenAsync("v3/keys?key=a");
+
+        await Expect(session.Tree.Locator(".preview")).ToHaveTextAsync(
+            ["Pod shop/web-1", "Widget blue", "Kubernetes object, encrypted at rest", "binary, 7 B"]);
+        await Expect(session.Main.Locator(".facts").First.Locator("dd")).ToHaveTextAsync(["Pod", "shop/web-1", "v1"]);
+
+        // Fields 9 and 14 do not fit their types.
+        await Expect(session.ValuePanel).ToHaveTextAsync("""
+            typeMeta { apiVersion: "v1" kind: "Pod" }
+            raw {
+              metadata {
+                name: "web-1" namespace: "shop" generation: 3 creationTimestamp: 2023-11-14T22:13:20Z 9 { 1: 9223372036854775807 }
+                labels["app"]: "web" ownerReferences { kind: "ReplicaSet" controller: true } 14: 5
+                managedFields { manager: "kubectl" fieldsV1 { Raw: {"f:spec":{}} } } 99: "new"
+              }
+              2 { 1: "spec" }
+            }
+            """);
+    });
+}

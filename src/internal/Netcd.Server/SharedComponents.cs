@@ -71,7 +71,7 @@ internal sealed class SharedComponents
         SlowDisk = new SlowDiskHandover(Id, options, directory.Dialect, Peers, time, logger);
         V2Quota = new V2Quota(State.V2Store, State.V3Store, options.Memory, logger);
         Clients = new ClientTable(options.ElectionTicks, time, logger);
-        Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks);
+        Writes = new WriteScheduler(Inbox, Pending, Clients, options.ElectionTicks, time);
         Proposals = new Proposer(
             Inbox, Pending, RequestIds, Membership, Progress, Clock, ClockSync.Synchronized, () => Log.IsDiskFull, PeerCapabilities,
             V2Gate, V2Quota, Writes);

@@ -10,8 +10,9 @@ namespace Netcd.Server.Tests.Proposals;
 public sealed class WriteSchedulerTests : IDisposable
 {
     private const int PeriodTicks = 10;
-    private const int Window = (int)(WriteScheduler.WindowMin / Requester.RequestCost);
+    private const int Window = (int)(WriteScheduler.FullWindow / Requester.RequestCost);
 
+    private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
     private readonly DriverInbox _inbox = new();
     private readonly RecordingLog _log = new();
     private readonly PendingProposals _pending;
@@ -21,10 +22,9 @@ public sealed class WriteSchedulerTests : IDisposable
 
     public WriteSchedulerTests()
     {
-        var clock = new TestClock(DateTimeOffset.UnixEpoch);
-        _pending = new PendingProposals(clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
-        _clients = new ClientTable(PeriodTicks, clock, _log);
-        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks);
+        _pending = new PendingProposals(_clock, TimeSpan.FromSeconds(7), static _ => ProposalResult.TimedOut);
+        _clients = new ClientTable(PeriodTicks, _clock, _log);
+        _writes = new WriteScheduler(_inbox, _pending, _clients, PeriodTicks, _clock);
     }
 
     public void Dispose()
@@ -131,6 +131,21 @@ public sealed class WriteSchedulerTests : IDisposable
         Assert.Equal(3, Commit().Count(static writer => writer == "large"));
     }
 
+    [Theory]
+    [InlineData(0.1, Window / 4)]
+    [InlineData(2, Window / 2)]
+    [InlineData(50, Window)]
+    public void The_window_follows_the_time_of_a_commit(double commitMs, int window)
+    {
+        Submit("quiet", count: 1);
+        Commit(TimeSpan.FromMilliseconds(commitMs));
+        _writes.Tick();
+
+        Submit("flood", count: 2000);
+
+        Assert.Equal(window, Commit().Count);
+    }
+
     [Fact]
     public void An_urgent_write_is_never_held()
     {
@@ -166,8 +181,9 @@ public sealed class WriteSchedulerTests : IDisposable
     }
 
     /// <summary>Finishes the writes in the inbox, and returns their writers in order.</summary>
-    private List<string> Commit()
+    private List<string> Commit(TimeSpan? took = null)
     {
+        _clock.Advance(took ?? WriteScheduler.FullWindowCommitTime);
         var batch = _inbox.TakeAll(withProposals: true).Proposals.Commands.ConvertAll(proposal => _submitted[(int)proposal.RequestId]);
         batch.ForEach(static write => write.Turn.Dispose());
         return batch.ConvertAll(static write => write.Writer);

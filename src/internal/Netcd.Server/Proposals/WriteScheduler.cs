@@ -12,16 +12,22 @@ namespace Netcd.Server.Proposals;
 /// <param name="pending">Their waiters, which time out here as anywhere.</param>
 /// <param name="clients">Knows whether clients compete.</param>
 /// <param name="periodTicks">The longest wait, and how long a busy connection is remembered.</param>
-internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks)
+/// <param name="time">Times the writes in flight.</param>
+internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending, ClientTable clients, int periodTicks, TimeProvider time)
 {
-    /// <summary>The smallest window: a few milliseconds of work, and enough for an efficient group commit.</summary>
-    internal const long WindowMin = 128 * Requester.RequestCost;
+    /// <summary>A few milliseconds of work, and enough for an efficient group commit.</summary>
+    internal const long FullWindow = 128 * Requester.RequestCost;
 
-    /// <summary>The window is at least this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
+    private const double WindowShareMin = 0.25;
+
+    /// <summary>The full window grows to this fraction of all unfinished writes, which bounds the round trips that a flood waits.</summary>
     private const int RoundsMax = 16;
 
     /// <summary>Other members' clients count as quiet if they write this many times less than those of this member.</summary>
     private const int QuietFactor = 8;
+
+    /// <summary>Where a commit takes less, a smaller window keeps the member as busy. It shrinks in proportion, to a quarter.</summary>
+    internal static readonly TimeSpan FullWindowCommitTime = TimeSpan.FromMilliseconds(4);
 
     private readonly Lock _gate = new();
     private readonly ClientQueue<HeldWrite> _held = new();
@@ -32,10 +38,13 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     private long _writesInTick;
     private long _foreignWritesSeen;
     private long _heldCount;
+    private TimeSpan? _fastestInTick; // The shortest time in flight: that of a commit without the queue before it.
+    private double _windowShare = 1;
 
     public long HeldCount => Volatile.Read(ref _heldCount);
 
-    private bool HasRoom => !clients.Contention.IsActive || _inFlightCost < Math.Max(WindowMin, _unfinishedCost / RoundsMax);
+    private bool HasRoom =>
+        !clients.Contention.IsActive || _inFlightCost < _windowShare * Math.Max(FullWindow, _unfinishedCost / RoundsMax);
 
     /// <summary>Posts a proposal now or later. Dispose of the result when its waiter has completed or given up.</summary>
     public Turn Submit(Proposal proposal, in Requester from)
@@ -51,7 +60,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
         lock (_gate)
         {
             writes = client.Writes ??= new ClientWrites();
-            if (writes.Add(from.Connection, cost, WindowMin, _tick, _tick + periodTicks))
+            if (writes.Add(from.Connection, cost, FullWindow, _tick, _tick + periodTicks))
             {
                 clients.ReportContention();
             }
@@ -65,14 +74,15 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 _byAge.Enqueue(held);
                 _heldCount++;
                 client.CountHeld();
-                return new Turn(this, writes, from.Connection, cost, held);
+                return new Turn(this, writes, from.Connection, cost, PostedAt: 0, held);
             }
 
             _inFlightCost += cost;
         }
 
+        var turn = new Turn(this, writes, from.Connection, cost, time.GetTimestamp(), Held: null);
         Post(proposal);
-        return new Turn(this, writes, from.Connection, cost, Held: null);
+        return turn;
     }
 
     /// <summary>Driver thread, at each tick.</summary>
@@ -89,7 +99,8 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 clients.ReportContention();
             }
 
-            (_tick, _writesInTick) = (_tick + 1, 0);
+            _windowShare = _fastestInTick is { } fastest ? Math.Clamp(fastest / FullWindowCommitTime, WindowShareMin, 1) : _windowShare;
+            (_tick, _writesInTick, _fastestInTick) = (_tick + 1, 0, null);
             PostHeld();
             if (_held.Count > 0)
             {
@@ -100,6 +111,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
 
     private void End(in Turn turn)
     {
+        var now = time.GetTimestamp();
         lock (_gate)
         {
             turn.Writes.Remove(turn.Connection, turn.Cost);
@@ -110,6 +122,8 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
                 return;
             }
 
+            var took = time.GetElapsedTime(turn.Held?.PostedAt ?? turn.PostedAt, now);
+            _fastestInTick = _fastestInTick < took ? _fastestInTick : took;
             _inFlightCost -= turn.Cost;
             PostHeld();
         }
@@ -133,7 +147,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     {
         if (write.IsWaiting)
         {
-            write.IsWaiting = false;
+            (write.IsWaiting, write.PostedAt) = (false, time.GetTimestamp());
             _inFlightCost += write.Cost;
             Post(write.Proposal);
         }
@@ -148,8 +162,8 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     }
 
     /// <summary>A write's place in the window or the queue. The default has none.</summary>
-    internal readonly record struct Turn(WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, HeldWrite? Held)
-        : IDisposable
+    internal readonly record struct Turn(
+        WriteScheduler? Scheduler, ClientWrites Writes, int Connection, long Cost, long PostedAt, HeldWrite? Held) : IDisposable
     {
         public void Dispose() => Scheduler?.End(this);
     }
@@ -157,5 +171,7 @@ internal sealed class WriteScheduler(DriverInbox inbox, PendingProposals pending
     internal sealed record HeldWrite(Proposal Proposal, long Cost, long DueTick)
     {
         public bool IsWaiting { get; set; } = true;
+
+        public long PostedAt { get; set; }
     }
 }

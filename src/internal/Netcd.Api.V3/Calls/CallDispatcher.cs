@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Netcd.Api.V3.Auth;
-using Netcd.Api.V3.Methods;
 using Netcd.Raft;
 using Netcd.Server.State;
 using Member = Netcd.Server.Member;

@@ -34,7 +34,8 @@ internal sealed class LeaderObserver(
     {
         if (node.Role == RaftRole.Candidate && progress.Role != RaftRole.Candidate)
         {
-            MemberLog.BecameCandidate(logger, self, node.Term, Describe(node.CampaignReason));
+            var reason = Describe(node.CampaignReason);
+            MemberLog.BecameCandidate(logger, self, node.Term, reason);
         }
         else if (node.Role == RaftRole.Leader && progress.Role != RaftRole.Leader)
         {

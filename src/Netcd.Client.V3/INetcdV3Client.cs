@@ -28,6 +28,15 @@ public interface INetcdV3Client
     /// <returns>The revision of the write.</returns>
     Task<long> PutAsync(V3Bytes key, V3Bytes value, long leaseId = 0, CancellationToken cancellationToken = default);
 
+    /// <summary>Writes a key that is deleted after a TTL, unless it is written again. The TTL is rounded up to seconds.</summary>
+    /// <remarks>
+    /// Keys that expire at about the same time share a lease, so a key may live 5% longer, and at most a minute longer. Do not revoke or
+    /// renew that lease.
+    /// </remarks>
+    /// <returns>The revision of the write.</returns>
+    Task<long> PutWithTtlAsync(V3Bytes key, V3Bytes value, TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(PutWithTtlAsync)}.");
+
     /// <summary>Deletes a key or a range.</summary>
     /// <returns>The number of keys deleted.</returns>
     Task<long> DeleteAsync(V3KeyRange range, CancellationToken cancellationToken = default);

@@ -14,9 +14,10 @@ namespace Netcd.Client.V3;
 
 /// <summary>A client of the v3 API of netcd and etcd. It is thread-safe, and connects at its first request.</summary>
 /// <remarks>Beside <see cref="INetcdV3Client"/>, it has one property per service that takes the protocol's messages.</remarks>
-public sealed class NetcdV3Client : INetcdV3Client, IDisposable
+public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
 {
     private readonly FailoverInvoker _invoker;
+    private readonly SharedLeases _ttlLeases;
 
     /// <summary>A member without a leader refuses these requests at once, so that even a write can fail over.</summary>
     private readonly V3KeysClient _keys;
@@ -29,10 +30,15 @@ public sealed class NetcdV3Client : INetcdV3Client, IDisposable
     }
 
     /// <summary>Creates a client.</summary>
-    /// <exception cref="ArgumentException">There is no endpoint, or one has an unknown scheme.</exception>
+    /// <exception cref="ArgumentException">There is no endpoint, one has an unknown scheme, or the sync interval is invalid.</exception>
     public NetcdV3Client(NetcdV3ClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        if (options.AutoSyncInterval is { TotalSeconds: < 1 } or { TotalDays: > 1 })
+        {
+            throw new ArgumentException("AutoSyncInterval must be from a second to a day, or null for fixed endpoints.", nameof(options));
+        }
+
         Options = options;
         _invoker = new FailoverInvoker(options);
         _keys = new V3KeysClient(_invoker, requiresLeader: true);
@@ -41,10 +47,18 @@ public sealed class NetcdV3Client : INetcdV3Client, IDisposable
         Members = new V3MembersClient(_invoker);
         Maintenance = new V3MaintenanceClient(_invoker);
         Auth = new V3AuthClient(_invoker);
+        _ttlLeases = new SharedLeases(Leases, options.Time);
+        if (options.AutoSyncInterval is { } interval)
+        {
+            _ = EndpointSync.RunAsync(_invoker, Members, interval);
+        }
     }
 
     /// <summary>The options that the client was created with.</summary>
     public NetcdV3ClientOptions Options { get; }
+
+    /// <summary>The endpoints in the order of failover. They change only with <see cref="NetcdV3ClientOptions.AutoSyncInterval"/>.</summary>
+    public IReadOnlyList<Uri> Endpoints => _invoker.Endpoints.Urls;
 
     /// <summary>Reads, writes, transactions and compaction.</summary>
     public V3KeysClient Keys { get; }
@@ -60,6 +74,14 @@ public sealed class NetcdV3Client : INetcdV3Client, IDisposable
 
     /// <summary>Users, roles and permissions.</summary>
     public V3AuthClient Auth { get; }
+
+    IV3LeasesClient INetcdV3Admin.Leases => Leases;
+
+    IV3MembersClient INetcdV3Admin.Members => Members;
+
+    IV3MaintenanceClient INetcdV3Admin.Maintenance => Maintenance;
+
+    IV3AuthClient INetcdV3Admin.Auth => Auth;
 
     /// <inheritdoc/>
     public async Task<V3Entry?> GetAsync(V3Bytes key, CancellationToken cancellationToken = default) =>
@@ -98,6 +120,26 @@ public sealed class NetcdV3Client : INetcdV3Client, IDisposable
     {
         var request = new PutRequest { Key = key.Bytes, Value = value.Bytes, Lease = leaseId };
         return (await _keys.PutAsync(request, cancellationToken).ConfigureAwait(false)).Header.Revision;
+    }
+
+    /// <inheritdoc/>
+    public async Task<long> PutWithTtlAsync(V3Bytes key, V3Bytes value, TimeSpan ttl, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            return await PutOnceAsync().ConfigureAwait(false);
+        }
+        catch (NetcdV3Exception failure) when (failure.Message == V3Errors.LeaseNotFound)
+        {
+            _ttlLeases.Clear();
+            return await PutOnceAsync().ConfigureAwait(false);
+        }
+
+        async Task<long> PutOnceAsync()
+        {
+            var lease = await _ttlLeases.TakeAsync(ttl, cancellationToken).ConfigureAwait(false);
+            return await PutAsync(key, value, lease, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
@@ -181,6 +223,9 @@ public sealed class NetcdV3Client : INetcdV3Client, IDisposable
             }
         }
     }
+
+    Task<CompactionResponse> INetcdV3Admin.CompactAsync(CompactionRequest request, CancellationToken cancellationToken) =>
+        Keys.CompactAsync(request, cancellationToken);
 
     /// <summary>Logs in now instead of at the first request. Does nothing if the options name no user.</summary>
     public Task LoginAsync(CancellationToken cancellationToken = default) =>

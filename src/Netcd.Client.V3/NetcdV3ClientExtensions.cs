@@ -1,13 +1,23 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Namespaces;
 using Netcd.Client.V3.Transactions;
 
 namespace Netcd.Client.V3;
 
-/// <summary>Text, typed JSON and read-modify-write. They use only <see cref="INetcdV3Client"/>, so they also work on a mock.</summary>
+/// <summary>Namespaces, text, JSON and read-modify-write. They use only <see cref="INetcdV3Client"/>, so they also work on a mock.</summary>
 public static class NetcdV3ClientExtensions
 {
+    /// <summary>Returns a view of the client in which each key, lock and election lies under a prefix, such as <c>/shop/</c>.</summary>
+    /// <remarks>Results lack the prefix, and no range reaches beyond it. The view shares the client's connections.</remarks>
+    public static INetcdV3Client WithNamespace(this INetcdV3Client client, string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        ArgumentException.ThrowIfNullOrEmpty(prefix);
+        return new NamespacedClient(client, new KeyNamespace(prefix));
+    }
+
     /// <summary>Reads a value as UTF-8 text.</summary>
     /// <returns>Null if the key does not exist.</returns>
     public static async Task<string?> GetStringAsync(

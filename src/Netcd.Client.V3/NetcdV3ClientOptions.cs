@@ -17,6 +17,12 @@ public sealed record NetcdV3ClientOptions
     /// </summary>
     public IReadOnlyList<Uri> Endpoints { get; init; } = [new("http://127.0.0.1:2379")];
 
+    /// <summary>
+    /// How often to read the member list, whose client URLs are then used before <see cref="Endpoints"/>; null for never. With it, the
+    /// client connects when it is created.
+    /// </summary>
+    public TimeSpan? AutoSyncInterval { get; init; }
+
     /// <summary>The user to log in as; null for none. The client logs in again whenever its token is refused.</summary>
     public string? UserName { get; init; }
 

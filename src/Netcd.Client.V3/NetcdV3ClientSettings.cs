@@ -14,6 +14,9 @@ public sealed class NetcdV3ClientSettings
     /// <summary>Client URLs of members. <c>host:port</c> means HTTPS if there is a TLS setting, and HTTP otherwise.</summary>
     public IList<string> Endpoints { get; } = [];
 
+    /// <inheritdoc cref="NetcdV3ClientOptions.AutoSyncInterval"/>
+    public TimeSpan? AutoSyncInterval { get; set; }
+
     /// <summary>The user to log in as.</summary>
     public string? UserName { get; set; }
 
@@ -75,10 +78,12 @@ public sealed class NetcdV3ClientSettings
             !usesTls || endpoints.Any(static url => url.Scheme is "https" or "unixs"),
             "TLS is configured, but no endpoint uses it; use https:// endpoints, or remove the TLS settings.");
         var chain = certFile is null ? null : Load(nameof(CertFile), certFile, ParseCertificates);
+        var syncInterval = Check(nameof(AutoSyncInterval), AutoSyncInterval ?? parsed.AutoSyncInterval, minMs: 1000);
         var defaults = new NetcdV3ClientOptions();
         return defaults with
         {
             Endpoints = endpoints,
+            AutoSyncInterval = syncInterval == Timeout.InfiniteTimeSpan ? null : syncInterval,
             UserName = user,
             Password = password,
             Authorities = caFile is null ? null : Load(nameof(CaFile), caFile, ParseCertificates),

@@ -7,8 +7,8 @@ using Netcd.Client.V3;
 namespace Netcd.Extensions.Hosting;
 
 /// <summary>
-/// Extension methods that register a v3 client as <see cref="NetcdV3Client"/> and <see cref="INetcdV3Client"/>, with the application's
-/// logging.
+/// Extension methods that register a v3 client as <see cref="NetcdV3Client"/>, <see cref="INetcdV3Client"/> and
+/// <see cref="INetcdV3Admin"/>, with the application's logging.
 /// </summary>
 public static class NetcdV3ClientServices
 {
@@ -62,6 +62,7 @@ public static class NetcdV3ClientServices
         ArgumentNullException.ThrowIfNull(configure);
         return services
             .AddSingleton(provider => Create(provider, configure(provider)))
+            .AddSingleton<INetcdV3Admin>(static provider => provider.GetRequiredService<NetcdV3Client>())
             .AddSingleton<INetcdV3Client>(static provider => provider.GetRequiredService<NetcdV3Client>());
     }
 
@@ -77,6 +78,7 @@ public static class NetcdV3ClientServices
         ArgumentNullException.ThrowIfNull(configure);
         return services
             .AddKeyedSingleton(serviceKey, (provider, _) => Create(provider, configure(provider)))
+            .AddKeyedSingleton<INetcdV3Admin>(serviceKey, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key))
             .AddKeyedSingleton<INetcdV3Client>(serviceKey, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
     }
 

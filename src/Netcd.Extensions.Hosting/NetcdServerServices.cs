@@ -26,6 +26,7 @@ public static class NetcdServerServices
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredService<NetcdServer>());
         services.TryAddSingleton(provider => CreateClient(provider, Options.DefaultName));
         services.TryAddSingleton(provider => CreateV3Client(provider, Options.DefaultName));
+        services.TryAddSingleton<INetcdV3Admin>(provider => provider.GetRequiredService<NetcdV3Client>());
         services.TryAddSingleton<INetcdV3Client>(provider => provider.GetRequiredService<NetcdV3Client>());
         services.AddSingleton<IMemberHealthCheck>(provider => new MemberHealthCheck(provider.GetRequiredService<NetcdServer>()));
         return services;
@@ -44,6 +45,7 @@ public static class NetcdServerServices
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<NetcdServer>(serviceKey));
         services.TryAddKeyedSingleton(serviceKey, (provider, _) => CreateClient(provider, serviceKey));
         services.TryAddKeyedSingleton(serviceKey, (provider, _) => CreateV3Client(provider, serviceKey));
+        services.TryAddKeyedSingleton<INetcdV3Admin>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
         services.TryAddKeyedSingleton<INetcdV3Client>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
         services.AddKeyedSingleton<IMemberHealthCheck>(
             serviceKey, (provider, key) => new MemberHealthCheck(provider.GetRequiredKeyedService<NetcdServer>(key)));

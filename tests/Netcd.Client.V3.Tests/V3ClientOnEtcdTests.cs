@@ -28,5 +28,13 @@ public static class V3ClientOnEtcdTests
 
     [Collection(Name)]
     [Trait("Takes", "Long")]
+    public sealed class Namespaces(Shared server) : V3NamespaceContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
+    public sealed class Ttls(Shared server) : V3TtlContract(server);
+
+    [Collection(Name)]
+    [Trait("Takes", "Long")]
     public sealed class Cluster() : V3ClusterContract(Program);
 }

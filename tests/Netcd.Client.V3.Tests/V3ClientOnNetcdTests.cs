@@ -24,6 +24,12 @@ public static class V3ClientOnNetcdTests
     public sealed class Locks(Shared server) : V3LockContract(server);
 
     [Collection(Name)]
+    public sealed class Namespaces(Shared server) : V3NamespaceContract(server);
+
+    [Collection(Name)]
+    public sealed class Ttls(Shared server) : V3TtlContract(server);
+
+    [Collection(Name)]
     [Trait("Takes", "Long")]
     public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -42,6 +42,7 @@ public sealed class V3ClientSettingsTests
     [InlineData("a:1;RequestTimeout=5", "such as 500ms")]
     [InlineData("a:1;RequestTimeout=NaNs", "such as 500ms")]
     [InlineData("a:1;KeepAliveTime=999ms", "at least 1000 ms")]
+    [InlineData("a:1;AutoSyncInterval=0s", "at least 1000 ms")]
     [InlineData("a:1;InsecureSkipTlsVerify=yes", "true or false")]
     public void A_mistake_is_explained_without_showing_a_secret(string text, string expected)
     {

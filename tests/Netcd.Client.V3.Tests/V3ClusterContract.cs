@@ -112,6 +112,42 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
         Assert.Equal(1, (await client.GetAsync("/key"))!.Version);
     }
 
+    [Fact]
+    public async Task A_client_that_follows_the_member_list_outlives_its_only_endpoint()
+    {
+        var leader = await FindLeaderAsync();
+        var followers = _members.Except([leader]).ToArray();
+        var (first, removed) = (followers[0], followers[1]);
+        using var client = new NetcdV3Client($"{first.Options.ClientUrl};AutoSyncInterval=1s;RequestTimeout=30s");
+        await Poll.UntilAsync("the client knows all members", () => client.Endpoints.Count == 3);
+
+        var members = ((INetcdV3Admin)client).Members;
+        var id = (await members.ListAsync(new())).Members.Single(member => member.Name == removed.Options.Name).ID;
+        await first.KillAsync();
+        await UntilDoneAsync(() => client.PutAsync("/key", "1"));
+        _members[Array.IndexOf(_members, first)] = await ServerProcess.StartAsync(program, first.Options);
+        first.Dispose();
+        await removed.KillAsync();
+        await Poll.UntilAsync("the member is removed", TryRemoveAsync, () => leader.Log);
+
+        await Poll.UntilAsync("the client drops it", () => !client.Endpoints.Contains(new Uri(removed.Options.ClientUrl)));
+        Assert.Equal("1", await client.GetStringAsync("/key"));
+
+        // A removal is refused until the others have been connected for some seconds.
+        async Task<string?> TryRemoveAsync()
+        {
+            try
+            {
+                await members.RemoveAsync(new() { ID = id });
+                return "removed";
+            }
+            catch (NetcdV3Exception failure)
+            {
+                return failure.Status == Grpc.Core.StatusCode.NotFound ? "removed" : null;
+            }
+        }
+    }
+
     private static NetcdV3Client Open(params ServerProcess[] members) =>
         new($"{string.Join(',', members.Select(member => member.Options.ClientUrl))};User=root;Password=secret;RequestTimeout=30s");
 

@@ -31,7 +31,7 @@ internal sealed class LeaseKeyHolder : IV3Leadership
 
     public CancellationToken Lost => _session.Lost;
 
-    public V3Condition IsOwner => V3Condition.CreateRevisionIs(Key, FencingToken);
+    public V3Condition IsOwner => V3Condition.CreateRevisionIs(Key, FencingToken) with { HasFullKey = true };
 
     /// <summary>Opens a session and joins the queue. Leaves no key behind unless it returns a holder.</summary>
     /// <returns>Null if another contender is first and <paramref name="waits"/> is false.</returns>

@@ -21,10 +21,8 @@ internal sealed class FailoverInvoker : IDisposable
     private const string NotPrimaryLessor = "not a primary lessor";
 
     private readonly TlsClientCertificate? _certificate;
-    private readonly EndpointChannel[] _channels;
     private readonly CancellationTokenSource _disposed = new();
     private readonly SemaphoreSlim _loginLock = new(initialCount: 1);
-    private int _current;
 
     /// <summary>Null before the first login; empty if authentication was disabled at the last one.</summary>
     private volatile string? _token;
@@ -39,12 +37,14 @@ internal sealed class FailoverInvoker : IDisposable
         Options = options;
         Logger = options.LoggerFactory?.CreateLogger("Netcd.Client.V3") ?? NullLogger.Instance;
         _certificate = TlsClientCertificate.Of(options.Certificate, options.Intermediates, nameof(options));
-        _channels = [.. options.Endpoints.Select(endpoint => new EndpointChannel(endpoint, options, _certificate?.Context))];
+        Endpoints = new EndpointList(options, _certificate?.Context);
     }
 
     public NetcdV3ClientOptions Options { get; }
 
     public ILogger Logger { get; }
+
+    public EndpointList Endpoints { get; }
 
     /// <summary>Canceled when the client is disposed.</summary>
     public CancellationToken Disposed => _disposed.Token;
@@ -74,7 +74,7 @@ internal sealed class FailoverInvoker : IDisposable
         var limit = policy.Timeout ?? Options.RequestTimeout;
         using var timeout = new CancellationTokenSource(limit, Options.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token, cancellationToken);
-        var history = new AttemptHistory();
+        var history = new AttemptHistory { Channel = Endpoints.Current };
         var measurement = RequestMeasurement.Start(method);
         var outcome = StatusCode.Cancelled;
         try
@@ -101,7 +101,7 @@ internal sealed class FailoverInvoker : IDisposable
                 string.Create(CultureInfo.InvariantCulture, $"no response within {limit.TotalSeconds:0.###} s{reason}"),
                 history.LastFailure)
             {
-                Endpoint = _channels[history.Channel].Endpoint,
+                Endpoint = history.Channel.Endpoint,
                 MayHaveBeenApplied = history.MayHaveBeenApplied,
             };
             FailOver(history.Channel, failure);
@@ -109,7 +109,7 @@ internal sealed class FailoverInvoker : IDisposable
         }
         finally
         {
-            measurement.Stop(_channels[history.Channel].Endpoint, outcome);
+            measurement.Stop(history.Channel.Endpoint, outcome);
         }
     }
 
@@ -123,11 +123,7 @@ internal sealed class FailoverInvoker : IDisposable
     public void Dispose()
     {
         _disposed.Cancel(); // Not disposed: requests in progress still link to it.
-        foreach (var channel in _channels)
-        {
-            channel.Dispose();
-        }
-
+        Endpoints.Dispose();
         _certificate?.Dispose();
     }
 
@@ -141,7 +137,7 @@ internal sealed class FailoverInvoker : IDisposable
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var channel = _channels[history.Channel = Volatile.Read(ref _current)];
+            var channel = history.Channel = Endpoints.Current;
             var attempt = new RpcAttempt(channel, token, policy.RequiresLeader);
             RpcException failure;
             try
@@ -193,15 +189,15 @@ internal sealed class FailoverInvoker : IDisposable
                 FailOver(history.Channel, history.LastFailure);
             }
 
-            if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= _channels.Length)
+            if (!isTransient || history.MayHaveBeenApplied || (isLearner && ++learners >= Endpoints.Count)
                 || (policy.FailsWithoutLeader && detail == V3Errors.NoLeader))
             {
                 throw history.LastFailure;
             }
 
-            if (++failures % _channels.Length == 0)
+            if (Endpoints.Count is var endpoints && ++failures % endpoints == 0)
             {
-                await BackOffAsync((failures / _channels.Length) - 1, cancellationToken).ConfigureAwait(false);
+                await BackOffAsync((failures / endpoints) - 1, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -242,10 +238,9 @@ internal sealed class FailoverInvoker : IDisposable
         detail is V3Errors.InvalidToken or V3Errors.OldAuthRevision || (detail == V3Errors.UserEmpty && token.Length == 0);
 
     /// <summary>Reports a transient failure, and moves on from its endpoint unless a concurrent request already has.</summary>
-    private void FailOver(int failed, NetcdV3Exception failure)
+    private void FailOver(EndpointChannel channel, NetcdV3Exception failure)
     {
-        Interlocked.CompareExchange(ref _current, (failed + 1) % _channels.Length, failed);
-        var channel = _channels[failed];
+        Endpoints.MoveOnFrom(channel);
         var level = channel.Record(isFailing: true) ? LogLevel.Warning : LogLevel.Debug;
         V3ClientLog.EndpointFailed(Logger, level, channel.Name, failure.Message);
         V3Instruments.EndpointFailures.Add(1, V3Instruments.TagsOf(channel.Endpoint));
@@ -254,7 +249,7 @@ internal sealed class FailoverInvoker : IDisposable
 
     private sealed class AttemptHistory
     {
-        public int Channel { get; set; }
+        public required EndpointChannel Channel { get; set; }
 
         public NetcdV3Exception? LastFailure { get; set; }
 

@@ -73,6 +73,9 @@ internal static class V3ConnectionString
                 var urls = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
                 Array.ForEach(urls.Length > 0 ? urls : throw new FormatException("it names no endpoint"), settings.Endpoints.Add);
                 break;
+            case "AUTOSYNCINTERVAL":
+                settings.AutoSyncInterval = ParseTime(value);
+                break;
             case "USERNAME" or "USER":
                 settings.UserName = value;
                 break;
@@ -110,7 +113,7 @@ internal static class V3ConnectionString
             default:
                 throw new FormatException(
                     "its key is none of Endpoints, User, Password, CaFile, CertFile, KeyFile, ServerName, InsecureSkipTlsVerify, "
-                    + "ConnectTimeout, RequestTimeout, KeepAliveTime and KeepAliveTimeout");
+                    + "ConnectTimeout, RequestTimeout, KeepAliveTime, KeepAliveTimeout and AutoSyncInterval");
         }
     }
 

@@ -23,4 +23,10 @@ internal static partial class V3ClientLog
     [LoggerMessage(EventId = 6305, Level = LogLevel.Warning,
         Message = "Cannot revoke lease {Lease:x}, so its keys and locks remain until it expires: {Reason}")]
     public static partial void RevokeFailed(ILogger logger, long lease, string reason);
+
+    [LoggerMessage(EventId = 6306, Level = LogLevel.Information, Message = "The member list changed. The endpoints are now {Endpoints}.")]
+    public static partial void EndpointsChanged(ILogger logger, string endpoints);
+
+    [LoggerMessage(EventId = 6307, Level = LogLevel.Warning, Message = "Cannot read the member list, so the endpoints stay: {Reason}")]
+    public static partial void SyncFailed(ILogger logger, string reason);
 }

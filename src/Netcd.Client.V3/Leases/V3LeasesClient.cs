@@ -7,8 +7,8 @@ using Netcd.SharedSource;
 
 namespace Netcd.Client.V3.Leases;
 
-/// <summary>Grants, renews and revokes leases.</summary>
-public sealed class V3LeasesClient
+/// <inheritdoc cref="IV3LeasesClient"/>
+public sealed class V3LeasesClient : IV3LeasesClient
 {
     private const string Service = "etcdserverpb.Lease";
 
@@ -16,31 +16,29 @@ public sealed class V3LeasesClient
 
     internal V3LeasesClient(FailoverInvoker invoker) => _invoker = invoker;
 
-    /// <summary>Creates a lease.</summary>
+    /// <inheritdoc/>
     public Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<LeaseGrantResponse>(Service, "LeaseGrant", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Revokes a lease, which deletes its keys.</summary>
+    /// <inheritdoc/>
     public Task<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<LeaseRevokeResponse>(Service, "LeaseRevoke", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Returns the remaining TTL of a lease; -1 if it does not exist.</summary>
+    /// <inheritdoc/>
     public Task<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<LeaseTimeToLiveResponse>(Service, "LeaseTimeToLive", request, RpcPolicy.Read, cancellationToken);
 
-    /// <summary>Lists the leases.</summary>
+    /// <inheritdoc/>
     public Task<LeaseLeasesResponse> ListAsync(CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<LeaseLeasesResponse>(Service, "LeaseLeases", new LeaseLeasesRequest(), RpcPolicy.Read, cancellationToken);
 
-    /// <summary>Renews a lease once.</summary>
-    /// <exception cref="NetcdV3Exception">The lease does not exist, or the request failed.</exception>
+    /// <inheritdoc/>
     public async Task<LeaseKeepAliveResponse> KeepAliveOnceAsync(long id, CancellationToken cancellationToken = default) =>
         await RenewAsync(id, RpcPolicy.Read, cancellationToken).ConfigureAwait(false) is { TTL: > 0 } response
             ? response
             : throw new NetcdV3Exception(StatusCode.NotFound, V3Errors.LeaseNotFound);
 
-    /// <summary>Renews a lease now and after each third of its TTL, for as long as the caller enumerates.</summary>
-    /// <returns>Each renewal. The sequence completes when the lease is gone, or when it may have expired without a renewal.</returns>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAliveAsync(
         long id, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -51,13 +49,17 @@ public sealed class V3LeasesClient
     }
 
     /// <summary>Grants a lease and renews it in the background.</summary>
-    internal async Task<LeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken)
+    internal async Task<LeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken) =>
+        new(this, _invoker, await GrantAsync(ttl, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Grants a lease, and records when the request was sent.</summary>
+    internal Task<LeaseRenewal> GrantAsync(TimeSpan ttl, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ttl, TimeSpan.Zero);
         var request = new LeaseGrantRequest { TTL = (long)Math.Ceiling(ttl.TotalSeconds) };
 
         // A grant whose response is lost leaves an empty lease, which expires. So it is retried like a read.
-        var grant = await _invoker.InvokeAsync(
+        return _invoker.InvokeAsync(
             "LeaseGrant",
             async (attempt, token) =>
             {
@@ -66,8 +68,7 @@ public sealed class V3LeasesClient
                 return new LeaseRenewal(sentAt, new LeaseKeepAliveResponse { ID = lease.ID, TTL = lease.TTL });
             },
             RpcPolicy.Read with { RequiresLeader = true },
-            cancellationToken).ConfigureAwait(false);
-        return new LeaseSession(this, _invoker, grant);
+            cancellationToken);
     }
 
     /// <summary>Revokes the lease of a session, and logs a failure. A repeated revocation is harmless.</summary>
@@ -110,7 +111,7 @@ public sealed class V3LeasesClient
                 }
 
                 // Leave time for other members if this one is frozen. Allow more in each round, in case all are slow.
-                var endpoints = _invoker.Options.Endpoints.Count;
+                var endpoints = _invoker.Endpoints.Count;
                 var share = last.Interval / 2 * (1 + (failures / endpoints));
                 timeout = endpoints > 1 && share < remaining ? share : remaining;
             }

@@ -4,8 +4,8 @@ using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Maintenance;
 
-/// <summary>Operates on the member that the client is connected to. Give it one endpoint to select the member.</summary>
-public sealed class V3MaintenanceClient
+/// <inheritdoc cref="IV3MaintenanceClient"/>
+public sealed class V3MaintenanceClient : IV3MaintenanceClient
 {
     private const string Service = "etcdserverpb.Maintenance";
 
@@ -13,28 +13,28 @@ public sealed class V3MaintenanceClient
 
     internal V3MaintenanceClient(FailoverInvoker invoker) => _invoker = invoker;
 
-    /// <summary>Returns the version, Raft position and database size of the member.</summary>
+    /// <inheritdoc/>
     public Task<StatusResponse> StatusAsync(CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<StatusResponse>(Service, "Status", new StatusRequest(), RpcPolicy.Read, cancellationToken);
 
-    /// <summary>Lists, raises or clears alarms of the cluster.</summary>
+    /// <inheritdoc/>
     public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<AlarmResponse>(
             Service, "Alarm", request, new RpcPolicy(request.Action == AlarmRequest.Types.AlarmAction.Get), cancellationToken);
 
-    /// <summary>Hashes the key history of the member up to a revision.</summary>
+    /// <inheritdoc/>
     public Task<HashKVResponse> HashKVAsync(HashKVRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<HashKVResponse>(Service, "HashKV", request, RpcPolicy.Read, cancellationToken);
 
-    /// <summary>Rewrites the database file of the member without its free pages.</summary>
+    /// <inheritdoc/>
     public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<DefragmentResponse>(Service, "Defragment", new DefragmentRequest(), RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Transfers the leadership. The member must be the leader.</summary>
+    /// <inheritdoc/>
     public Task<MoveLeaderResponse> MoveLeaderAsync(MoveLeaderRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MoveLeaderResponse>(Service, "MoveLeader", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Validates, starts or cancels a downgrade of the cluster by one minor version. Needs cluster version 3.6.</summary>
+    /// <inheritdoc/>
     public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<DowngradeResponse>(
             Service,
@@ -43,13 +43,11 @@ public sealed class V3MaintenanceClient
             new RpcPolicy(request.Action == DowngradeRequest.Types.DowngradeAction.Validate),
             cancellationToken);
 
-    /// <summary>Downloads the database of the member, followed by its SHA-256. The request timeout covers only the first bytes.</summary>
-    /// <returns>The number of bytes written.</returns>
+    /// <inheritdoc/>
     public async Task<long> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default) =>
         (await SnapshotWithVersionAsync(destination, cancellationToken).ConfigureAwait(false)).Bytes;
 
-    /// <inheritdoc cref="SnapshotAsync" path="/summary"/>
-    /// <returns>The number of bytes written, and the storage version of the database, which is empty before 3.6.</returns>
+    /// <inheritdoc/>
     public async Task<(long Bytes, string StorageVersion)> SnapshotWithVersionAsync(
         Stream destination, CancellationToken cancellationToken = default)
     {

@@ -3,8 +3,8 @@ using Netcd.Client.V3.Messages;
 
 namespace Netcd.Client.V3.Members;
 
-/// <summary>Lists and changes the members of the cluster.</summary>
-public sealed class V3MembersClient
+/// <inheritdoc cref="IV3MembersClient"/>
+public sealed class V3MembersClient : IV3MembersClient
 {
     private const string Service = "etcdserverpb.Cluster";
 
@@ -12,23 +12,26 @@ public sealed class V3MembersClient
 
     internal V3MembersClient(FailoverInvoker invoker) => _invoker = invoker;
 
-    /// <summary>Lists the members.</summary>
+    /// <inheritdoc/>
     public Task<MemberListResponse> ListAsync(MemberListRequest request, CancellationToken cancellationToken = default) =>
-        _invoker.UnaryAsync<MemberListResponse>(Service, "MemberList", request, RpcPolicy.Read, cancellationToken);
+        ListAsync(request, RpcPolicy.Read, cancellationToken);
 
-    /// <summary>Adds a voting member or a learner.</summary>
+    /// <inheritdoc/>
     public Task<MemberAddResponse> AddAsync(MemberAddRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MemberAddResponse>(Service, "MemberAdd", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Removes a member.</summary>
+    /// <inheritdoc/>
     public Task<MemberRemoveResponse> RemoveAsync(MemberRemoveRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MemberRemoveResponse>(Service, "MemberRemove", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Changes the peer URLs of a member.</summary>
+    /// <inheritdoc/>
     public Task<MemberUpdateResponse> UpdateAsync(MemberUpdateRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MemberUpdateResponse>(Service, "MemberUpdate", request, RpcPolicy.Write, cancellationToken);
 
-    /// <summary>Makes a learner a voting member.</summary>
+    /// <inheritdoc/>
     public Task<MemberPromoteResponse> PromoteAsync(MemberPromoteRequest request, CancellationToken cancellationToken = default) =>
         _invoker.UnaryAsync<MemberPromoteResponse>(Service, "MemberPromote", request, RpcPolicy.Write, cancellationToken);
+
+    internal Task<MemberListResponse> ListAsync(MemberListRequest request, RpcPolicy policy, CancellationToken cancellationToken) =>
+        _invoker.UnaryAsync<MemberListResponse>(Service, "MemberList", request, policy, cancellationToken);
 }

@@ -13,7 +13,10 @@ public sealed record V3Condition
         Message = compare;
     }
 
-    internal Compare Message { get; }
+    internal Compare Message { get; init; }
+
+    /// <summary>Whether the key already has the prefix of any namespace, so that the condition means the same in all of them.</summary>
+    internal bool HasFullKey { get; init; }
 
     /// <summary>Holds if the key exists, or any key of the range.</summary>
     public static V3Condition Exists(V3KeyRange keys) => CreateRevisionIs(keys, 0, V3Comparison.Greater);

@@ -10,6 +10,9 @@ public sealed record V3Operation
 
     internal RequestOp Message { get; }
 
+    /// <summary>The nested transaction, as it was when this step was made; null for other steps.</summary>
+    internal V3Transaction? Transaction { get; private init; }
+
     /// <summary>Reads a key or a range. It sees the earlier steps of the transaction.</summary>
     public static V3Operation Get(V3KeyRange keys) => new(new RequestOp { RequestRange = new() { Key = keys.Key, RangeEnd = keys.End } });
 
@@ -22,5 +25,9 @@ public sealed record V3Operation
         new(new RequestOp { RequestDeleteRange = new() { Key = keys.Key, RangeEnd = keys.End } });
 
     /// <summary>Executes a nested transaction.</summary>
-    public static V3Operation Nested(V3Transaction transaction) => new(new RequestOp { RequestTxn = transaction.ToRequest() });
+    public static V3Operation Nested(V3Transaction transaction) => new(new RequestOp { RequestTxn = transaction.ToRequest() })
+    {
+        Transaction = new V3Transaction()
+            .If([.. transaction.Conditions]).Then([.. transaction.ThenOperations]).Else([.. transaction.ElseOperations]),
+    };
 }
